@@ -2,7 +2,7 @@ package io.fluxkeeper.server;
 
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.tree.Znode;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.Closeable;
 import java.io.IOException;
@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * different order.
  */
 final class BackupValues implements Closeable {
-    private final Set<ValueName> wanted = new HashSet<>();
-    private final Map<ValueName, Long> positions = new HashMap<>();
+    private final Set<BlobRef> wanted = new HashSet<>();
+    private final Map<BlobRef, Long> positions = new HashMap<>();
     private final FileChannel file;
 
     BackupValues() throws IOException {
@@ -33,7 +33,7 @@ final class BackupValues implements Closeable {
     }
 
     void want(Znode znode) {
-        ValueName name = znode.blobRef();
+        BlobRef name = znode.blobRef();
         if (name != null) {
             wanted.add(name);
         }
@@ -42,9 +42,9 @@ final class BackupValues implements Closeable {
     /** Stores the selected blobs of a chunk. */
     void take(StateChunk chunk) throws IOException {
         for (int row = 0; row < chunk.keys().size(); row++) {
-            ValueName name = ValueName.ofKey(chunk.keys().get(row));
+            BlobRef name = BlobRef.ofKey(chunk.keys().get(row));
             byte[] value = chunk.values().get(row);
-            if (wanted.remove(name) && name.names(value)) {
+            if (wanted.remove(name) && name.matches(value)) {
                 positions.put(name, file.position());
                 Channels.newOutputStream(file).write(value);
             }
@@ -53,7 +53,7 @@ final class BackupValues implements Closeable {
 
     /** Returns a znode's data. Call this only after all chunks have been read. */
     byte @Nullable [] dataOf(ZnodePath path, Znode znode) throws IOException {
-        ValueName name = znode.blobRef();
+        BlobRef name = znode.blobRef();
         if (name == null) {
             return znode.data();
         }

@@ -11,7 +11,7 @@ import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.tree.Quotas;
 import io.fluxkeeper.core.tree.TreeGrowth;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.Identity;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,7 @@ public final class WriteAdmission {
     }
 
     /** An upper bound for the cost of a single setData. It saves the most common write a lookup and an allocation. */
-    private static final Cost ONE_SET = new Cost(ValueName.LENGTH_MIN, 0, 0, 0, 0, false);
+    private static final Cost ONE_SET = new Cost(BlobRef.LENGTH_MIN, 0, 0, 0, 0, false);
 
     private static final Rejection RETRY = new Rejection(
             ErrorCode.TOO_BUSY, "", "Pending writes may fill the tree or a quota; nothing was applied. Try again");

@@ -8,7 +8,7 @@ import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.tree.Znode;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.valuestore.NamedValues;
 import io.fluxkeeper.core.znode.MemberList;
 import java.io.IOException;
@@ -52,7 +52,7 @@ final class MemberListFilter implements BackupReader.ChunkConsumer {
     }
 
     /** @param value the member list's blob, if it has one; kept only if the change log still references it */
-    private StateChunk withoutList(StateChunk chunk, @Nullable ValueName value) throws IOException {
+    private StateChunk withoutList(StateChunk chunk, @Nullable BlobRef value) throws IOException {
         if (chunk.table() == StateTable.VALUES) {
             boolean unnamed = value != null
                     && chunk.keys().contains(value.key())

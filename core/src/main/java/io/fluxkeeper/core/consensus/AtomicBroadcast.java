@@ -2,7 +2,7 @@ package io.fluxkeeper.core.consensus;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.value.ValueSource;
+import io.fluxkeeper.core.value.BlobSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,7 +77,7 @@ public interface AtomicBroadcast {
      * Lets the log drop large delivered payloads from memory, and reload them from {@code journal} when another peer
      * needs them.
      */
-    default void leaveLargeEntriesIn(ValueSource journal) {}
+    default void leaveLargeEntriesIn(BlobSource journal) {}
 
     /** Reports that the entry's payload is unreadable, so peers that lack the entry must get a snapshot instead. */
     default void entryLost(Zxid zxid) {}

@@ -3,7 +3,7 @@ package io.fluxkeeper.core.consensus;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.ArrayHeap;
-import io.fluxkeeper.core.value.ValueSource;
+import io.fluxkeeper.core.value.BlobSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -152,9 +152,9 @@ public final class InMemoryLog {
 
     /**
      * From now on, packs large entries as blob references. Their payloads are needed only for messages to other peers,
-     * and may be loaded lazily ({@link ValueSource}).
+     * and may be loaded lazily ({@link BlobSource}).
      */
-    void keepBlobsIn(ValueSource journal) {
+    void keepBlobsIn(BlobSource journal) {
         packed.keepBlobsIn(journal, last());
     }
 

@@ -3,8 +3,8 @@ package io.fluxkeeper.core.consensus;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.ByteArrayPool;
-import io.fluxkeeper.core.value.ValueName;
-import io.fluxkeeper.core.value.ValueSource;
+import io.fluxkeeper.core.value.BlobRef;
+import io.fluxkeeper.core.value.BlobSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -31,7 +31,7 @@ final class PackedEntries {
     private final ArrayList<Block> blocks = new ArrayList<>();
     private int count;
 
-    private ValueSource journal = ValueSource.NONE;
+    private BlobSource journal = BlobSource.NONE;
 
     /** The journal retains the large payloads after this zxid; null while it retains none. */
     private @Nullable Zxid keptAfter;
@@ -39,7 +39,7 @@ final class PackedEntries {
     /** The cumulative size of all payloads that were packed as blob references. */
     private long blobBytes;
 
-    void keepBlobsIn(ValueSource source, Zxid after) {
+    void keepBlobsIn(BlobSource source, Zxid after) {
         journal = source;
         keptAfter = after;
     }
@@ -118,7 +118,7 @@ final class PackedEntries {
     }
 
     private boolean isBlob(ReplicatedEntry entry) {
-        return entry.payload().length >= ValueName.LENGTH_MIN
+        return entry.payload().length >= BlobRef.LENGTH_MIN
                 && keptAfter != null
                 && entry.zxid().isAfter(keptAfter);
     }
@@ -160,7 +160,7 @@ final class PackedEntries {
         if (from < blocks.size()) {
             blocks.get(from).entries().stream()
                     .filter(entry -> !entry.zxid().isAfter(position))
-                    .forEach(entry -> kept.add(entry.unpacked(ValueSource.NONE))); // delivered entries are never cut
+                    .forEach(entry -> kept.add(entry.unpacked(BlobSource.NONE))); // delivered entries are never cut
         }
         while (blocks.size() > from) {
             count -= blocks.remove(blocks.size() - 1).count;

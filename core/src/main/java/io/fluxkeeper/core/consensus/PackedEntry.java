@@ -3,8 +3,8 @@ package io.fluxkeeper.core.consensus;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
-import io.fluxkeeper.core.value.ValueName;
-import io.fluxkeeper.core.value.ValueSource;
+import io.fluxkeeper.core.value.BlobRef;
+import io.fluxkeeper.core.value.BlobSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -23,18 +23,18 @@ record PackedEntry(
         int length,
         byte[] block,
         int at,
-        @Nullable ValueName name) {
+        @Nullable BlobRef name) {
     /** The zxid, the chain hash and the payload length. */
     private static final int HEAD_BYTES = 20;
 
     static int bytesOf(ReplicatedEntry entry, boolean named) {
-        return HEAD_BYTES + (named ? ValueName.BYTES : entry.payload().length);
+        return HEAD_BYTES + (named ? BlobRef.BYTES : entry.payload().length);
     }
 
     static void write(ReplicatedEntry entry, boolean named, BinaryWriter out) {
         out.writeLong(entry.zxid().value()).writeLong(entry.chain());
         if (named) {
-            ValueName.of(entry.zxid(), 0, entry.payload()).writeTo(out.writeInt(ValueName.MARK));
+            BlobRef.of(entry.zxid(), 0, entry.payload()).writeTo(out.writeInt(BlobRef.MARK));
         } else {
             out.writeBytes(entry.payload());
         }
@@ -48,7 +48,7 @@ record PackedEntry(
         while (in.remaining() > 0) {
             Zxid zxid = new Zxid(in.readLong());
             long chain = in.readLong();
-            ValueName name = ValueName.readIfMarked(in);
+            BlobRef name = BlobRef.readIfMarked(in);
             int bytes = name == null ? in.readInt() : name.length();
             entries.add(new PackedEntry(zxid, previous, chain, bytes, block, in.position(), name));
             in.skip(name == null ? bytes : 0);
@@ -58,7 +58,7 @@ record PackedEntry(
     }
 
     /** Returns the entry with its own copy of the payload. */
-    ReplicatedEntry unpacked(ValueSource journal) {
+    ReplicatedEntry unpacked(BlobSource journal) {
         byte[] payload = name == null ? Arrays.copyOfRange(block, at, at + length) : journal.bytesOf(name);
         return new ReplicatedEntry(zxid, previous, payload, chain);
     }

@@ -2,7 +2,7 @@ package io.fluxkeeper.core.consensus;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.value.ValueSource;
+import io.fluxkeeper.core.value.BlobSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -262,7 +262,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     }
 
     @Override
-    public final void leaveLargeEntriesIn(ValueSource journal) {
+    public final void leaveLargeEntriesIn(BlobSource journal) {
         log.retention().history().keepBlobsIn(journal);
     }
 

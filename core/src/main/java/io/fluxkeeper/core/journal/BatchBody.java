@@ -6,7 +6,7 @@ import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.consensus.DurableRecord;
 import io.fluxkeeper.core.consensus.ReplicatedEntry;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -99,7 +99,7 @@ record BatchBody(@Nullable SegmentStart start, List<DurableRecord> records) {
     }
 
     static void addTo(Extents extents, Zxid zxid, int length, long end) {
-        if (length >= ValueName.LENGTH_MIN) {
+        if (length >= BlobRef.LENGTH_MIN) {
             extents.add(zxid.value(), 0, length, end - length);
         }
     }

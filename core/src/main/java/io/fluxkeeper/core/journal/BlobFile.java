@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.journal;
 
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.BitSet;
@@ -89,7 +89,7 @@ public final class BlobFile {
     }
 
     /** The indexes in {@code sorted} of the blobs that this file may contain. Only reading them gives certainty. */
-    public BitSet mayHave(List<ValueName> sorted) {
+    public BitSet mayHave(List<BlobRef> sorted) {
         return queryExtents(known -> known.among(sorted));
     }
 

@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.journal;
 
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -112,7 +112,7 @@ public final class BlobFiles implements Closeable {
     }
 
     /** Whether any file's index lists the blob. If none does, compaction has deleted it or this peer never had it. */
-    public boolean shouldHave(ValueName name) {
+    public boolean shouldHave(BlobRef name) {
         return all.stream()
                 .anyMatch(file -> !file.queryExtents(extents -> extents.offsetsOf(name)).isEmpty());
     }
@@ -150,7 +150,7 @@ public final class BlobFiles implements Closeable {
      *
      * @param into an array of exactly the blob's length
      */
-    public Found read(ValueName name, byte[] into) throws IOException {
+    public Found read(BlobRef name, byte[] into) throws IOException {
         Found found;
         long before;
         do {
@@ -161,7 +161,7 @@ public final class BlobFiles implements Closeable {
     }
 
     /** Reads a blob while ignoring some files. For the thread that is about to delete them. */
-    public Found read(ValueName name, byte[] into, Set<BlobFile> without) throws IOException {
+    public Found read(BlobRef name, byte[] into, Set<BlobFile> without) throws IOException {
         Found found = Found.NOTHING;
         for (BlobFile file : all) {
             if (without.contains(file)) {
@@ -170,7 +170,7 @@ public final class BlobFiles implements Closeable {
             for (long offset : file.queryExtents(extents -> extents.offsetsOf(name))) {
                 if (offset == Extents.NOWHERE) {
                     found = Found.LOST;
-                } else if (readAt(file, offset, into) && name.names(into)) {
+                } else if (readAt(file, offset, into) && name.matches(into)) {
                     return Found.WHOLE;
                 }
             }

@@ -4,7 +4,7 @@ import io.fluxkeeper.core.binary.BigEndian;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.MalformedBytesException;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lost whether the blob was given up as lost, so that no bytes follow
  */
-record BlobHeader(ValueName name, boolean lost) {
+record BlobHeader(BlobRef name, boolean lost) {
     static final int BYTES = 32;
 
     private static final int MAGIC = 0x464b5656;
@@ -34,7 +34,7 @@ record BlobHeader(ValueName name, boolean lost) {
         }
         try {
             return new BlobHeader(
-                    ValueName.read(new BinaryReader(bytes, at + Integer.BYTES, ValueName.BYTES)),
+                    BlobRef.read(new BinaryReader(bytes, at + Integer.BYTES, BlobRef.BYTES)),
                     magic == LOST_MAGIC);
         } catch (MalformedBytesException partOfAValue) {
             return null;

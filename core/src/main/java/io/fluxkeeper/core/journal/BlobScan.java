@@ -3,7 +3,7 @@ package io.fluxkeeper.core.journal;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.MalformedBytesException;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import java.io.IOException;
 
 /**
@@ -52,7 +52,7 @@ final class BlobScan {
 
     private void readRecords(long from, long end) throws IOException {
         long position = from;
-        while (end - position > ValueName.LENGTH_MIN) {
+        while (end - position > BlobRef.LENGTH_MIN) {
             int at = moveWindowTo(position);
             BinaryReader in = new BinaryReader(window, at, window.length - at);
             try {

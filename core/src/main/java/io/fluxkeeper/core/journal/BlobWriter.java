@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.journal;
 
 import io.fluxkeeper.core.binary.BinaryWriter;
-import io.fluxkeeper.core.value.ValueCondition;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobCondition;
+import io.fluxkeeper.core.value.BlobRef;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -39,10 +39,10 @@ public final class BlobWriter implements Closeable {
     private boolean unpublished;
 
     /** Unpublished blobs that replace damaged ones. */
-    private final List<ValueName> repairs = new ArrayList<>();
+    private final List<BlobRef> repairs = new ArrayList<>();
 
     /** Unpublished markers for lost blobs. */
-    private final List<ValueName> losses = new ArrayList<>();
+    private final List<BlobRef> losses = new ArrayList<>();
 
     BlobWriter(FileSystemPort files, BlobFiles values) {
         this.files = files;
@@ -50,7 +50,7 @@ public final class BlobWriter implements Closeable {
     }
 
     /** @param value the blob's bytes; empty to mark the blob as lost */
-    public void add(ValueName name, byte[] value) throws IOException {
+    public void add(BlobRef name, byte[] value) throws IOException {
         OpenBlobFile into = fileWithSpace();
         BlobHeader header = new BlobHeader(name, value.length == 0);
         header.addTo(into.extents, into.written + chunk.size());
@@ -65,7 +65,7 @@ public final class BlobWriter implements Closeable {
         unpublished = true;
         if (header.lost()) {
             losses.add(name);
-        } else if (values.damage().conditionOf(name) != ValueCondition.INTACT) {
+        } else if (values.damage().conditionOf(name) != BlobCondition.INTACT) {
             repairs.add(name);
         }
     }
@@ -92,7 +92,7 @@ public final class BlobWriter implements Closeable {
 
     private void updateDamage() throws IOException {
         repairs.forEach(values.damage()::repaired);
-        for (ValueName name : losses) {
+        for (BlobRef name : losses) {
             if (values.read(name, new byte[name.length()]) != BlobFiles.Found.WHOLE) {
                 values.damage().lost(name);
             }

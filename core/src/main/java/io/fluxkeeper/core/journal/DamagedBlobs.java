@@ -1,7 +1,7 @@
 package io.fluxkeeper.core.journal;
 
-import io.fluxkeeper.core.value.ValueCondition;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobCondition;
+import io.fluxkeeper.core.value.BlobRef;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -12,57 +12,57 @@ import java.util.function.Predicate;
  * startup checks all blobs. Thread-safe, and never blocks on disk I/O.
  */
 public final class DamagedBlobs {
-    private final TreeMap<ValueName, ValueCondition> conditions = new TreeMap<>();
-    private BiConsumer<ValueName, ValueCondition> listener = (name, condition) -> {};
+    private final TreeMap<BlobRef, BlobCondition> conditions = new TreeMap<>();
+    private BiConsumer<BlobRef, BlobCondition> listener = (name, condition) -> {};
     private long repaired;
 
     /** Reports the known damage, then each change. The listener runs under the lock, so it sees changes in order. */
-    public synchronized void reportTo(BiConsumer<ValueName, ValueCondition> newListener) {
+    public synchronized void reportTo(BiConsumer<BlobRef, BlobCondition> newListener) {
         listener = newListener;
         conditions.forEach(listener);
     }
 
-    public synchronized ValueCondition conditionOf(ValueName name) {
-        return conditions.getOrDefault(name, ValueCondition.INTACT);
+    public synchronized BlobCondition conditionOf(BlobRef name) {
+        return conditions.getOrDefault(name, BlobCondition.INTACT);
     }
 
     /** Records a failed read. Every failure is reported, so that blobs with waiting readers are fetched first. */
-    public synchronized ValueCondition unreadable(ValueName name) {
-        if (conditionOf(name) != ValueCondition.LOST) {
-            set(name, ValueCondition.DAMAGED);
+    public synchronized BlobCondition unreadable(BlobRef name) {
+        if (conditionOf(name) != BlobCondition.LOST) {
+            set(name, BlobCondition.DAMAGED);
         }
         return conditionOf(name);
     }
 
     /** Marks a blob as lost because no reachable peer has it. Has no effect if it has been repaired meanwhile. */
-    public synchronized void markLostIfDamaged(ValueName name) {
-        if (conditionOf(name) == ValueCondition.DAMAGED) {
-            set(name, ValueCondition.LOST);
+    public synchronized void markLostIfDamaged(BlobRef name) {
+        if (conditionOf(name) == BlobCondition.DAMAGED) {
+            set(name, BlobCondition.LOST);
         }
     }
 
     /** Marks a blob as lost because a file records that this peer or another one gave it up earlier. */
-    public synchronized void lost(ValueName name) {
-        set(name, ValueCondition.LOST);
+    public synchronized void lost(BlobRef name) {
+        set(name, BlobCondition.LOST);
     }
 
     /** Records that an intact copy is durable. */
-    public synchronized void repaired(ValueName name) {
+    public synchronized void repaired(BlobRef name) {
         if (forget(name)) {
             repaired++;
         }
     }
 
     /** Forgets the damage to blobs that are no longer needed. */
-    public synchronized void retain(Predicate<ValueName> needed) {
-        for (ValueName name : List.copyOf(conditions.keySet())) {
+    public synchronized void retain(Predicate<BlobRef> needed) {
+        for (BlobRef name : List.copyOf(conditions.keySet())) {
             if (!needed.test(name)) {
                 forget(name);
             }
         }
     }
 
-    public synchronized long count(ValueCondition condition) {
+    public synchronized long count(BlobCondition condition) {
         return conditions.values().stream().filter(condition::equals).count();
     }
 
@@ -71,15 +71,15 @@ public final class DamagedBlobs {
         return repaired;
     }
 
-    private void set(ValueName name, ValueCondition condition) {
+    private void set(BlobRef name, BlobCondition condition) {
         conditions.put(name, condition);
         listener.accept(name, condition);
     }
 
-    private boolean forget(ValueName name) {
+    private boolean forget(BlobRef name) {
         boolean known = conditions.remove(name) != null;
         if (known) {
-            listener.accept(name, ValueCondition.INTACT);
+            listener.accept(name, BlobCondition.INTACT);
         }
         return known;
     }

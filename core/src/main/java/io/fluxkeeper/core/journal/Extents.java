@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.journal;
 
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -55,7 +55,7 @@ final class Extents {
     }
 
     /** The blob's possible file offsets, newest first. A Multi-Paxos slot may have been written with several values. */
-    List<Long> offsetsOf(ValueName name) {
+    List<Long> offsetsOf(BlobRef name) {
         if (name.zxid() < lowest() || name.zxid() > highest()) {
             return List.of();
         }
@@ -69,10 +69,10 @@ final class Extents {
     }
 
     /** The indexes in {@code sorted} of the blobs that this file may contain. */
-    BitSet among(List<ValueName> sorted) {
+    BitSet among(List<BlobRef> sorted) {
         BitSet found = new BitSet();
         for (int i = 0; i < count; i++) {
-            int next = -1 - Collections.binarySearch(sorted, new ValueName(zxid(i), at(i), 0, 0)); // no blob is empty
+            int next = -1 - Collections.binarySearch(sorted, new BlobRef(zxid(i), at(i), 0, 0)); // no blob is empty
             for (; next < sorted.size() && beginsIn(i, sorted.get(next)); next++) {
                 if (covers(i, sorted.get(next))) {
                     found.set(next);
@@ -82,11 +82,11 @@ final class Extents {
         return found;
     }
 
-    private boolean beginsIn(int i, ValueName name) {
+    private boolean beginsIn(int i, BlobRef name) {
         return name.zxid() == zxid(i) && name.at() >= at(i) && name.at() - at(i) < length(i);
     }
 
-    private boolean covers(int i, ValueName name) {
+    private boolean covers(int i, BlobRef name) {
         return beginsIn(i, name) && name.length() <= length(i) - (name.at() - at(i));
     }
 

@@ -6,8 +6,8 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.tree.Change;
-import io.fluxkeeper.core.value.ValueCache;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobCache;
+import io.fluxkeeper.core.value.BlobRef;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -34,9 +34,9 @@ final class BlobLoader implements ReplicaProcessor {
 
     private final ReplicaContext context;
     private final Consumer<ReplicaEffect> out;
-    private final ValueCache cache;
-    private final ValueCache.Source forClients;
-    private final ValueCache.Source forPeers;
+    private final BlobCache cache;
+    private final BlobCache.Source forClients;
+    private final BlobCache.Source forPeers;
     private final HeldEffects connections;
     private final HeldEffects subscriptions;
 
@@ -49,7 +49,7 @@ final class BlobLoader implements ReplicaProcessor {
     BlobLoader(ReplicaContext context, Consumer<ReplicaEffect> out) {
         this.context = context;
         this.out = out;
-        cache = new ValueCache(
+        cache = new BlobCache(
                 context.config.bounds().valueCacheBytes(),
                 (number, name, into) -> out.accept(new ReplicaEffect.ReadBlob(number, name, into)));
         forClients = cache.forClients();
@@ -81,7 +81,7 @@ final class BlobLoader implements ReplicaProcessor {
 
     void applied(List<Change> changes) {
         for (int i = 0; i < changes.size(); i++) {
-            ValueName name = changes.get(i).blobRef();
+            BlobRef name = changes.get(i).blobRef();
             byte[] data = changes.get(i).data();
             if (name != null && data != null) {
                 cache.written(name, data);
@@ -90,7 +90,7 @@ final class BlobLoader implements ReplicaProcessor {
     }
 
     boolean hasRoom() {
-        return cache.bytesUnderWay() < IN_FLIGHT_BYTES_MAX;
+        return cache.bytesInFlight() < IN_FLIGHT_BYTES_MAX;
     }
 
     /** Sends an effect that was just built for a connection, once its blobs are loaded. */

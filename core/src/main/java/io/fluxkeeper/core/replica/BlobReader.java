@@ -3,8 +3,8 @@ package io.fluxkeeper.core.replica;
 import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
-import io.fluxkeeper.core.value.ValueCondition;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobCondition;
+import io.fluxkeeper.core.value.BlobRef;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
@@ -60,12 +60,12 @@ public final class BlobReader {
         if (first == null) {
             return false;
         }
-        ValueName name = first.read.name();
-        if (awaitsRepair && values.damage().conditionOf(name) == ValueCondition.DAMAGED) {
+        BlobRef name = first.read.name();
+        if (awaitsRepair && values.damage().conditionOf(name) == BlobCondition.DAMAGED) {
             return false;
         }
         boolean whole = values.read(name, first.read.into()) == BlobFiles.Found.WHOLE;
-        awaitsRepair = !whole && values.damage().unreadable(name) == ValueCondition.DAMAGED;
+        awaitsRepair = !whole && values.damage().unreadable(name) == BlobCondition.DAMAGED;
         if (awaitsRepair) {
             return false;
         }
@@ -79,7 +79,7 @@ public final class BlobReader {
     }
 
     /** Reads a blob for another peer; null if there is no intact local copy. A damaged copy is queued for repair. */
-    public byte @Nullable [] readForPeer(ValueName name) throws IOException {
+    public byte @Nullable [] readForPeer(BlobRef name) throws IOException {
         if (!values.shouldHave(name)) {
             return null;
         }
@@ -87,7 +87,7 @@ public final class BlobReader {
         if (values.read(name, value) == BlobFiles.Found.WHOLE) {
             return value;
         }
-        if (values.damage().conditionOf(name) == ValueCondition.INTACT) {
+        if (values.damage().conditionOf(name) == BlobCondition.INTACT) {
             values.damage().unreadable(name);
         }
         return null;

@@ -7,8 +7,8 @@ import io.fluxkeeper.core.consensus.JointConfig;
 import io.fluxkeeper.core.consensus.Quorum;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.tree.ZnodeDataSource;
-import io.fluxkeeper.core.value.ValueCondition;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobCondition;
+import io.fluxkeeper.core.value.BlobRef;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,12 +38,12 @@ final class BlobRepair implements ReplicaProcessor {
     static final int RETRY_MILLIS = 30_000;
 
     /** @param unasked the blobs not yet requested from this source; some may have been repaired since */
-    private record Source(long link, ArrayDeque<ValueName> unasked) {}
+    private record Source(long link, ArrayDeque<BlobRef> unasked) {}
 
     private final ReplicaContext context;
     private final Consumer<ReplicaEffect> effects;
-    private final Set<ValueName> damaged = new TreeSet<>();
-    private final Set<ValueName> lost = new TreeSet<>();
+    private final Set<BlobRef> damaged = new TreeSet<>();
+    private final Set<BlobRef> lost = new TreeSet<>();
 
     /** The connected peers that support blob repair. */
     private final Map<PeerId, Source> sources = new TreeMap<>();
@@ -77,10 +77,10 @@ final class BlobRepair implements ReplicaProcessor {
         }
     }
 
-    void checked(ValueName name, ValueCondition condition) {
+    void checked(BlobRef name, BlobCondition condition) {
         boolean wasDamaged = damaged.remove(name);
         boolean wasLost = lost.remove(name);
-        if (condition == ValueCondition.LOST) {
+        if (condition == BlobCondition.LOST) {
             lost.add(name);
             context.state.tree().values().markLost(name);
             if (!wasDamaged && !wasLost) {
@@ -89,7 +89,7 @@ final class BlobRepair implements ReplicaProcessor {
             return;
         }
         context.state.tree().values().restore(name);
-        if (condition == ValueCondition.DAMAGED) {
+        if (condition == BlobCondition.DAMAGED) {
             damaged.add(name);
             sources.values().forEach(source -> source.unasked.addFirst(name)); // a read may be waiting for it
         }
@@ -120,7 +120,7 @@ final class BlobRepair implements ReplicaProcessor {
             return;
         }
         for (Map.Entry<PeerId, Source> source : sources.entrySet()) {
-            List<ValueName> names = nextBatch(source.getValue().unasked);
+            List<BlobRef> names = nextBatch(source.getValue().unasked);
             if (!names.isEmpty()) {
                 fetching = true;
                 effects.accept(new ReplicaEffect.FetchBlobs(source.getKey(), source.getValue().link, names));
@@ -132,11 +132,11 @@ final class BlobRepair implements ReplicaProcessor {
         }
     }
 
-    private List<ValueName> nextBatch(ArrayDeque<ValueName> unasked) {
-        Set<ValueName> batch = new TreeSet<>();
+    private List<BlobRef> nextBatch(ArrayDeque<BlobRef> unasked) {
+        Set<BlobRef> batch = new TreeSet<>();
         long bytes = 0;
         while (!unasked.isEmpty() && batch.size() < FETCH_VALUES_MAX && bytes < FETCH_BYTES_MAX) {
-            ValueName name = unasked.remove();
+            BlobRef name = unasked.remove();
             if ((damaged.contains(name) || lost.contains(name)) && batch.add(name)) {
                 bytes += name.length();
             }
@@ -160,7 +160,7 @@ final class BlobRepair implements ReplicaProcessor {
      * Declares the damaged blobs lost. The host reports each blob's final condition, since it may have been repaired.
      */
     private void declareLost() {
-        Set<ValueName> names = new TreeSet<>(damaged);
+        Set<BlobRef> names = new TreeSet<>(damaged);
         lost.addAll(names);
         damaged.clear();
         effects.accept(new ReplicaEffect.DeclareBlobsLost(names, ZnodeDataSource.describe(context.state.tree(), names)));

@@ -15,7 +15,7 @@ import io.fluxkeeper.core.store.UnsupportedStateVersionException;
 import io.fluxkeeper.core.store.StateDirectory;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.tree.ZnodeTree;
-import io.fluxkeeper.core.value.ValueCondition;
+import io.fluxkeeper.core.value.BlobCondition;
 import io.fluxkeeper.core.valuestore.NamedValues;
 import io.fluxkeeper.core.valuestore.ValueCheck;
 import java.io.IOException;
@@ -97,7 +97,7 @@ public final class DirectoryCheck {
     private void values(NamedValues named, ZnodeTree tree) throws IOException {
         try (BlobFiles values = BlobFiles.open(files, JournalSettings.DEFAULT)) {
             ValueCheck check = ValueCheck.of(values, named, tree);
-            long givenUp = values.damage().count(ValueCondition.LOST);
+            long givenUp = values.damage().count(BlobCondition.LOST);
             String read = named.sorted().size() + " large values"
                     + (givenUp == 0 ? "" : ", of which " + givenUp + " were given up earlier");
             results.add(new Result("values", check.isPassed(), check.isPassed() ? read : check.inWords()));

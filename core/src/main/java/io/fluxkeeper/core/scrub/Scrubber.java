@@ -9,7 +9,7 @@ import io.fluxkeeper.core.state.StateDigest;
 import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateStore;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.valuestore.NamedValues;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -122,7 +122,7 @@ public final class Scrubber {
             if (!applied.equals(Zxid.ZERO) && digest.value() != pin.meta().digest()) {
                 throw new DamagedStateException("its rows do not match its digest");
             }
-            List<ValueName> needed = named.sorted();
+            List<BlobRef> needed = named.sorted();
             stateDamaged = false;
             values.damage()
                     .retain(name -> name.zxid() > applied.value() || Collections.binarySearch(needed, name) >= 0);
@@ -140,7 +140,7 @@ public final class Scrubber {
             stateDamaged = true;
         }
 
-        private void end(List<ValueName> needed) {
+        private void end(List<BlobRef> needed) {
             if (pin != null) {
                 pin.close();
             }
@@ -153,9 +153,9 @@ public final class Scrubber {
      * skipped.
      */
     private final class Values implements Phase {
-        private final Iterator<ValueName> names;
+        private final Iterator<BlobRef> names;
 
-        Values(Iterator<ValueName> names) {
+        Values(Iterator<BlobRef> names) {
             this.names = names;
         }
 
@@ -163,7 +163,7 @@ public final class Scrubber {
         public long step(StateStore inUse) throws IOException {
             long bytes = 0;
             while (bytes < STEP_BYTES && names.hasNext()) {
-                ValueName name = names.next();
+                BlobRef name = names.next();
                 BlobFiles.Found found = values.read(name, new byte[name.length()]);
                 if (found == BlobFiles.Found.WHOLE) {
                     values.damage().repaired(name); // any earlier read error was transient

@@ -16,7 +16,7 @@ import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.watch.ChangeLog;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
@@ -154,7 +154,7 @@ final class StateLoader implements StateMachine.Loader {
             case CHANGES -> digest += Objects.requireNonNull(changes).restore(key, value, StateRows::hashOfChanges);
             case VALUES -> {
                 if (value.length == 0) {
-                    tree.values().markLost(ValueName.ofKey(key));
+                    tree.values().markLost(BlobRef.ofKey(key));
                 }
             }
         }

@@ -28,7 +28,7 @@ import io.fluxkeeper.core.tree.Quotas;
 import io.fluxkeeper.core.tree.EffectiveIdentities;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.watch.ChangeLog;
 import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Acl;
@@ -135,7 +135,7 @@ public final class StateMachine {
         if (payload.length == 0) {
             return execution(zxid, payload).nothing();
         }
-        boolean large = payload.length > ValueName.LENGTH_MIN && leavesValuesInJournal();
+        boolean large = payload.length > BlobRef.LENGTH_MIN && leavesValuesInJournal();
         EntryBlobs values = large ? new EntryBlobs(zxid) : null;
         Transaction transaction;
         try {

@@ -1,7 +1,7 @@
 package io.fluxkeeper.core.tree;
 
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -31,7 +31,7 @@ public record Change(
         byte @Nullable [] data,
         @Nullable List<Acl> acl,
         @Nullable List<Acl> otherAcl,
-        @Nullable ValueName blobRef) {
+        @Nullable BlobRef blobRef) {
     public Change with(boolean isLast, byte @Nullable [] newData) {
         return new Change(zxid, ordinal, isLast, type, path, stat, newData, acl, otherAcl, blobRef);
     }

@@ -2,7 +2,7 @@ package io.fluxkeeper.core.tree;
 
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import java.util.IdentityHashMap;
 import java.util.function.ObjIntConsumer;
 
@@ -20,7 +20,7 @@ public final class EntryBlobs implements ObjIntConsumer<byte[]> {
 
     @Override
     public void accept(byte[] decoded, int at) {
-        if (decoded.length >= ValueName.LENGTH_MIN) {
+        if (decoded.length >= BlobRef.LENGTH_MIN) {
             offsets.put(decoded, at);
         }
     }
@@ -28,10 +28,10 @@ public final class EntryBlobs implements ObjIntConsumer<byte[]> {
     /** Replaces the data that this entry wrote to the znode with a blob reference, if the data qualifies as a blob. */
     Znode withBlobRef(String path, Znode znode) {
         byte[] data = znode.data();
-        if (data == null || data.length < ValueName.LENGTH_MIN || path.startsWith(SYSTEM_PREFIX)) {
+        if (data == null || data.length < BlobRef.LENGTH_MIN || path.startsWith(SYSTEM_PREFIX)) {
             return znode;
         }
         int at = Invariant.present(offsets.get(data), "the data of %s was not decoded from this log entry", path);
-        return znode.withBlobRef(ValueName.of(zxid, at, data));
+        return znode.withBlobRef(BlobRef.of(zxid, at, data));
     }
 }

@@ -2,7 +2,7 @@ package io.fluxkeeper.core.tree;
 
 import io.fluxkeeper.core.binary.ArrayHeap;
 import io.fluxkeeper.core.protocol.Operation;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateOption;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
     /** The heap that data of this size takes in the tree. */
     public static long dataBytes(byte @Nullable [] data, boolean valuesInJournal) {
         int length = data == null ? 0 : data.length;
-        return valuesInJournal && length >= ValueName.LENGTH_MIN ? ZnodeHeap.BLOB_REF_BYTES : ArrayHeap.bytes(length);
+        return valuesInJournal && length >= BlobRef.LENGTH_MIN ? ZnodeHeap.BLOB_REF_BYTES : ArrayHeap.bytes(length);
     }
 
     public TreeGrowth add(List<Operation> operations) {

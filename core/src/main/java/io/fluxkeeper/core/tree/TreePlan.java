@@ -6,7 +6,7 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.CreateOption;
@@ -607,7 +607,7 @@ public final class TreePlan {
             Znode znode,
             byte @Nullable [] written,
             @Nullable List<Acl> parentAcl) {
-        ValueName name = znode.blobRef();
+        BlobRef name = znode.blobRef();
         byte[] data = name == null ? znode.data() : written;
         changes.add(new Change(zxid, changes.size(), false, type, path, stat, data, znode.acl(), parentAcl, name));
     }

@@ -7,7 +7,7 @@ import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.binary.UnknownFormatException;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.AclCodec;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -32,7 +32,7 @@ public final class Znode {
     /** The owner value that marks a container, as in ZooKeeper. No session has this id. */
     private static final long CONTAINER = Long.MIN_VALUE;
 
-    /** Either the data bytes or the {@link ValueName} of a blob. One field serves both, to keep znodes small. */
+    /** Either the data bytes or the {@link BlobRef} of a blob. One field serves both, to keep znodes small. */
     private final @Nullable Object data;
 
     /** Cached so that replacing the znode does not have to touch its data array. */
@@ -79,7 +79,7 @@ public final class Znode {
             long ephemeralOwner) {
         this.data = data;
         this.dataLength =
-                data instanceof byte[] bytes ? bytes.length : data instanceof ValueName name ? name.length() : 0;
+                data instanceof byte[] bytes ? bytes.length : data instanceof BlobRef name ? name.length() : 0;
         this.acl = PackedAcl.forStorage(acl);
         this.czxid = czxid;
         this.mzxid = mzxid;
@@ -167,7 +167,7 @@ public final class Znode {
     }
 
     /** Returns a copy that holds a blob reference instead of the data. */
-    Znode withBlobRef(ValueName name) {
+    Znode withBlobRef(BlobRef name) {
         return withContent(name);
     }
 
@@ -221,20 +221,20 @@ public final class Znode {
 
     /** Returns the data, which must not be a blob (see {@link #blobRef}). {@link ZnodeDataSource} can also read blobs. */
     public byte @Nullable [] data() {
-        if (data instanceof ValueName name) {
+        if (data instanceof BlobRef name) {
             throw new Invariant.Broken(name + " must be read from the journal, not from the heap");
         }
         return (byte[]) data;
     }
 
     /** Returns the blob reference, or null if the data is on the heap. */
-    public @Nullable ValueName blobRef() {
-        return data instanceof ValueName name ? name : null;
+    public @Nullable BlobRef blobRef() {
+        return data instanceof BlobRef name ? name : null;
     }
 
     /** The size of the data, or of its blob reference, on the heap and in the stored row. */
     public int heldBytes() {
-        return dataLength >= ValueName.LENGTH_MIN && blobRef() != null ? ValueName.BYTES : dataLength;
+        return dataLength >= BlobRef.LENGTH_MIN && blobRef() != null ? BlobRef.BYTES : dataLength;
     }
 
     /** The length of the data; 0 if the data is null. */
@@ -324,8 +324,8 @@ public final class Znode {
             out.writeLong(Math.abs(ephemeralOwner));
         }
         AclCodec.writeAcl(out, acl);
-        if (data instanceof ValueName name) {
-            name.writeTo(out.writeInt(ValueName.MARK));
+        if (data instanceof BlobRef name) {
+            name.writeTo(out.writeInt(BlobRef.MARK));
         } else {
             out.writeBytes((byte[]) data);
         }
@@ -351,7 +351,7 @@ public final class Znode {
             long storedOwner = format == CONTAINER_FORMAT ? CONTAINER : in.readNonNegative("an owner");
             long owner = format == TTL_FORMAT ? -storedOwner : storedOwner;
             List<Acl> acl = AclCodec.readAcl(in);
-            ValueName name = ValueName.readIfMarked(in);
+            BlobRef name = BlobRef.readIfMarked(in);
             Object data = name == null ? in.readNullableBytes() : name;
             in.requireEnd();
             return new Znode(

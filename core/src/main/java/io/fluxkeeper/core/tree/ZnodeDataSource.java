@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.tree;
 
 import io.fluxkeeper.core.protocol.LogSanitizer;
-import io.fluxkeeper.core.value.ValueName;
-import io.fluxkeeper.core.value.ValueSource;
+import io.fluxkeeper.core.value.BlobRef;
+import io.fluxkeeper.core.value.BlobSource;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,43 +14,43 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Supplies znode data for responses, whether it is on the heap or a blob in the journal. A returned array may be filled
- * later: see {@link ValueSource}.
+ * later: see {@link BlobSource}.
  */
 public final class ZnodeDataSource {
     private static final int DESCRIBED_PATHS_MAX = 20;
     private static final int PATH_CHARACTERS_MAX = 200;
 
     /** Blobs that neither this peer nor any reachable peer can read. */
-    private final Set<ValueName> lost = new HashSet<>();
+    private final Set<BlobRef> lost = new HashSet<>();
 
-    private ValueSource source = ValueSource.NONE;
+    private BlobSource source = BlobSource.NONE;
 
-    public void setSource(ValueSource newSource) {
+    public void setSource(BlobSource newSource) {
         source = newSource;
     }
 
-    public void markLost(ValueName name) {
+    public void markLost(BlobRef name) {
         lost.add(name);
     }
 
     /** Marks the blob as readable again. */
-    public void restore(ValueName name) {
+    public void restore(BlobRef name) {
         lost.remove(name);
     }
 
     /** Replaces the set of lost blobs. */
-    public void setLost(Set<ValueName> names) {
+    public void setLost(Set<BlobRef> names) {
         lost.clear();
         lost.addAll(names);
     }
 
     /** Lists the znodes that hold these blobs, for a message to the operator. Visits the whole tree. */
-    public static String describe(ZnodeTree tree, Set<ValueName> names) {
+    public static String describe(ZnodeTree tree, Set<BlobRef> names) {
         List<String> paths = new ArrayList<>();
         int count = 0;
         String root = ZnodePath.ROOT.value();
         for (String path = root; path != null; path = tree.next(root, path, Integer.MAX_VALUE)) {
-            ValueName name = Objects.requireNonNull(tree.get(path)).blobRef();
+            BlobRef name = Objects.requireNonNull(tree.get(path)).blobRef();
             if (name != null && names.contains(name) && ++count <= DESCRIBED_PATHS_MAX) {
                 paths.add(LogSanitizer.sanitize(path, PATH_CHARACTERS_MAX));
             }
@@ -72,7 +72,7 @@ public final class ZnodeDataSource {
 
     /** Returns a range of the znode's data; null if the data is null or lost. */
     public byte @Nullable [] of(Znode znode, int from, int to) {
-        ValueName name = znode.blobRef();
+        BlobRef name = znode.blobRef();
         if (name != null) {
             return lost.contains(name) ? null : source.partOf(name, from, to);
         }
@@ -81,7 +81,7 @@ public final class ZnodeDataSource {
     }
 
     /** Returns the blob's bytes, or null if the blob is lost. */
-    public byte @Nullable [] of(ValueName name) {
+    public byte @Nullable [] of(BlobRef name) {
         return lost.contains(name) ? null : source.bytesOf(name);
     }
 }

@@ -5,7 +5,7 @@ import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateDirectory;
 import io.fluxkeeper.core.store.StateStore;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,7 +29,7 @@ final class Marking implements Closeable {
     private Iterator<StateChunk> chunks;
 
     /** The blobs that the current state references; null until that state has been scanned. */
-    private @Nullable List<ValueName> inUse;
+    private @Nullable List<BlobRef> inUse;
 
     private @Nullable StateStore kept;
 
@@ -78,12 +78,12 @@ final class Marking implements Closeable {
     }
 
     /** The marked blobs, sorted. Call only after the last step. */
-    List<ValueName> needed() {
+    List<BlobRef> needed() {
         return named.sortedSoFar();
     }
 
     /** Whether the current state references the blob, as opposed to only a kept state file. */
-    boolean isInUse(ValueName name) {
+    boolean isInUse(BlobRef name) {
         return Collections.binarySearch(Objects.requireNonNull(inUse), name) >= 0;
     }
 

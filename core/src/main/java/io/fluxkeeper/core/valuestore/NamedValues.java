@@ -5,7 +5,7 @@ import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.store.StateVisitor;
 import io.fluxkeeper.core.tree.Znode;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.watch.ChangeBlock;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects the blob references in rows. */
 public final class NamedValues implements StateVisitor {
-    private final List<ValueName> names = new ArrayList<>();
+    private final List<BlobRef> names = new ArrayList<>();
     private long rowBytes;
 
     /**
@@ -37,7 +37,7 @@ public final class NamedValues implements StateVisitor {
         if (table == StateTable.CHANGES) {
             ChangeBlock.forEachName(row, names::add);
         } else if (table == StateTable.ZNODES) {
-            ValueName name = Znode.decode(row).blobRef();
+            BlobRef name = Znode.decode(row).blobRef();
             if (name != null) {
                 names.add(name);
             }
@@ -50,7 +50,7 @@ public final class NamedValues implements StateVisitor {
     }
 
     /** The distinct references in log order, which mostly matches disk order. Valid until more rows are visited. */
-    public List<ValueName> sorted() throws DamagedStateException {
+    public List<BlobRef> sorted() throws DamagedStateException {
         if (senseless != null) {
             throw new DamagedStateException(senseless);
         }
@@ -58,7 +58,7 @@ public final class NamedValues implements StateVisitor {
     }
 
     /** Like {@link #sorted}, but ignores malformed rows. */
-    public List<ValueName> sortedSoFar() {
+    public List<BlobRef> sortedSoFar() {
         Collections.sort(names);
         int distinct = 0;
         for (int i = 0; i < names.size(); i++) {

@@ -5,7 +5,7 @@ import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.journal.BlobWriter;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStore;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.BitSet;
@@ -42,7 +42,7 @@ final class Sweep implements Closeable {
     private final Marking marking;
     private final BlobWriter writer;
     private final Set<BlobFile> going = new HashSet<>();
-    private List<ValueName> needed = List.of();
+    private List<BlobRef> needed = List.of();
 
     /** The files left to compact; null during the mark phase. */
     private @Nullable Iterator<SweepChoice.Use> chosen;
@@ -101,7 +101,7 @@ final class Sweep implements Closeable {
      *
      * @return false if the blob is damaged; its file then stays until the blob is repaired or no longer needed
      */
-    private boolean save(ValueName name) throws IOException {
+    private boolean save(BlobRef name) throws IOException {
         byte[] bytes = new byte[name.length()];
         BlobFiles.Found elsewhere = values.read(name, bytes, going);
         BlobFiles.Found best = elsewhere == BlobFiles.Found.WHOLE ? elsewhere : values.read(name, bytes);

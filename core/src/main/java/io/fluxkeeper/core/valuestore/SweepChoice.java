@@ -2,7 +2,7 @@ package io.fluxkeeper.core.valuestore;
 
 import io.fluxkeeper.core.journal.BlobFile;
 import io.fluxkeeper.core.journal.BlobFiles;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -43,7 +43,7 @@ final class SweepChoice {
     private SweepChoice() {}
 
     /** @return the files in the order in which to compact them */
-    static List<Use> of(BlobFiles values, Predicate<BlobFile> mayGo, List<ValueName> needed) throws IOException {
+    static List<Use> of(BlobFiles values, Predicate<BlobFile> mayGo, List<BlobRef> needed) throws IOException {
         List<Use> uses = uses(values, needed).stream()
                 .filter(use -> mayGo.test(use.file))
                 .sorted(Comparator.comparingDouble(Use::fullness))
@@ -66,7 +66,7 @@ final class SweepChoice {
         return chosen;
     }
 
-    private static List<Use> uses(BlobFiles values, List<ValueName> needed) {
+    private static List<Use> uses(BlobFiles values, List<BlobRef> needed) {
         List<Use> uses = new ArrayList<>();
         BitSet counted = new BitSet();
         for (BlobFile file : values.all()) {

@@ -1,13 +1,13 @@
 package io.fluxkeeper.core.valuestore;
 
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import java.io.IOException;
 
 /** Copying the state failed because a blob is damaged on this disk and has not been repaired yet. */
 public final class UnreadableValueException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    public UnreadableValueException(ValueName name) {
+    public UnreadableValueException(BlobRef name) {
         super(name + " are damaged on this peer's disk and are being repaired; try again in a moment");
     }
 }

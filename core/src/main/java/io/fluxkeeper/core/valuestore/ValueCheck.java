@@ -4,7 +4,7 @@ import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.journal.BlobWriter;
 import io.fluxkeeper.core.tree.ZnodeDataSource;
 import io.fluxkeeper.core.tree.ZnodeTree;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import java.io.IOException;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -14,7 +14,7 @@ public final class ValueCheck {
 
     private final BlobFiles values;
     private final ZnodeTree tree;
-    private final SortedSet<ValueName> unreadable = new TreeSet<>();
+    private final SortedSet<BlobRef> unreadable = new TreeSet<>();
 
     private ValueCheck(BlobFiles values, ZnodeTree tree) {
         this.values = values;
@@ -25,7 +25,7 @@ public final class ValueCheck {
     public static ValueCheck of(BlobFiles values, NamedValues named, ZnodeTree tree) throws IOException {
         ValueCheck check = new ValueCheck(values, tree);
         byte[] bytes = new byte[0];
-        for (ValueName name : named.sorted()) {
+        for (BlobRef name : named.sorted()) {
             bytes = bytes.length == name.length() ? bytes : new byte[name.length()];
             BlobFiles.Found found = values.read(name, bytes);
             if (found == BlobFiles.Found.LOST) {
@@ -55,7 +55,7 @@ public final class ValueCheck {
     /** Durably marks the unreadable blobs as lost. Everything else stays, including their znodes. */
     public void giveUp() throws IOException {
         try (BlobWriter writer = values.writer()) {
-            for (ValueName name : unreadable) {
+            for (BlobRef name : unreadable) {
                 writer.add(name, new byte[0]);
                 tree.values().markLost(name);
             }

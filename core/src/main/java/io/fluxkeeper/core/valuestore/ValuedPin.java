@@ -5,8 +5,8 @@ import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateTable;
-import io.fluxkeeper.core.value.ValueCondition;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobCondition;
+import io.fluxkeeper.core.value.BlobRef;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -62,10 +62,10 @@ final class ValuedPin implements StateStore.Pin {
         private final NamedValues named = new NamedValues();
 
         /** The blobs still to be read; null until all rows have been read. */
-        private @Nullable Iterator<ValueName> left;
+        private @Nullable Iterator<BlobRef> left;
 
         /** A blob that awaits repair. The copy fails only at its end, so that one attempt finds all the damage. */
-        private @Nullable ValueName damaged;
+        private @Nullable BlobRef damaged;
 
         Chunks(int chunkBytes) {
             this.chunkBytes = chunkBytes;
@@ -98,7 +98,7 @@ final class ValuedPin implements StateStore.Pin {
             }
         }
 
-        private StateChunk nextValues(Iterator<ValueName> names) throws IOException {
+        private StateChunk nextValues(Iterator<BlobRef> names) throws IOException {
             if (damaged != null && !names.hasNext()) {
                 throw new UnreadableValueException(damaged);
             }
@@ -106,10 +106,10 @@ final class ValuedPin implements StateStore.Pin {
             List<byte[]> read = new ArrayList<>();
             long bytes = 0;
             while (bytes < chunkBytes && names.hasNext()) {
-                ValueName name = names.next();
+                BlobRef name = names.next();
                 byte[] value = new byte[name.length()];
                 BlobFiles.Found found = values.read(name, value);
-                if (found == BlobFiles.Found.NOTHING && values.damage().unreadable(name) == ValueCondition.DAMAGED) {
+                if (found == BlobFiles.Found.NOTHING && values.damage().unreadable(name) == BlobCondition.DAMAGED) {
                     damaged = name;
                 }
                 keys.add(name.key());

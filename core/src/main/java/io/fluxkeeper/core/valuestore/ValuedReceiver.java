@@ -6,7 +6,7 @@ import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStores;
 import io.fluxkeeper.core.store.StateTable;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import java.io.IOException;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,7 @@ final class ValuedReceiver implements StateStores.StateReceiver {
     private final NamedValues named = new NamedValues();
 
     /** The blobs still expected; null while rows are arriving. */
-    private @Nullable Iterator<ValueName> expected;
+    private @Nullable Iterator<BlobRef> expected;
 
     ValuedReceiver(StateStores.StateReceiver rows, BlobWriter writer) {
         this.rows = rows;
@@ -45,15 +45,15 @@ final class ValuedReceiver implements StateStores.StateReceiver {
             throw new DamagedStateException("a received chunk of large values is damaged");
         }
         for (byte[] value : chunk.values()) {
-            ValueName name = expected().hasNext() ? expected().next() : null;
-            if (name == null || value.length > 0 && !name.names(value)) {
+            BlobRef name = expected().hasNext() ? expected().next() : null;
+            if (name == null || value.length > 0 && !name.matches(value)) {
                 throw new DamagedStateException("a received large value does not match the state's next reference");
             }
             writer.add(name, value);
         }
     }
 
-    private Iterator<ValueName> expected() throws DamagedStateException {
+    private Iterator<BlobRef> expected() throws DamagedStateException {
         if (expected == null) {
             expected = named.sorted().iterator();
         }

@@ -9,7 +9,7 @@ import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.ChangeType;
 import io.fluxkeeper.core.tree.ZnodeDataSource;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.AclCodec;
 import io.fluxkeeper.core.znode.Stat;
@@ -157,7 +157,7 @@ final class BlockReader {
         BinaryReader in = new BinaryReader(bytes, changeAt + 1, length - changeAt - 1);
         ZnodePath path = new ZnodePath(in.readString());
         Stat stat = type == ChangeType.DELETED ? null : StatCodec.read(in);
-        if (ValueName.readIfMarked(in) == null) {
+        if (BlobRef.readIfMarked(in) == null) {
             in.skip(Math.max(0, in.readInt())); // -1 for null
         }
         List<Acl> acl = AclCodec.readAcl(in);
@@ -168,7 +168,7 @@ final class BlockReader {
     /** The data length of the current change, whether the data is inline or a blob. */
     int dataLength() {
         BinaryReader in = atData();
-        ValueName name = ValueName.readIfMarked(in);
+        BlobRef name = BlobRef.readIfMarked(in);
         return name == null ? Math.max(0, in.readInt()) : name.length();
     }
 
@@ -178,10 +178,10 @@ final class BlockReader {
     }
 
     /** Visits the blob references in all remaining transactions. */
-    void forEachName(Consumer<ValueName> names) {
+    void forEachName(Consumer<BlobRef> names) {
         while (nextTransaction()) {
             while (nextChange()) {
-                ValueName name = ValueName.readIfMarked(atData());
+                BlobRef name = BlobRef.readIfMarked(atData());
                 if (name != null) {
                     names.accept(name);
                 }
@@ -221,7 +221,7 @@ final class BlockReader {
     }
 
     private static byte @Nullable [] data(BinaryReader in, ZnodeDataSource values) {
-        ValueName name = ValueName.readIfMarked(in);
+        BlobRef name = BlobRef.readIfMarked(in);
         return name == null ? in.readNullableBytes() : values.of(name);
     }
 

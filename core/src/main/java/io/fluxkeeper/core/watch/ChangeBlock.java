@@ -5,7 +5,7 @@ import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.ChangeType;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.AclCodec;
 import io.fluxkeeper.core.znode.StatCodec;
 import java.nio.charset.StandardCharsets;
@@ -102,7 +102,7 @@ public final class ChangeBlock {
     }
 
     /** Visits the blob references in a stored block. */
-    public static void forEachName(byte[] stored, Consumer<ValueName> names) {
+    public static void forEachName(byte[] stored, Consumer<BlobRef> names) {
         new BlockReader(stored, stored.length).forEachName(names);
     }
 
@@ -215,11 +215,11 @@ public final class ChangeBlock {
         if (change.stat() != null) {
             StatCodec.write(out, change.stat());
         }
-        ValueName name = change.blobRef();
+        BlobRef name = change.blobRef();
         if (name == null) {
             out.writeBytes(change.data());
         } else {
-            name.writeTo(out.writeInt(ValueName.MARK));
+            name.writeTo(out.writeInt(BlobRef.MARK));
             addNamed(name.length());
         }
         AclCodec.writeAcl(out, change.acl());

@@ -14,7 +14,7 @@ import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.ZnodeTree;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.Stat;
@@ -559,7 +559,7 @@ public final class Watches {
      * null if a cursor has to take over, because the data is too large for an item or cannot be loaded now.
      */
     private @Nullable Change withData(Change change) {
-        ValueName name = change.blobRef();
+        BlobRef name = change.blobRef();
         boolean onDisk = name != null && change.data() == null;
         Stat stat = change.stat();
         if (stat != null && stat.dataLength() > ApiCodec.DATA_BYTES_MAX || onDisk && !output.hasRoomForValues()) {

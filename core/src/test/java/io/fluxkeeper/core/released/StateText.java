@@ -9,7 +9,7 @@ import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.state.PeerRecovery;
 import io.fluxkeeper.core.state.StateMachine;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -89,7 +89,7 @@ public final class StateText {
         }
     }
 
-    private static byte[] read(BlobFiles files, ValueName name) {
+    private static byte[] read(BlobFiles files, BlobRef name) {
         byte[] value = new byte[name.length()];
         try {
             BlobFiles.Found found = files.read(name, value);

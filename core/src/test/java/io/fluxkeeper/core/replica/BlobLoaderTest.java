@@ -13,7 +13,7 @@ import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.watch.Registrations;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
@@ -32,7 +32,7 @@ class BlobLoaderTest {
     void start() throws IOException {
         peer = new SinglePeerOnDisk(new FaultyFiles(), false, SemanticsVersion.known(), 5_000);
         peer.put("/large", FIRST);
-        peer.put("/small", new byte[ValueName.LENGTH_MIN - 1]);
+        peer.put("/small", new byte[BlobRef.LENGTH_MIN - 1]);
         peer.told.clear();
     }
 

@@ -21,8 +21,8 @@ import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
-import io.fluxkeeper.core.value.ValueCondition;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobCondition;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.valuestore.UnreadableValueException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -312,7 +312,7 @@ class BlobsOnDiskTest {
         DamagedBlobs damage = peer.recovered.values().damage();
         StateStore.Pin pin = peer.recovered.store().pin();
         assertThatThrownBy(() -> copyOf(pin)).hasCauseInstanceOf(UnreadableValueException.class);
-        assertThat(damage.count(ValueCondition.DAMAGED))
+        assertThat(damage.count(BlobCondition.DAMAGED))
                 .as("one attempt finds both")
                 .isEqualTo(2);
 
@@ -326,7 +326,7 @@ class BlobsOnDiskTest {
         assertThat(copy.get("/kept-20")).isEqualTo(written.get("/kept-20"));
     }
 
-    private ValueName nameOf(String path) {
+    private BlobRef nameOf(String path) {
         return peer.recovered.state().tree().get(path).blobRef();
     }
 
@@ -342,7 +342,7 @@ class BlobsOnDiskTest {
         peer.clean();
         assertThat(files.list()).containsAll(damaged);
         assertThat(retiredBytes()).isLessThan(before);
-        assertThat(peer.recovered.values().damage().count(ValueCondition.DAMAGED))
+        assertThat(peer.recovered.values().damage().count(BlobCondition.DAMAGED))
                 .isPositive();
     }
 
@@ -350,13 +350,13 @@ class BlobsOnDiskTest {
     void theScrubberFindsDamagedValuesAndForgetsThoseThatAreOverwritten() throws IOException {
         assertThat(scrub()).isEmpty();
         DamagedBlobs damage = peer.recovered.values().damage();
-        assertThat(damage.count(ValueCondition.DAMAGED)).isZero();
+        assertThat(damage.count(BlobCondition.DAMAGED)).isZero();
         flipABitOf("/kept-3");
         scrub();
-        assertThat(damage.conditionOf(nameOf("/kept-3"))).isEqualTo(ValueCondition.DAMAGED);
+        assertThat(damage.conditionOf(nameOf("/kept-3"))).isEqualTo(BlobCondition.DAMAGED);
         overwriteAll();
         scrub();
-        assertThat(damage.count(ValueCondition.DAMAGED)).isZero();
+        assertThat(damage.count(BlobCondition.DAMAGED)).isZero();
     }
 
     private List<String> scrub() throws IOException {

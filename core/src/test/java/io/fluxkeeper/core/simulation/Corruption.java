@@ -10,7 +10,7 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.simulation.check.Model;
 import io.fluxkeeper.core.simulation.check.Violation;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
@@ -103,11 +103,11 @@ final class Corruption {
      * Finds the values stored as blob references. A value written before blobs were enabled also has a copy in its row.
      */
     private void findValues() {
-        List<ValueName> names = simulation.peers().get(0).transfers().namesOfZnodes();
+        List<BlobRef> names = simulation.peers().get(0).transfers().namesOfZnodes();
         Model model = simulation.model();
         for (String path : model.paths()) {
             Model.Node node = model.node(path, model.last());
-            if (node != null && node.data() != null && names.stream().anyMatch(name -> name.names(node.data()))) {
+            if (node != null && node.data() != null && names.stream().anyMatch(name -> name.matches(node.data()))) {
                 values.put(path, node.data());
             }
             if (values.size() == VALUES_MAX) {

@@ -2,7 +2,7 @@ package io.fluxkeeper.core.simulation;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.replica.contract.CheckpointBounds;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 
@@ -28,7 +28,7 @@ final class LargeValues {
         byte[] value = new byte
                 [random.nextInt(4) == 0
                         ? Long.BYTES
-                        : ValueName.LENGTH_MIN - 1 + random.nextInt(3) * random.nextInt(100)];
+                        : BlobRef.LENGTH_MIN - 1 + random.nextInt(3) * random.nextInt(100)];
         random.nextBytes(value);
         return ByteBuffer.wrap(value).putLong(number).array();
     }

@@ -8,7 +8,7 @@ import io.fluxkeeper.core.consensus.Effects;
 import io.fluxkeeper.core.consensus.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.JointConfig;
-import io.fluxkeeper.core.value.ValueSource;
+import io.fluxkeeper.core.value.BlobSource;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -100,7 +100,7 @@ final class ObservedBroadcast implements AtomicBroadcast {
     }
 
     @Override
-    public void leaveLargeEntriesIn(ValueSource journal) {
+    public void leaveLargeEntriesIn(BlobSource journal) {
         observed.leaveLargeEntriesIn(journal);
     }
 

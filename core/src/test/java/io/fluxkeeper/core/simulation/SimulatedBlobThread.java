@@ -7,8 +7,8 @@ import io.fluxkeeper.core.replica.BlobReader;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.simulation.check.Violation;
-import io.fluxkeeper.core.value.ValueCondition;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobCondition;
+import io.fluxkeeper.core.value.BlobRef;
 import java.io.IOException;
 import java.util.SplittableRandom;
 
@@ -38,13 +38,13 @@ final class SimulatedBlobThread {
     }
 
     boolean areIntact() {
-        return values.damage().count(ValueCondition.DAMAGED) + values.damage().count(ValueCondition.LOST) == 0;
+        return values.damage().count(BlobCondition.DAMAGED) + values.damage().count(BlobCondition.LOST) == 0;
     }
 
     private void report(ReplicaInput input) {
         if (input instanceof ReplicaInput.BlobChecked checked) {
             peer.event(checked.name().zxid(), checked::toString);
-            if (checked.condition() != ValueCondition.INTACT
+            if (checked.condition() != BlobCondition.INTACT
                     && !peer.isDamaged()
                     && !simulation.corruption().isUnderWay()) {
                 throw new Violation("values are kept", "%s has a sound disk and reports %s", peer.id, checked);
@@ -88,7 +88,7 @@ final class SimulatedBlobThread {
 
     private void copy(ReplicaEffect.FetchBlobs fetch, BlobReader from) throws IOException {
         try (BlobWriter writer = values.writer()) {
-            for (ValueName name : fetch.names()) {
+            for (BlobRef name : fetch.names()) {
                 byte[] value = from.readForPeer(name);
                 if (value != null) {
                     writer.add(name, value);

@@ -13,7 +13,7 @@ import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
 import io.fluxkeeper.core.store.StateTable;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.valuestore.NamedValues;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -72,7 +72,7 @@ final class SimulatedStoreThread {
     }
 
     /** The blob references of the znodes in the last checkpoint. */
-    List<ValueName> namesOfZnodes() {
+    List<BlobRef> namesOfZnodes() {
         NamedValues named = new NamedValues();
         try {
             store.read(StateTable.ZNODES, "", Integer.MAX_VALUE).forEachRow(named);

@@ -1,7 +1,7 @@
 package io.fluxkeeper.server.loop;
 
 import io.fluxkeeper.core.journal.BlobWriter;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import java.io.IOException;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ValueTasks extends Executor {
     /** Null if this peer has no intact copy. */
-    byte @Nullable [] readForPeer(ValueName name) throws IOException;
+    byte @Nullable [] readForPeer(BlobRef name) throws IOException;
 
     BlobWriter writer();
 }

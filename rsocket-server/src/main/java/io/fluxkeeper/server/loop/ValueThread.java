@@ -6,8 +6,8 @@ import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.journal.BlobWriter;
 import io.fluxkeeper.core.replica.BlobReader;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
-import io.fluxkeeper.core.value.ValueCondition;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobCondition;
+import io.fluxkeeper.core.value.BlobRef;
 import io.micrometer.core.instrument.Timer;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -40,11 +40,11 @@ public final class ValueThread implements ValueTasks, PlainThread.Work {
         meters.gauge(
                 "fluxkeeper.values.damaged",
                 "Large values that are being fetched from other peers",
-                () -> damage.count(ValueCondition.DAMAGED));
+                () -> damage.count(BlobCondition.DAMAGED));
         meters.gauge(
                 "fluxkeeper.values.lost",
                 "Damaged large values that no reachable peer has",
-                () -> damage.count(ValueCondition.LOST));
+                () -> damage.count(BlobCondition.LOST));
         meters.counter(
                 "fluxkeeper.values.repaired",
                 "Damaged large values that were replaced by a copy",
@@ -86,7 +86,7 @@ public final class ValueThread implements ValueTasks, PlainThread.Work {
     }
 
     @Override
-    public byte @Nullable [] readForPeer(ValueName name) throws IOException {
+    public byte @Nullable [] readForPeer(BlobRef name) throws IOException {
         return reader.readForPeer(name);
     }
 

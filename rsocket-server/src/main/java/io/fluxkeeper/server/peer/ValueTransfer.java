@@ -6,7 +6,7 @@ import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.journal.BlobWriter;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.server.loop.Mailbox;
 import io.fluxkeeper.server.loop.ValueTasks;
 import io.rsocket.Payload;
@@ -69,19 +69,19 @@ final class ValueTransfer {
                         0);
     }
 
-    private static List<ValueName> namesIn(BinaryReader request) {
-        List<ValueName> names = new ArrayList<>();
+    private static List<BlobRef> namesIn(BinaryReader request) {
+        List<BlobRef> names = new ArrayList<>();
         while (request.remaining() > 0) {
-            names.add(ValueName.read(request));
+            names.add(BlobRef.read(request));
         }
         return names;
     }
 
-    private static Flux<Payload> parts(ValueName name, byte[] value) {
+    private static Flux<Payload> parts(BlobRef name, byte[] value) {
         int size = ChunkParts.PART_BYTES_MAX;
         return Flux.range(0, (value.length + size - 1) / size).map(part -> {
             int length = Math.min(size, value.length - part * size);
-            BinaryWriter frame = name.writeTo(new BinaryWriter(ValueName.BYTES + length));
+            BinaryWriter frame = name.writeTo(new BinaryWriter(BlobRef.BYTES + length));
             return DefaultPayload.create(
                     frame.writeRaw(value, part * size, length).toByteArray());
         });
@@ -104,12 +104,12 @@ final class ValueTransfer {
                 .subscribe(part -> {}, receiver::end, () -> receiver.end(null)));
     }
 
-    private static Flux<BinaryReader> request(List<ValueName> names, PeerLink link) {
+    private static Flux<BinaryReader> request(List<BlobRef> names, PeerLink link) {
         RSocket requester = link.requester();
         if (requester == null || link.isClosed()) {
             return Flux.empty();
         }
-        BinaryWriter request = new BinaryWriter(names.size() * ValueName.BYTES);
+        BinaryWriter request = new BinaryWriter(names.size() * BlobRef.BYTES);
         names.forEach(name -> name.writeTo(request));
         return requester
                 .requestStream(DefaultPayload.create(request.toByteArray(), MARK))
@@ -131,7 +131,7 @@ final class ValueTransfer {
         }
 
         void accept(BinaryReader part) {
-            ValueName name = ValueName.read(part);
+            BlobRef name = BlobRef.read(part);
             if (!wanted.names().contains(name) || part.remaining() > name.length() - filled) {
                 throw new MalformedBytesException("The peer sent bytes that were not asked for");
             }
@@ -145,8 +145,8 @@ final class ValueTransfer {
             }
         }
 
-        private void store(ValueName name) {
-            if (!name.names(value)) {
+        private void store(BlobRef name) {
+            if (!name.matches(value)) {
                 throw new MalformedBytesException("The checksum of " + name + " is wrong");
             }
             try {

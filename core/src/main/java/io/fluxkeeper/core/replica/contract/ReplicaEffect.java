@@ -10,7 +10,7 @@ import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.store.StateDelta;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.watch.EventBatch;
 import java.util.Collections;
 import java.util.List;
@@ -169,7 +169,7 @@ public sealed interface ReplicaEffect {
      * then report {@code BlobsRead}. If the blob is damaged, wait for its repair. If it is lost, report
      * {@code ReadFailed}.
      */
-    record ReadBlob(long number, ValueName name, byte[] into) implements ReplicaEffect {
+    record ReadBlob(long number, BlobRef name, byte[] into) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
             handler.onReadBlob(this);
@@ -177,7 +177,7 @@ public sealed interface ReplicaEffect {
     }
 
     /** Fetch these blobs from that peer, and make the received ones durable. Always report {@code FetchEnded}. */
-    record FetchBlobs(PeerId from, long link, List<ValueName> names) implements ReplicaEffect {
+    record FetchBlobs(PeerId from, long link, List<BlobRef> names) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
             handler.onFetchBlobs(this);
@@ -189,7 +189,7 @@ public sealed interface ReplicaEffect {
      *
      * @param description names the znodes whose data they are
      */
-    record DeclareBlobsLost(Set<ValueName> names, String description) implements ReplicaEffect {
+    record DeclareBlobsLost(Set<BlobRef> names, String description) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
             handler.onDeclareBlobsLost(this);

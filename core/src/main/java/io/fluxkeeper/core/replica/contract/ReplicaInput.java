@@ -9,8 +9,8 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.StateChunk;
-import io.fluxkeeper.core.value.ValueCondition;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobCondition;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.Identity;
 import java.util.HashMap;
 import java.util.List;
@@ -257,7 +257,7 @@ public sealed interface ReplicaInput {
     }
 
     /** The blob of that {@code ReadBlob} is lost, so its array stays empty. All earlier reads have completed. */
-    record ReadFailed(long number, ValueName name) implements ReplicaInput {
+    record ReadFailed(long number, BlobRef name) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
             handler.onReadFailed(this);
@@ -265,7 +265,7 @@ public sealed interface ReplicaInput {
     }
 
     /** Reports the current condition of a blob on this peer's disk. */
-    record BlobChecked(ValueName name, ValueCondition condition) implements ReplicaInput {
+    record BlobChecked(BlobRef name, BlobCondition condition) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
             handler.onBlobChecked(this);

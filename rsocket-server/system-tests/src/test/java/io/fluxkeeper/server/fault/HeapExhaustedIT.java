@@ -6,7 +6,7 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.server.TestPorts;
 import java.io.IOException;
@@ -32,7 +32,7 @@ class HeapExhaustedIT {
     private static final int LARGE_HEAP_MIB = 256;
 
     /** The largest value that is kept on the heap. */
-    private static final int VALUE_BYTES = ValueName.LENGTH_MIN - 1;
+    private static final int VALUE_BYTES = BlobRef.LENGTH_MIN - 1;
 
     private static final int ZNODES_A_WRITE = 200;
     /** G1 gives each array of this size its own region, and a slightly larger array two regions. */

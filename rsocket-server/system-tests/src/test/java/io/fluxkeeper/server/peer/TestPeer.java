@@ -11,7 +11,7 @@ import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateTable;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.link.HostsFile;
 import io.fluxkeeper.server.loop.PeerMeters;
 import io.fluxkeeper.server.loop.ValueTasks;
@@ -174,7 +174,7 @@ final class TestPeer implements AutoCloseable {
         }
 
         @Override
-        public byte[] readForPeer(ValueName name) {
+        public byte[] readForPeer(BlobRef name) {
             return null;
         }
 

@@ -11,7 +11,7 @@ import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.protocol.Operation;
-import io.fluxkeeper.core.value.ValueName;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.server.EmbeddedEnsemble;
 import io.fluxkeeper.server.config.ConfigKey;
@@ -211,7 +211,7 @@ class OutlastingTest {
     void aFullTree() {
         String filling = root + "-filling";
         user.create(filling, null).block(SOON);
-        byte[] inTheHeap = new byte[ValueName.LENGTH_MIN - 1];
+        byte[] inTheHeap = new byte[BlobRef.LENGTH_MIN - 1];
         for (int batch : new int[] {100, 10, 1}) {
             List<Operation> creates = Collections.nCopies(
                     batch,

@@ -7,16 +7,16 @@ import io.fluxkeeper.core.Invariant;
  * response or message without reading it. The source's owner delays sending until the array is filled.
  */
 @FunctionalInterface
-public interface ValueSource {
+public interface BlobSource {
     /** For a state whose blobs are never read. */
-    ValueSource NONE = (name, from, to) -> {
+    BlobSource NONE = (name, from, to) -> {
         throw new Invariant.Broken("no blob source is set; cannot read " + name);
     };
 
     /** Returns a range of the blob. The caller must not modify the array. */
-    byte[] partOf(ValueName name, int from, int to);
+    byte[] partOf(BlobRef name, int from, int to);
 
-    default byte[] bytesOf(ValueName name) {
+    default byte[] bytesOf(BlobRef name) {
         return partOf(name, 0, name.length());
     }
 }

@@ -9,23 +9,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * An LRU cache of blobs, bounded in bytes. The newest blob is kept whatever its size, since it may be read in parts.
  */
-final class RecentValues {
+final class BlobLru {
     /** The heap overhead per blob: map entry, reference and array header. */
     private static final int CELL_BYTES = 96;
 
-    private final Map<ValueName, byte[]> values = new LinkedHashMap<>(16, 0.75f, true);
+    private final Map<BlobRef, byte[]> values = new LinkedHashMap<>(16, 0.75f, true);
     private final long bytesMax;
     private long bytes;
 
-    RecentValues(long bytesMax) {
+    BlobLru(long bytesMax) {
         this.bytesMax = bytesMax;
     }
 
-    byte @Nullable [] get(ValueName name) {
+    byte @Nullable [] get(BlobRef name) {
         return values.get(name);
     }
 
-    void put(ValueName name, byte[] value) {
+    void put(BlobRef name, byte[] value) {
         if (values.put(name, value) == null) {
             bytes += heapOf(value);
         }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param checksum CRC32C and CRC32 combined, because either CRC alone is the same for all values that end with their
  *     own CRC
  */
-public record ValueName(long zxid, int at, int length, long checksum) implements Comparable<ValueName> {
+public record BlobRef(long zxid, int at, int length, long checksum) implements Comparable<BlobRef> {
     /** Shorter values stay in the heap: a reference would save little, and each read would cost a system call. */
     public static final int LENGTH_MIN = 512;
 
@@ -28,12 +28,12 @@ public record ValueName(long zxid, int at, int length, long checksum) implements
     /** The encoded size of a reference, without {@link #MARK}. */
     public static final int BYTES = 24;
 
-    public static ValueName of(Zxid zxid, int at, byte[] value) {
-        return new ValueName(zxid.value(), at, value.length, checksumOf(value));
+    public static BlobRef of(Zxid zxid, int at, byte[] value) {
+        return new BlobRef(zxid.value(), at, value.length, checksumOf(value));
     }
 
     /** Whether the value matches this reference's length and checksum. */
-    public boolean names(byte[] value) {
+    public boolean matches(byte[] value) {
         return value.length == length && checksumOf(value) == checksum;
     }
 
@@ -50,8 +50,8 @@ public record ValueName(long zxid, int at, int length, long checksum) implements
     }
 
     /** @throws MalformedBytesException if the bytes are not a valid reference */
-    public static ValueName read(BinaryReader in) {
-        ValueName name = new ValueName(in.readNonNegative("a zxid"), in.readInt(), in.readInt(), in.readLong());
+    public static BlobRef read(BinaryReader in) {
+        BlobRef name = new BlobRef(in.readNonNegative("a zxid"), in.readInt(), in.readInt(), in.readLong());
         if (name.at < 0 || name.length < LENGTH_MIN) {
             throw new MalformedBytesException("invalid blob reference: " + name.length + " bytes at offset " + name.at);
         }
@@ -59,7 +59,7 @@ public record ValueName(long zxid, int at, int length, long checksum) implements
     }
 
     /** Reads a reference from a data field. If the field holds inline data, returns null and consumes nothing. */
-    public static @Nullable ValueName readIfMarked(BinaryReader in) {
+    public static @Nullable BlobRef readIfMarked(BinaryReader in) {
         return in.skipInt(MARK) ? read(in) : null;
     }
 
@@ -69,7 +69,7 @@ public record ValueName(long zxid, int at, int length, long checksum) implements
     }
 
     /** @throws MalformedBytesException if the string is not a result of {@link #key} */
-    public static ValueName ofKey(String key) {
+    public static BlobRef ofKey(String key) {
         if (key.length() != 2 * BYTES || !key.chars().allMatch(HexFormat::isHexDigit)) {
             throw new MalformedBytesException("a blob key must have " + 2 * BYTES + " hexadecimal digits");
         }
@@ -78,7 +78,7 @@ public record ValueName(long zxid, int at, int length, long checksum) implements
 
     /** Sorts in log order. */
     @Override
-    public int compareTo(ValueName other) {
+    public int compareTo(BlobRef other) {
         int order = Long.compare(zxid, other.zxid);
         order = order != 0 ? order : Integer.compare(at, other.at);
         order = order != 0 ? order : Integer.compare(length, other.length);

@@ -1,7 +1,7 @@
 package io.fluxkeeper.core.value;
 
 /** The condition of a blob on one peer's disk. */
-public enum ValueCondition {
+public enum BlobCondition {
     /** Readable, or no longer needed. */
     INTACT,
     /** Unreadable. Other peers are being asked for it, and reads wait. */
