@@ -9,7 +9,7 @@ import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.value.BlobRef;
-import io.fluxkeeper.core.valuestore.NamedValues;
+import io.fluxkeeper.core.valuestore.BlobRefCollector;
 import io.fluxkeeper.core.znode.MemberList;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ final class MemberListFilter implements BackupReader.ChunkConsumer {
     private static final String PARENT = StateTable.ZNODES.storedKey("/zookeeper");
 
     private final @Nullable Znode list;
-    private final NamedValues named = new NamedValues();
+    private final BlobRefCollector named = new BlobRefCollector();
     private final BackupReader.ChunkConsumer next;
     private final StateDigest digest = new StateDigest();
 

@@ -16,8 +16,8 @@ import io.fluxkeeper.core.store.StateDirectory;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.value.BlobCondition;
-import io.fluxkeeper.core.valuestore.NamedValues;
-import io.fluxkeeper.core.valuestore.ValueCheck;
+import io.fluxkeeper.core.valuestore.BlobRefCollector;
+import io.fluxkeeper.core.valuestore.BlobCheck;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +71,7 @@ public final class DirectoryCheck {
                 return;
             }
             StateMachine.Loader loader = StateMachine.loader(EnsembleSettings.DEFAULT);
-            NamedValues named = new NamedValues();
+            BlobRefCollector named = new BlobRefCollector();
             store.load((table, key, row) -> {
                 loader.accept(table, key, row);
                 named.accept(table, key, row);
@@ -94,13 +94,13 @@ public final class DirectoryCheck {
         return new Result("state", !gap, gap ? detail + ", but the journal begins only at " + journal.base() : detail);
     }
 
-    private void values(NamedValues named, ZnodeTree tree) throws IOException {
+    private void values(BlobRefCollector named, ZnodeTree tree) throws IOException {
         try (BlobFiles values = BlobFiles.open(files, JournalSettings.DEFAULT)) {
-            ValueCheck check = ValueCheck.of(values, named, tree);
+            BlobCheck check = BlobCheck.of(values, named, tree);
             long givenUp = values.damage().count(BlobCondition.LOST);
             String read = named.sorted().size() + " large values"
                     + (givenUp == 0 ? "" : ", of which " + givenUp + " were given up earlier");
-            results.add(new Result("values", check.isPassed(), check.isPassed() ? read : check.inWords()));
+            results.add(new Result("values", check.isPassed(), check.isPassed() ? read : check.describe()));
         }
     }
 }

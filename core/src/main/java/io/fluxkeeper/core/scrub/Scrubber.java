@@ -10,7 +10,7 @@ import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.value.BlobRef;
-import io.fluxkeeper.core.valuestore.NamedValues;
+import io.fluxkeeper.core.valuestore.BlobRefCollector;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collections;
@@ -82,7 +82,7 @@ public final class Scrubber {
 
     private final class Rows implements Phase {
         private final StateStore store;
-        private final NamedValues named = new NamedValues();
+        private final BlobRefCollector named = new BlobRefCollector();
         private final StateDigest digest = new StateDigest();
         private StateStore.@Nullable Pin pin;
         private Iterator<StateChunk> chunks = Collections.emptyIterator();

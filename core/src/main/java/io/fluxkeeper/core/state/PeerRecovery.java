@@ -27,7 +27,7 @@ import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateDirectory;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
-import io.fluxkeeper.core.valuestore.ValuedStores;
+import io.fluxkeeper.core.valuestore.BlobStateStores;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Set;
@@ -251,7 +251,7 @@ public final class PeerRecovery {
     private Recovered finish(Options options, Closeable lock) throws IOException {
         PersistedMembership memory = begin(options);
 
-        ValuedStores valued = new ValuedStores(stores, values);
+        BlobStateStores valued = new BlobStateStores(stores, values);
         StateStore opened = valued.with(selection.select());
         StateMachine state = selection.state();
         refuseDamagedRestore();

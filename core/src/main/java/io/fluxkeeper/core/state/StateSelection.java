@@ -19,8 +19,8 @@ import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateDirectory;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStore;
-import io.fluxkeeper.core.valuestore.NamedValues;
-import io.fluxkeeper.core.valuestore.ValueCheck;
+import io.fluxkeeper.core.valuestore.BlobRefCollector;
+import io.fluxkeeper.core.valuestore.BlobCheck;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +47,7 @@ final class StateSelection {
     private @Nullable StateStore store;
     private StateMachine state;
     /** The blob references in the most recently loaded rows. */
-    private NamedValues named = new NamedValues();
+    private BlobRefCollector named = new BlobRefCollector();
     /** False once a problem is found that other peers' copies of rows and entries cannot fix. */
     private boolean repairable = true;
     /** Whether this startup has discarded the history. */
@@ -186,7 +186,7 @@ final class StateSelection {
      * @throws DataDirectoryException if the state is intact but was written by a newer release
      */
     private StateMachine read(StateStore opened) throws IOException {
-        named = new NamedValues();
+        named = new BlobRefCollector();
         if (opened.meta().applied().equals(Zxid.ZERO)) {
             return emptyStateMachine();
         }
@@ -205,17 +205,17 @@ final class StateSelection {
 
     /** Verifies the loaded state's blobs. In an ensemble, a peer with unreadable blobs keeps its state and its vote. */
     private void checkValues() throws IOException {
-        ValueCheck check = ValueCheck.of(values, named, state.tree());
+        BlobCheck check = BlobCheck.of(values, named, state.tree());
         if (check.isPassed()) {
             return;
         }
         if (journal.isAlone()) {
-            journal.loseVote(check.inWords()); // refuses to start unless the loss is accepted
+            journal.loseVote(check.describe()); // refuses to start unless the loss is accepted
         } else {
-            journal.note(check.inWords() + ": fetching them from the other peers.");
+            journal.note(check.describe() + ": fetching them from the other peers.");
         }
         if (journal.isAlone() && acceptLoss) {
-            check.giveUp();
+            check.declareLost();
         } else {
             check.requestRepair();
         }

@@ -23,7 +23,7 @@ import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
 import io.fluxkeeper.core.value.BlobCondition;
 import io.fluxkeeper.core.value.BlobRef;
-import io.fluxkeeper.core.valuestore.UnreadableValueException;
+import io.fluxkeeper.core.valuestore.UnreadableBlobException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -311,7 +311,7 @@ class BlobsOnDiskTest {
         flipABitOf("/kept-20");
         DamagedBlobs damage = peer.recovered.values().damage();
         StateStore.Pin pin = peer.recovered.store().pin();
-        assertThatThrownBy(() -> copyOf(pin)).hasCauseInstanceOf(UnreadableValueException.class);
+        assertThatThrownBy(() -> copyOf(pin)).hasCauseInstanceOf(UnreadableBlobException.class);
         assertThat(damage.count(BlobCondition.DAMAGED))
                 .as("one attempt finds both")
                 .isEqualTo(2);

@@ -14,7 +14,7 @@ import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.value.BlobRef;
-import io.fluxkeeper.core.valuestore.NamedValues;
+import io.fluxkeeper.core.valuestore.BlobRefCollector;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
@@ -73,7 +73,7 @@ final class SimulatedStoreThread {
 
     /** The blob references of the znodes in the last checkpoint. */
     List<BlobRef> namesOfZnodes() {
-        NamedValues named = new NamedValues();
+        BlobRefCollector named = new BlobRefCollector();
         try {
             store.read(StateTable.ZNODES, "", Integer.MAX_VALUE).forEachRow(named);
         } catch (IOException e) {

@@ -17,7 +17,7 @@ import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.store.VersionedStateFiles;
-import io.fluxkeeper.core.valuestore.UnreadableValueException;
+import io.fluxkeeper.core.valuestore.UnreadableBlobException;
 import io.fluxkeeper.server.loop.Mailbox;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -124,7 +124,7 @@ final class PeerStorage {
     void readValue(ReplicaEffect.ReadBlob asked) {
         now(() -> {
             if (values.read(asked.name(), asked.into()) != BlobFiles.Found.WHOLE) {
-                throw new UnreadableValueException(asked.name());
+                throw new UnreadableBlobException(asked.name());
             }
         });
         mailbox.internal(new ReplicaInput.BlobsRead(asked.number()));

@@ -18,7 +18,7 @@ final class BlobMutants {
                     Mutant.of(
                             "the cleaner forgets the values of the change log",
                             LOST,
-                            "valuestore/NamedValues",
+                            "valuestore/BlobRefCollector",
                             "ChangeBlock.forEachName(row, names::add);",
                             ""),
                     Mutant.of(
@@ -36,7 +36,7 @@ final class BlobMutants {
                     Mutant.of(
                             "a start does not read the values",
                             LOST + ", " + HEALS,
-                            "valuestore/ValueCheck",
+                            "valuestore/BlobCheck",
                             "check.unreadable.add(name);",
                             ""),
                     Mutant.of(

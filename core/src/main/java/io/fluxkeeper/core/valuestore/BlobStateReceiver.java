@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
  * Receives a snapshot: its rows, then exactly the blobs they reference. The blobs are made durable before the state
  * file gets its final name.
  */
-final class ValuedReceiver implements StateStores.StateReceiver {
+final class BlobStateReceiver implements StateStores.StateReceiver {
     private final StateStores.StateReceiver rows;
     private final BlobWriter writer;
-    private final NamedValues named = new NamedValues();
+    private final BlobRefCollector named = new BlobRefCollector();
 
     /** The blobs still expected; null while rows are arriving. */
     private @Nullable Iterator<BlobRef> expected;
 
-    ValuedReceiver(StateStores.StateReceiver rows, BlobWriter writer) {
+    BlobStateReceiver(StateStores.StateReceiver rows, BlobWriter writer) {
         this.rows = rows;
         this.writer = writer;
     }

@@ -16,14 +16,14 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /** A pinned checkpoint: its rows, followed by the blobs they reference. Compaction keeps those blobs meanwhile. */
-final class ValuedPin implements StateStore.Pin {
+final class BlobStatePin implements StateStore.Pin {
     private final StateStore.Pin rows;
     private final BlobFiles values;
 
     private final long hold;
     private boolean released;
 
-    ValuedPin(StateStore.Pin rows, BlobFiles values) {
+    BlobStatePin(StateStore.Pin rows, BlobFiles values) {
         this.rows = rows;
         this.values = values;
 
@@ -59,7 +59,7 @@ final class ValuedPin implements StateStore.Pin {
     private final class Chunks implements Iterator<StateChunk> {
         private final int chunkBytes;
         private final Iterator<StateChunk> ofRows;
-        private final NamedValues named = new NamedValues();
+        private final BlobRefCollector named = new BlobRefCollector();
 
         /** The blobs still to be read; null until all rows have been read. */
         private @Nullable Iterator<BlobRef> left;
@@ -100,7 +100,7 @@ final class ValuedPin implements StateStore.Pin {
 
         private StateChunk nextValues(Iterator<BlobRef> names) throws IOException {
             if (damaged != null && !names.hasNext()) {
-                throw new UnreadableValueException(damaged);
+                throw new UnreadableBlobException(damaged);
             }
             List<String> keys = new ArrayList<>();
             List<byte[]> read = new ArrayList<>();

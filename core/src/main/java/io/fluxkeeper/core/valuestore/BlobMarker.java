@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  * The mark phase of blob compaction. Scans rows one chunk at a time for the blobs referenced by the latest checkpoint
  * and by state files kept for the operator.
  */
-final class Marking implements Closeable {
+final class BlobMarker implements Closeable {
     private static final int CHUNK_BYTES = 256 << 10;
 
     private final StateDirectory states;
     private final Iterator<String> keptFiles;
-    private final NamedValues named = new NamedValues();
+    private final BlobRefCollector named = new BlobRefCollector();
     private StateStore.Pin pin;
     private Iterator<StateChunk> chunks;
 
@@ -33,7 +33,7 @@ final class Marking implements Closeable {
 
     private @Nullable StateStore kept;
 
-    Marking(StateStore store, StateDirectory states) throws IOException {
+    BlobMarker(StateStore store, StateDirectory states) throws IOException {
         this.states = states;
         this.keptFiles = states.kept().iterator();
         this.pin = store.pin();
@@ -43,15 +43,15 @@ final class Marking implements Closeable {
     /** @return whether more steps remain */
     boolean step() throws IOException {
         try {
-            return readOn();
+            return readNextChunk();
         } catch (UncheckedIOException unreadable) {
-            return passOver(Objects.requireNonNull(unreadable.getCause()));
+            return skipUnreadable(Objects.requireNonNull(unreadable.getCause()));
         } catch (DamagedStateException | DataDirectoryException unreadable) {
-            return passOver(unreadable);
+            return skipUnreadable(unreadable);
         }
     }
 
-    private boolean readOn() throws IOException {
+    private boolean readNextChunk() throws IOException {
         if (chunks.hasNext()) {
             chunks.next().forEachRow(named);
             return true;
@@ -69,7 +69,7 @@ final class Marking implements Closeable {
     }
 
     /** Skips the rest of a kept state file, which may be damaged. The blobs in its readable rows stay marked. */
-    private boolean passOver(IOException unreadable) throws IOException {
+    private boolean skipUnreadable(IOException unreadable) throws IOException {
         if (inUse == null) {
             throw unreadable;
         }

@@ -13,14 +13,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the blob references in rows. */
-public final class NamedValues implements StateVisitor {
+public final class BlobRefCollector implements StateVisitor {
     private final List<BlobRef> names = new ArrayList<>();
     private long rowBytes;
 
     /**
      * Describes the first malformed row. Thrown only later, so that the state loader can report its better error first.
      */
-    private @Nullable String senseless;
+    private @Nullable String firstError;
 
     @Override
     public void accept(StateTable table, String key, byte[] row) {
@@ -28,8 +28,8 @@ public final class NamedValues implements StateVisitor {
         try {
             collect(table, row);
         } catch (MalformedBytesException | IndexOutOfBoundsException e) {
-            senseless =
-                    senseless != null ? senseless : "row " + table.keyOf(key) + " of " + table + ": " + e.getMessage();
+            firstError =
+                    firstError != null ? firstError : "row " + table.keyOf(key) + " of " + table + ": " + e.getMessage();
         }
     }
 
@@ -51,8 +51,8 @@ public final class NamedValues implements StateVisitor {
 
     /** The distinct references in log order, which mostly matches disk order. Valid until more rows are visited. */
     public List<BlobRef> sorted() throws DamagedStateException {
-        if (senseless != null) {
-            throw new DamagedStateException(senseless);
+        if (firstError != null) {
+            throw new DamagedStateException(firstError);
         }
         return sortedSoFar();
     }

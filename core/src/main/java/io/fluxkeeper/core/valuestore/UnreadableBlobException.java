@@ -4,10 +4,10 @@ import io.fluxkeeper.core.value.BlobRef;
 import java.io.IOException;
 
 /** Copying the state failed because a blob is damaged on this disk and has not been repaired yet. */
-public final class UnreadableValueException extends IOException {
+public final class UnreadableBlobException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    public UnreadableValueException(BlobRef name) {
+    public UnreadableBlobException(BlobRef name) {
         super(name + " are damaged on this peer's disk and are being repaired; try again in a moment");
     }
 }

@@ -10,20 +10,20 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /** Verifies at startup that every blob referenced by a state is readable. Keeps none of them in memory. */
-public final class ValueCheck {
+public final class BlobCheck {
 
     private final BlobFiles values;
     private final ZnodeTree tree;
     private final SortedSet<BlobRef> unreadable = new TreeSet<>();
 
-    private ValueCheck(BlobFiles values, ZnodeTree tree) {
+    private BlobCheck(BlobFiles values, ZnodeTree tree) {
         this.values = values;
         this.tree = tree;
     }
 
     /** @param tree the tree loaded from the same rows; blobs that were declared lost earlier are marked in it */
-    public static ValueCheck of(BlobFiles values, NamedValues named, ZnodeTree tree) throws IOException {
-        ValueCheck check = new ValueCheck(values, tree);
+    public static BlobCheck of(BlobFiles values, BlobRefCollector named, ZnodeTree tree) throws IOException {
+        BlobCheck check = new BlobCheck(values, tree);
         byte[] bytes = new byte[0];
         for (BlobRef name : named.sorted()) {
             bytes = bytes.length == name.length() ? bytes : new byte[name.length()];
@@ -43,7 +43,7 @@ public final class ValueCheck {
     }
 
     /** Describes the damage, as a clause without a full stop. */
-    public String inWords() {
+    public String describe() {
         return "Data files are damaged or incomplete: they lack " + ZnodeDataSource.describe(tree, unreadable);
     }
 
@@ -53,7 +53,7 @@ public final class ValueCheck {
     }
 
     /** Durably marks the unreadable blobs as lost. Everything else stays, including their znodes. */
-    public void giveUp() throws IOException {
+    public void declareLost() throws IOException {
         try (BlobWriter writer = values.writer()) {
             for (BlobRef name : unreadable) {
                 writer.add(name, new byte[0]);

@@ -13,12 +13,12 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** Combines state files with their blobs in {@link BlobFiles}, so that callers see complete states. */
-public final class ValuedStores implements StateStores {
+public final class BlobStateStores implements StateStores {
     final StateDirectory states;
     final BlobFiles values;
     private volatile boolean healing;
 
-    public ValuedStores(StateDirectory states, BlobFiles values) {
+    public BlobStateStores(StateDirectory states, BlobFiles values) {
         this.states = states;
         this.values = values;
     }
@@ -36,17 +36,17 @@ public final class ValuedStores implements StateStores {
 
     /** Wraps an open store so that it includes its blobs. */
     public StateStore with(StateStore rows) {
-        return new ValuedStore(rows, this);
+        return new BlobStateStore(rows, this);
     }
 
     /** Whether marking can find every live blob: no snapshot is about to be installed, and no state is damaged. */
-    boolean areSettled() throws IOException {
+    boolean canCompact() throws IOException {
         return !healing && states.names().size() == 1 && !states.hasDamaged();
     }
 
     @Override
     public StateReceiver receive() throws IOException {
-        return new ValuedReceiver(states.receive(), values.writer());
+        return new BlobStateReceiver(states.receive(), values.writer());
     }
 
     @Override

@@ -14,23 +14,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The current state store together with its blobs. Decides when to run blob compaction. */
-final class ValuedStore implements StateStore {
+final class BlobStateStore implements StateStore {
     /** Compaction is due only after this many files' worth of data has been retired since the last round. */
     private static final int NEW_FILES_MIN = 4;
 
     /** That data must also be this multiple of the rows last scanned, so that marking is cheap relative to writing. */
-    private static final int NEW_BYTES_A_ROW_BYTE = 8;
+    private static final int NEW_BYTES_PER_ROW_BYTE = 8;
 
     private final StateStore rows;
-    private final ValuedStores stores;
+    private final BlobStateStores stores;
     private final BlobFiles values;
-    private final List<ValuedPin> pins = new ArrayList<>();
+    private final List<BlobStatePin> pins = new ArrayList<>();
 
-    private @Nullable Sweep sweep;
+    private @Nullable BlobCompaction sweep;
     private long sweepAtBytes;
     private boolean folded;
 
-    ValuedStore(StateStore rows, ValuedStores stores) {
+    BlobStateStore(StateStore rows, BlobStateStores stores) {
         this.rows = rows;
         this.stores = stores;
         this.values = stores.values;
@@ -39,20 +39,20 @@ final class ValuedStore implements StateStore {
     @Override
     public boolean reclaimStep(boolean anyway) throws IOException {
 
-        Sweep running = sweep;
+        BlobCompaction running = sweep;
         if (running == null) {
-            sweep = isSweepDue(anyway) ? new Sweep(rows, stores, this::commitAgain) : null;
+            sweep = isSweepDue(anyway) ? new BlobCompaction(rows, stores, this::commitAgain) : null;
         } else if (!running.step()) {
             sweep = null;
             running.close();
             sweepAtBytes = values.retiredBytes()
-                    + Math.max(NEW_FILES_MIN * values.fileBytes(), NEW_BYTES_A_ROW_BYTE * running.rowBytes());
+                    + Math.max(NEW_FILES_MIN * values.fileBytes(), NEW_BYTES_PER_ROW_BYTE * running.rowBytes());
         }
         return sweep != null;
     }
 
     private boolean isSweepDue(boolean anyway) throws IOException {
-        return !values.retired().isEmpty() && (anyway || values.retiredBytes() >= sweepAtBytes) && stores.areSettled();
+        return !values.retired().isEmpty() && (anyway || values.retiredBytes() >= sweepAtBytes) && stores.canCompact();
     }
 
     /** Commits a new checkpoint even if nothing has changed. */
@@ -78,8 +78,8 @@ final class ValuedStore implements StateStore {
 
     @Override
     public Pin pin() throws IOException {
-        ValuedPin pin = new ValuedPin(rows.pin(), values);
-        pins.removeIf(ValuedPin::isReleased);
+        BlobStatePin pin = new BlobStatePin(rows.pin(), values);
+        pins.removeIf(BlobStatePin::isReleased);
         pins.add(pin);
         return pin;
     }
@@ -107,9 +107,9 @@ final class ValuedStore implements StateStore {
     @Override
     public void close() throws IOException {
         try (rows;
-                Sweep givenUp = sweep) {
+                BlobCompaction givenUp = sweep) {
             sweep = null;
-            pins.forEach(ValuedPin::release);
+            pins.forEach(BlobStatePin::release);
         }
     }
 

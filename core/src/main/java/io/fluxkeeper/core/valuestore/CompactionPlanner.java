@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /** Chooses the files to compact: all files without live blobs, then the sparsest while too much space is wasted. */
-final class SweepChoice {
+final class CompactionPlanner {
     /** The space of this many files may be wasted, however little live data there is. */
     private static final int SLACK_FILES = 8;
 
     /** The waste allowed per live byte on top of that, so that a compacted file is at most one third full. */
-    private static final int WASTE_A_BYTE = 2;
+    private static final int WASTE_PER_LIVE_BYTE = 2;
 
     /** Waste is also capped at the free disk space divided by this number. */
     private static final int FREE_SHARE = 4;
@@ -40,12 +40,12 @@ final class SweepChoice {
         }
     }
 
-    private SweepChoice() {}
+    private CompactionPlanner() {}
 
     /** @return the files in the order in which to compact them */
-    static List<Use> of(BlobFiles values, Predicate<BlobFile> mayGo, List<BlobRef> needed) throws IOException {
+    static List<Use> of(BlobFiles values, Predicate<BlobFile> deletable, List<BlobRef> needed) throws IOException {
         List<Use> uses = uses(values, needed).stream()
-                .filter(use -> mayGo.test(use.file))
+                .filter(use -> deletable.test(use.file))
                 .sorted(Comparator.comparingDouble(Use::fullness))
                 .toList();
         long neededBytes = uses.stream().mapToLong(Use::needed).sum();
@@ -54,7 +54,7 @@ final class SweepChoice {
         boolean scarce = free < SCARCE_FILES * values.fileBytes();
         double fullMax = scarce ? SCARCE_FULL_MAX : FULL_MAX;
         long wasteMax = Math.min(
-                SLACK_FILES * values.fileBytes() + WASTE_A_BYTE * neededBytes,
+                SLACK_FILES * values.fileBytes() + WASTE_PER_LIVE_BYTE * neededBytes,
                 free / (scarce ? SCARCE_FREE_SHARE : FREE_SHARE));
         List<Use> chosen = new ArrayList<>();
         for (Use use : uses) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * retired from the journal when the round began. Earlier states are read only by readers that hold their blobs, and by
  * a startup that finds the latest checkpoint damaged.
  */
-final class Sweep implements Closeable {
+final class BlobCompaction implements Closeable {
     /** Blobs are copied only while the free disk space is at least this multiple of their size. */
     private static final int ROOM_TO_MOVE = 2;
 
@@ -38,30 +38,30 @@ final class Sweep implements Closeable {
     private final BlobFiles values;
     private final Commit commit;
     private final StateMeta marked;
-    private final Predicate<BlobFile> mayGo;
-    private final Marking marking;
+    private final Predicate<BlobFile> deletable;
+    private final BlobMarker marking;
     private final BlobWriter writer;
-    private final Set<BlobFile> going = new HashSet<>();
+    private final Set<BlobFile> toDelete = new HashSet<>();
     private List<BlobRef> needed = List.of();
 
     /** The files left to compact; null during the mark phase. */
-    private @Nullable Iterator<SweepChoice.Use> chosen;
+    private @Nullable Iterator<CompactionPlanner.Use> chosen;
 
-    Sweep(StateStore store, ValuedStores stores, Commit commit) throws IOException {
+    BlobCompaction(StateStore store, BlobStateStores stores, Commit commit) throws IOException {
         this.store = store;
         this.values = stores.values;
         this.commit = commit;
         this.marked = store.meta();
         Set<BlobFile> retired = new HashSet<>(values.retired());
-        this.mayGo = values.holds().neededByCurrentReaders().negate().and(retired::contains);
-        this.marking = new Marking(store, stores.states);
+        this.deletable = values.holds().neededByCurrentReaders().negate().and(retired::contains);
+        this.marking = new BlobMarker(store, stores.states);
         this.writer = values.writer();
     }
 
     /** @return whether more steps remain */
     boolean step() throws IOException {
         if (chosen != null) {
-            empty(chosen.next());
+            compact(chosen.next());
         } else if (!marking.step()) {
             choose();
         }
@@ -70,17 +70,17 @@ final class Sweep implements Closeable {
 
     private void choose() throws IOException {
         needed = marking.needed();
-        List<SweepChoice.Use> uses = SweepChoice.of(values, mayGo, needed);
-        uses.forEach(use -> going.add(use.file()));
+        List<CompactionPlanner.Use> uses = CompactionPlanner.of(values, deletable, needed);
+        uses.forEach(use -> toDelete.add(use.file()));
         chosen = uses.iterator();
         if (!uses.isEmpty() && store.meta().equals(marked)) {
             commit.run(); // otherwise startup could fall back to a checkpoint older than the marked one
         }
     }
 
-    private void empty(SweepChoice.Use use) throws IOException {
+    private void compact(CompactionPlanner.Use use) throws IOException {
         if (use.needed() > 0 && values.freeBytes() < ROOM_TO_MOVE * use.needed()) {
-            going.remove(use.file());
+            toDelete.remove(use.file());
             return;
         }
         BitSet here = use.file().mayHave(needed);
@@ -92,7 +92,7 @@ final class Sweep implements Closeable {
         if (saved) {
             values.delete(use.file());
         } else {
-            going.remove(use.file());
+            toDelete.remove(use.file());
         }
     }
 
@@ -103,7 +103,7 @@ final class Sweep implements Closeable {
      */
     private boolean save(BlobRef name) throws IOException {
         byte[] bytes = new byte[name.length()];
-        BlobFiles.Found elsewhere = values.read(name, bytes, going);
+        BlobFiles.Found elsewhere = values.read(name, bytes, toDelete);
         BlobFiles.Found best = elsewhere == BlobFiles.Found.WHOLE ? elsewhere : values.read(name, bytes);
         if (best != elsewhere) {
             writer.add(name, best == BlobFiles.Found.WHOLE ? bytes : new byte[0]);
