@@ -15,7 +15,7 @@ import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.EffectiveIdentities;
 import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.core.watch.PendingEvents;
-import io.fluxkeeper.core.watch.Registrations;
+import io.fluxkeeper.core.watch.ZooKeeperWatches;
 import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
@@ -43,7 +43,7 @@ final class FifoProcessor implements ReplicaProcessor, FifoRequest.Handler<Queue
     private final RequestDispatcher dispatcher;
     private final ResponseBudget responseBudget;
     private final Function<List<Identity>, ServerReply> status;
-    private final Registrations registrations;
+    private final ZooKeeperWatches registrations;
     private final PendingEvents events;
     private final WatchBudget watchBudget;
     private final FifoReadProcessor answers;
@@ -66,7 +66,7 @@ final class FifoProcessor implements ReplicaProcessor, FifoRequest.Handler<Queue
         this.status = status;
         this.watchBudget = watchBudget;
         this.events = new PendingEvents(eventOutput);
-        this.registrations = new Registrations(events, new EventAccess(), watchBudget);
+        this.registrations = new ZooKeeperWatches(events, new EventAccess(), watchBudget);
         this.answers = new FifoReadProcessor(context, registrations, watchBudget);
     }
 
@@ -82,7 +82,7 @@ final class FifoProcessor implements ReplicaProcessor, FifoRequest.Handler<Queue
     }
 
     /** Checks ACLs for the receivers of events. */
-    private final class EventAccess implements Registrations.Readers {
+    private final class EventAccess implements ZooKeeperWatches.ReadAuthorizer {
         @Override
         public boolean mayRead(long connection, String path, List<Acl> acl) {
             List<Identity> identities = identitiesOf(connection);

@@ -9,7 +9,7 @@ import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.state.ReadAllowance;
 import io.fluxkeeper.core.tree.Znode;
-import io.fluxkeeper.core.watch.Registrations;
+import io.fluxkeeper.core.watch.ZooKeeperWatches;
 import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -27,10 +27,10 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
     private static final int REPLY_BYTES_MAX = 16 << 20;
 
     private final ReplicaContext context;
-    private final Registrations registrations;
+    private final ZooKeeperWatches registrations;
     private final WatchBudget watchBudget;
 
-    FifoReadProcessor(ReplicaContext context, Registrations registrations, WatchBudget watchBudget) {
+    FifoReadProcessor(ReplicaContext context, ZooKeeperWatches registrations, WatchBudget watchBudget) {
         this.watchBudget = watchBudget;
         this.context = context;
         this.registrations = registrations;
@@ -47,7 +47,7 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
         int bytesMax = request.request() instanceof ClientRequest.GetData ? FifoRequest.BYTES_MAX : REPLY_BYTES_MAX;
         ServerReply reply = context.state.read(request.request(), bytesMax, queue.identities);
         boolean absent = reply instanceof ServerReply.Existence existence && existence.stat() == null;
-        Registrations.Subject watched = request.watched();
+        ZooKeeperWatches.WatchKind watched = request.watched();
         if (watched == null || reply instanceof Refused || absent && !request.watchAbsent()) {
             return reply;
         }

@@ -555,7 +555,7 @@ public final class Replica {
         }
 
         private void readEnded(long number) {
-            values.filled(number).forEach(watches::valuesSent);
+            values.filled(number).forEach(watches::blobsSent);
             gate.filled(number);
             responseBudget.resume();
         }
@@ -750,17 +750,17 @@ public final class Replica {
         }
 
         @Override
-        public boolean holdsBack(long subscription) {
+        public boolean isWaitingForBlobs(long subscription) {
             return values.holdsBack(subscription);
         }
 
         @Override
-        public boolean hasRoomForValues() {
+        public boolean canLoadBlobs() {
             return values.hasRoom();
         }
 
         @Override
-        public void holdAllForValues() {
+        public void holdOutputForBlobs() {
             values.holdAll();
         }
 
@@ -775,7 +775,7 @@ public final class Replica {
         }
 
         @Override
-        public void askHowFar() {
+        public void requestCommitPoint() {
             reads.whenSynced(watches::committed);
         }
 

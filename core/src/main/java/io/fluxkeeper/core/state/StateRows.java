@@ -88,7 +88,7 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
     StateDelta takeFullBlocks(StateMeta flushed) {
         Zxid last = flushed.applied();
         for (FullBlock each : full) {
-            last = each.block.goAhead();
+            last = each.block.markStoredAhead();
         }
         return new StateDelta(flushed.applied(), flushed.chain(), flushed.digest(), takeFull(), 0, last);
     }
@@ -216,7 +216,7 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
     }
 
     @Override
-    public void blockLeft(ChangeBlock block) {
+    public void blockEvicted(ChangeBlock block) {
         remove(StateTable.CHANGES, block.key(), block.hash());
     }
 

@@ -35,7 +35,7 @@ public final class BlobRefCollector implements StateVisitor {
 
     private void collect(StateTable table, byte[] row) {
         if (table == StateTable.CHANGES) {
-            ChangeBlock.forEachName(row, names::add);
+            ChangeBlock.forEachBlobRef(row, names::add);
         } else if (table == StateTable.ZNODES) {
             BlobRef name = Znode.decode(row).blobRef();
             if (name != null) {

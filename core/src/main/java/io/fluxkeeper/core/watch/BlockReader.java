@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class BlockReader {
     private static final ChangeType[] TYPES = ChangeType.values();
 
-    /** A flag in the change count: the transaction's header includes its {@link History} hash. */
+    /** A flag in the change count: the transaction's header includes its {@link HistoryHash} hash. */
     static final int WITH_HISTORY = 1 << 31;
 
     /** A zxid and a change count. */
@@ -67,9 +67,9 @@ final class BlockReader {
         int at = nextTransactionAt + 4;
         nextTransactionAt = at + intAt(nextTransactionAt);
         zxid = longAt(at);
-        int said = intAt(at + 8);
-        count = said & ~WITH_HISTORY;
-        withHistory = count != said;
+        int countAndFlag = intAt(at + 8);
+        count = countAndFlag & ~WITH_HISTORY;
+        withHistory = count != countAndFlag;
         firstChangeAt = at + TRANSACTION_HEAD_BYTES + (withHistory ? HISTORY_BYTES : 0);
         nextChangeAt = firstChangeAt;
         ordinal = -1;
@@ -122,9 +122,9 @@ final class BlockReader {
 
     /** Reads and validates a transaction's change count, and skips the history hash if there is one. */
     static int checkedCount(BinaryReader in) {
-        int said = in.readInt();
-        int count = said & ~WITH_HISTORY;
-        if (count != said) {
+        int countAndFlag = in.readInt();
+        int count = countAndFlag & ~WITH_HISTORY;
+        if (count != countAndFlag) {
             in.skip(HISTORY_BYTES);
         }
         if (count == 0 || count > in.remaining()) {
@@ -178,7 +178,7 @@ final class BlockReader {
     }
 
     /** Visits the blob references in all remaining transactions. */
-    void forEachName(Consumer<BlobRef> names) {
+    void forEachBlobRef(Consumer<BlobRef> names) {
         while (nextTransaction()) {
             while (nextChange()) {
                 BlobRef name = BlobRef.readIfMarked(atData());
@@ -199,7 +199,7 @@ final class BlockReader {
     WatchItem.Changed item(
             int at,
             EventType seenAs,
-            int itsOrdinal,
+            int changeOrdinal,
             boolean last,
             boolean withStat,
             @Nullable ZnodeDataSource values,
@@ -208,16 +208,16 @@ final class BlockReader {
         ChangeType type = TYPES[in.readByte()];
         ZnodePath path = new ZnodePath(in.readString());
         Stat stat = type == ChangeType.DELETED ? null : StatCodec.read(in);
-        boolean isThere = seenAs != EventType.DELETED;
+        boolean exists = seenAs != EventType.DELETED;
         return new WatchItem.Changed(
                 new Zxid(zxid),
-                itsOrdinal,
+                changeOrdinal,
                 last,
                 seenAs,
                 path,
-                withStat && isThere ? stat : null,
-                values != null && isThere ? data(in, values) : null,
-                History.told(history));
+                withStat && exists ? stat : null,
+                values != null && exists ? data(in, values) : null,
+                HistoryHash.toWire(history));
     }
 
     private static byte @Nullable [] data(BinaryReader in, ZnodeDataSource values) {
@@ -225,7 +225,7 @@ final class BlockReader {
         return name == null ? in.readNullableBytes() : values.of(name);
     }
 
-    /** Returns the history hash after the current transaction (see {@link History#after}), without advancing. */
+    /** Returns the history hash after the current transaction (see {@link HistoryHash#after}), without advancing. */
     int history(int before) {
         if (withHistory) {
             return intAt(firstChangeAt - HISTORY_BYTES);
@@ -236,15 +236,15 @@ final class BlockReader {
             int change = at + 4;
             int pathLength = intAt(change + 1);
             if (TYPES[bytes[change]] != ChangeType.DELETED) {
-                return History.after(before, zxid, longAt(change + 5 + pathLength + MTIME_AT));
+                return HistoryHash.after(before, zxid, longAt(change + 5 + pathLength + MTIME_AT));
             }
-            deleted = 31 * deleted + PathFilter.hashOf(bytes, change + 5, pathLength);
+            deleted = 31 * deleted + PathBloomFilter.hashOf(bytes, change + 5, pathLength);
             at = change + intAt(at);
         }
-        return History.after(before, zxid, deleted);
+        return HistoryHash.after(before, zxid, deleted);
     }
 
-    /** Returns the {@link History} hash at the position. The reader must be at the start of the block. */
+    /** Returns the {@link HistoryHash} hash at the position. The reader must be at the start of the block. */
     int historyUpTo(ChangePosition position, int before) {
         int history = before;
         while (nextTransaction() && !position.precedes(new Zxid(zxid), 0)) {

@@ -36,15 +36,15 @@ final class CatchUp {
         /** An item is ready, but the subscriber has no demand left. */
         AWAITS_DEMAND,
         /** An item is ready, but the {@link SendBudget} has no room. */
-        AWAITS_ROOM,
+        AWAITS_BUDGET,
         /** The cursor is up to date. */
         CAUGHT_UP,
         /** The next block has to be loaded from the store. */
-        AT_OLD_BLOCK,
+        AWAITS_BLOCK,
         /** This peer's state is older than what the client has already seen. */
         AHEAD_OF_STATE,
         /** The client's position belongs to a different history. */
-        OF_ANOTHER_HISTORY
+        HISTORY_MISMATCH
     }
 
     private final ChangeLog log;
@@ -54,7 +54,7 @@ final class CatchUp {
     private final Subscription subscription;
     private final Zxid applied;
     private final List<WatchItem> items = new ArrayList<>();
-    private final List<ZnodePath> onTrial = new ArrayList<>(0);
+    private final List<ZnodePath> dryRunDenials = new ArrayList<>(0);
     private final int visitsMax;
     private int visits;
     private int bytes;
@@ -92,8 +92,8 @@ final class CatchUp {
     }
 
     /** The znodes whose ACLs would hide some of the items if ACLs were enforced. */
-    List<ZnodePath> onTrial() {
-        return onTrial;
+    List<ZnodePath> dryRunDenials() {
+        return dryRunDenials;
     }
 
     /** The znode whose oversized data ends the stream after these items, or null. */
@@ -107,12 +107,12 @@ final class CatchUp {
 
     /** Produces items until the cursor is up to date, has to wait, or has used up its share of work. */
     End run() {
-        if (!subscription.proven) {
-            End doubt = prove();
-            if (doubt != null) {
-                return doubt;
+        if (!subscription.historyVerified) {
+            End failure = verifyHistory();
+            if (failure != null) {
+                return failure;
             }
-            subscription.proven = true;
+            subscription.historyVerified = true;
         }
         if (!subscription.resetDue && !log.reachesBackTo(subscription.position)) {
             subscription.resetDue = true;
@@ -127,27 +127,27 @@ final class CatchUp {
             subscription.started = true;
             items.add(new WatchItem.Started(subscription.position.zxid(), subscription.position.history()));
         }
-        while (hasShareLeft()) {
-            ChangeBlock block = log.blockBehind(subscription.position);
-            if (block != null && block.isOfNoConcernTo(subscription.interest)) {
+        while (hasWorkBudget()) {
+            ChangeBlock block = log.blockAfter(subscription.position);
+            if (block != null && block.canBeSkippedFor(subscription.interest)) {
                 visits++;
                 subscription.position = ChangePosition.after(block.last());
             } else if (block != null) {
                 byte[] content = pages.bytesFor(subscription, block);
                 if (content == null) {
-                    return End.AT_OLD_BLOCK;
+                    return End.AWAITS_BLOCK;
                 }
-                block.isRead(content);
+                block.beforeRead(content);
                 if (!read(new BlockReader(content, block.length()), block.historyBefore())) {
                     return subscription.resetDue ? End.PAUSED : shortage;
                 }
-            } else if (!subscription.showing) {
+            } else if (!subscription.sendingState) {
                 return End.CAUGHT_UP;
             } else if (isAheadOfState()) {
                 return End.AHEAD_OF_STATE;
-            } else if (!hasRoom()) {
+            } else if (!hasDemand()) {
                 return End.AWAITS_DEMAND;
-            } else if (!show()) {
+            } else if (!sendNextZnode()) {
                 return shortage;
             }
         }
@@ -159,45 +159,45 @@ final class CatchUp {
      *
      * @return null if the cursor may proceed, otherwise the reason to end the turn
      */
-    private @Nullable End prove() {
+    private @Nullable End verifyHistory() {
         if (isAheadOfState()) {
             return End.AHEAD_OF_STATE;
         }
         ChangePosition from = subscription.position;
         Integer claimed = from.history();
         if (claimed != null && log.reachesBackTo(from)) {
-            int happened = log.historyBefore();
+            int actual = log.historyBefore();
             ChangeBlock block = log.blockUpTo(from);
             if (block != null) {
                 byte[] content = pages.bytesFor(subscription, block);
                 if (content == null) {
-                    return End.AT_OLD_BLOCK;
+                    return End.AWAITS_BLOCK;
                 }
-                happened = new BlockReader(content, block.length()).historyUpTo(from, block.historyBefore());
+                actual = new BlockReader(content, block.length()).historyUpTo(from, block.historyBefore());
             }
-            if (happened == History.UNKNOWN) {
+            if (actual == HistoryHash.UNKNOWN) {
                 subscription.resetDue = true; // the log does not reach back far enough to tell
-            } else if (happened != claimed) {
-                return End.OF_ANOTHER_HISTORY;
+            } else if (actual != claimed) {
+                return End.HISTORY_MISMATCH;
             }
         }
-        if (!subscription.goesOn && subscription.notBefore.isAfter(from.zxid())) {
+        if (!subscription.resumed && subscription.notBefore.isAfter(from.zxid())) {
             subscription.position = ChangePosition.after(subscription.notBefore);
         }
         return null;
     }
 
-    private boolean hasRoom() {
+    private boolean hasDemand() {
         return items.size() < subscription.demand;
     }
 
     /** Reserves room for one more item. Returns false if there is no demand or no budget for it. */
     private boolean reserve(long itemBytes) {
-        shortage = hasRoom() ? End.AWAITS_ROOM : End.AWAITS_DEMAND;
-        return hasRoom() && budget.tryReserve(subscription, itemBytes);
+        shortage = hasDemand() ? End.AWAITS_BUDGET : End.AWAITS_DEMAND;
+        return hasDemand() && budget.tryReserve(subscription, itemBytes);
     }
 
-    private boolean hasShareLeft() {
+    private boolean hasWorkBudget() {
         return visits < visitsMax && bytes < TURN_BYTES_MAX;
     }
 
@@ -216,8 +216,8 @@ final class CatchUp {
         }
         subscription.resetDue = false;
         subscription.started = true;
-        subscription.showing = true;
-        shown(null);
+        subscription.sendingState = true;
+        setLastShown(null);
         subscription.position = ChangePosition.after(applied, log.history());
         items.add(new WatchItem.Reset(applied));
         return true;
@@ -234,7 +234,7 @@ final class CatchUp {
             if (block.zxid() < fromZxid || block.zxid() == fromZxid && from.ordinal() >= block.count()) {
                 continue;
             }
-            if (!hasShareLeft()) {
+            if (!hasWorkBudget()) {
                 return true;
             }
             if (!readTransaction(block, block.zxid() == fromZxid ? from.ordinal() : 0, before, history)) {
@@ -262,10 +262,10 @@ final class CatchUp {
             if (subscription.resetDue
                     || !reserve(ItemSize.of(block.pathLength(), subscription.withData ? block.dataLength() : 0))) {
                 subscription.position = new ChangePosition(
-                        new Zxid(block.zxid()), block.ordinal(), History.told(block.ordinal() == 0 ? before : history));
+                        new Zxid(block.zxid()), block.ordinal(), HistoryHash.toWire(block.ordinal() == 0 ? before : history));
                 return false;
             }
-            if (subscription.trial.isLimited()) {
+            if (subscription.dryRunFilter.isLimited()) {
                 dryRun(block.withoutData());
             }
             waitingAt = block.changeAt();
@@ -275,45 +275,45 @@ final class CatchUp {
         if (waitingAs != null) {
             add(block, waitingAt, waitingAs, waitingOrdinal, true, history);
         }
-        subscription.position = ChangePosition.after(new Zxid(block.zxid()), History.told(history));
+        subscription.position = ChangePosition.after(new Zxid(block.zxid()), HistoryHash.toWire(history));
         return true;
     }
 
     private Visibility visibilityOf(BlockReader block) {
-        if (!concerns(block)) {
+        if (!isInScope(block)) {
             return Visibility.HIDDEN;
         }
-        if (!subscription.sight.isLimited()) {
+        if (!subscription.aclFilter.isLimited()) {
             return subscription.filtered(Visibility.of(block.type().event()));
         }
         Change change = block.withoutData();
         PathAcls acls = PathAcls.since(change, tree, log.acls());
-        return subscription.filtered(Visibility.of(change, acls, subscription.sight, subscription.interest));
+        return subscription.filtered(Visibility.of(change, acls, subscription.aclFilter, subscription.interest));
     }
 
     /** Whether the change is in scope. While the state is being sent, changes to znodes not yet sent are skipped. */
-    private boolean concerns(BlockReader change) {
+    private boolean isInScope(BlockReader change) {
         int at = change.pathAt();
         int length = change.pathLength();
-        Interest interest = subscription.interest;
+        WatchFilter interest = subscription.interest;
         if (!interest.covers(change.bytes(), at, length)
                 && !(change.type() == ChangeType.ACL_CHANGED && interest.isTop(change.bytes(), at, length))) {
             return false;
         }
         String shown = subscription.shown;
-        if (!subscription.showing || shown == null) {
-            return !subscription.showing;
+        if (!subscription.sendingState || shown == null) {
+            return !subscription.sendingState;
         }
         if (shownBytes == null) {
             shownBytes = shown.getBytes(StandardCharsets.UTF_8);
         }
-        return Interest.compare(change.bytes(), at, length, shownBytes) <= 0;
+        return WatchFilter.compare(change.bytes(), at, length, shownBytes) <= 0;
     }
 
     private void dryRun(Change change) {
         ZnodePath denied = subscription.deniedInDryRun(change, PathAcls.since(change, tree, log.acls()));
         if (denied != null) {
-            onTrial.add(denied);
+            dryRunDenials.add(denied);
         }
     }
 
@@ -334,33 +334,33 @@ final class CatchUp {
      *
      * @return false if there is no room for the item
      */
-    private boolean show() {
+    private boolean sendNextZnode() {
         visits++;
         subscription.position = ChangePosition.after(applied, log.history());
         String top = subscription.interest.path().value();
-        String next = nextToShow(top);
+        String next = nextZnodeToSend(top);
         Znode znode = next == null ? null : tree.get(next);
         if (next == null || znode == null) {
             if (!reserve(ItemSize.BASE_BYTES)) {
                 return false;
             }
-            subscription.showing = false;
-            shown(null);
+            subscription.sendingState = false;
+            setLastShown(null);
             items.add(new WatchItem.Exact(applied, log.history()));
             return true;
         }
-        if (next.equals(top) && !subscription.interest.includesTop() || !subscription.sight.shows(znode.acl())) {
-            shown(next);
+        if (next.equals(top) && !subscription.interest.includesTop() || !subscription.aclFilter.allows(znode.acl())) {
+            setLastShown(next);
             return true;
         }
         if (!reserve(ItemSize.of(next.length(), subscription.withData ? znode.dataLength() : 0))) {
             return false;
         }
-        shown(next);
+        setLastShown(next);
         byte[] data = subscription.withData ? tree.values().of(znode) : null;
         ZnodePath path = new ZnodePath(next);
-        if (!subscription.trial.shows(znode.acl())) {
-            onTrial.add(path);
+        if (!subscription.dryRunFilter.allows(znode.acl())) {
+            dryRunDenials.add(path);
         }
         add(
                 new WatchItem.Present(applied, path, subscription.withStat ? znode.stat() : null, data, log.history()),
@@ -373,13 +373,13 @@ final class CatchUp {
      * Skips the subtree of any znode that the client may not read. All ancestors of the last znode are checked each
      * time, because a resuming client can claim any path as the last one it received.
      */
-    private @Nullable String nextToShow(String top) {
+    private @Nullable String nextZnodeToSend(String top) {
         String last = subscription.shown;
         if (last == null) {
             return tree.next(top, null, 0);
         }
-        int denied = subscription.sight.isLimited()
-                ? PathAcls.current(tree, last).firstDenied(top.length(), subscription.sight::shows)
+        int denied = subscription.aclFilter.isLimited()
+                ? PathAcls.current(tree, last).firstDenied(top.length(), subscription.aclFilter::allows)
                 : PathAcls.NONE;
         if (denied != PathAcls.NONE) {
             return tree.next(top, last.substring(0, denied), 0);
@@ -388,7 +388,7 @@ final class CatchUp {
         return after.length() < top.length() ? null : tree.next(top, after, subscription.interest.lowestLevel());
     }
 
-    private void shown(@Nullable String path) {
+    private void setLastShown(@Nullable String path) {
         subscription.shown = path;
         shownBytes = null;
     }

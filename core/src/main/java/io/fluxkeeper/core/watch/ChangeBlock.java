@@ -34,7 +34,7 @@ public final class ChangeBlock {
     /** The number of changes in the last transaction. */
     private int lastCount;
 
-    /** The {@link History} hash before the first transaction. */
+    /** The {@link HistoryHash} hash before the first transaction. */
     private final int historyBefore;
 
     private int count;
@@ -42,7 +42,7 @@ public final class ChangeBlock {
     private long hash;
 
     /** The total size of the blobs that this block references. */
-    private long namedBytes;
+    private long blobBytes;
 
     private boolean sealed;
     /** Null once sealed. */
@@ -51,7 +51,7 @@ public final class ChangeBlock {
     private byte @Nullable [] bytes;
 
     /** Built when the block is read a second time, since a single reader gains nothing from it. */
-    private @Nullable PathFilter filter;
+    private @Nullable PathBloomFilter filter;
 
     private boolean wasRead;
 
@@ -62,14 +62,14 @@ public final class ChangeBlock {
      * Creates an empty block.
      *
      * @param previous the preceding transaction in the change log; zero if there is none
-     * @param room the initial buffer
+     * @param buffer the initial buffer
      */
-    ChangeBlock(Zxid first, Zxid previous, int historyBefore, byte[] room) {
+    ChangeBlock(Zxid first, Zxid previous, int historyBefore, byte[] buffer) {
         this.key = keyOf(first);
         this.previous = previous;
         this.historyBefore = historyBefore;
         this.last = first;
-        this.writer = new BinaryWriter(room).writeLong(previous.value());
+        this.writer = new BinaryWriter(buffer).writeLong(previous.value());
         this.length = HEAD_BYTES;
     }
 
@@ -94,16 +94,16 @@ public final class ChangeBlock {
 
     /** The size charged to the change log. It includes referenced blobs, which stay on disk as long as the block. */
     long weight() {
-        return length + namedBytes;
+        return length + blobBytes;
     }
 
-    void addNamed(long more) {
-        namedBytes += more;
+    void addBlobBytes(long more) {
+        blobBytes += more;
     }
 
     /** Visits the blob references in a stored block. */
-    public static void forEachName(byte[] stored, Consumer<BlobRef> names) {
-        new BlockReader(stored, stored.length).forEachName(names);
+    public static void forEachBlobRef(byte[] stored, Consumer<BlobRef> names) {
+        new BlockReader(stored, stored.length).forEachBlobRef(names);
     }
 
     /** Receives the changes of a block. */
@@ -159,7 +159,7 @@ public final class ChangeBlock {
      *
      * @return the last transaction in the block
      */
-    public Zxid goAhead() {
+    public Zxid markStoredAhead() {
         ahead = true;
         return last;
     }
@@ -173,7 +173,7 @@ public final class ChangeBlock {
     }
 
     /** Estimates the encoded size of a transaction. */
-    static int bytesAbout(List<Change> changes) {
+    static int estimateBytes(List<Change> changes) {
         int bytes = 0;
         for (Change change : changes) {
             byte[] data = change.blobRef() == null ? change.data() : null;
@@ -183,7 +183,7 @@ public final class ChangeBlock {
     }
 
     /**
-     * @param history the history hash after this transaction; {@link History#UNKNOWN} to omit it
+     * @param history the history hash after this transaction; {@link HistoryHash#UNKNOWN} to omit it
      * @return the offset of the appended bytes; 0 for the first transaction, whose bytes include the block header
      */
     int append(Zxid zxid, int history, List<Change> changes) {
@@ -194,7 +194,7 @@ public final class ChangeBlock {
         int from = count == 0 ? 0 : length;
         int start = out.size();
         out.writeInt(0).writeLong(zxid.value());
-        if (history == History.UNKNOWN) {
+        if (history == HistoryHash.UNKNOWN) {
             out.writeInt(changes.size());
         } else {
             out.writeInt(changes.size() | BlockReader.WITH_HISTORY).writeInt(history);
@@ -220,7 +220,7 @@ public final class ChangeBlock {
             out.writeBytes(change.data());
         } else {
             name.writeTo(out.writeInt(BlobRef.MARK));
-            addNamed(name.length());
+            addBlobBytes(name.length());
         }
         AclCodec.writeAcl(out, change.acl());
         AclCodec.writeAcl(out, change.otherAcl());
@@ -235,9 +235,9 @@ public final class ChangeBlock {
     }
 
     /** Whether the Bloom filter proves that the block has no change for the subscription. */
-    boolean isOfNoConcernTo(Interest interest) {
-        PathFilter known = filter;
-        return known != null && known.hasAllOf(length) && !known.mayConcern(interest);
+    boolean canBeSkippedFor(WatchFilter interest) {
+        PathBloomFilter known = filter;
+        return known != null && known.coversLength(length) && !known.mayMatch(interest);
     }
 
     /**
@@ -245,9 +245,9 @@ public final class ChangeBlock {
      *
      * @param content the bytes of the block
      */
-    void isRead(byte[] content) {
+    void beforeRead(byte[] content) {
         if (wasRead) {
-            PathFilter known = filter == null ? new PathFilter() : filter;
+            PathBloomFilter known = filter == null ? new PathBloomFilter() : filter;
             known.read(content, length);
             filter = known;
         }
@@ -276,7 +276,7 @@ public final class ChangeBlock {
      *
      * @return the array that held them, or null if they were already evicted
      */
-    byte @Nullable [] forgetBytes() {
+    byte @Nullable [] evictBytes() {
         byte[] held = bytes;
         bytes = null;
         return held;

@@ -66,16 +66,16 @@ public final class ChangeLog {
     /** The last transaction in the log; zero if the log is empty. */
     private Zxid last = Zxid.ZERO;
 
-    /** The {@link History} hash after the last transaction. */
-    private int history = History.BEGINNING;
+    /** The {@link HistoryHash} hash after the last transaction. */
+    private int history = HistoryHash.BEGINNING;
 
     /** The history hash computed from the newest block alone. The next block starts from this value. */
-    private int historyOfBlock = History.BEGINNING;
+    private int historyOfBlock = HistoryHash.BEGINNING;
 
     /** The transaction whose history hash is captured while the log is restored; null if there is none. */
     private @Nullable Zxid mark;
 
-    /** The {@link History} hash at {@link #mark}; null if this log does not contain that transaction. */
+    /** The {@link HistoryHash} hash at {@link #mark}; null if this log does not contain that transaction. */
     private @Nullable Integer historyAtMark;
 
     /** Receives the changes to the log's rows. */
@@ -88,7 +88,7 @@ public final class ChangeLog {
          */
         void blockGrew(ChangeBlock block, int from, long hash);
 
-        void blockLeft(ChangeBlock block);
+        void blockEvicted(ChangeBlock block);
     }
 
     /** Hashes a byte range of a row. */
@@ -117,10 +117,10 @@ public final class ChangeLog {
      * @param znode a znode whose data is not a blob
      */
     public static byte[] firstBlock(Zxid zxid, ZnodePath path, Znode znode) {
-        ChangeBlock block = new ChangeBlock(zxid, new Zxid(zxid.value() - 1), History.UNKNOWN, new byte[64]);
+        ChangeBlock block = new ChangeBlock(zxid, new Zxid(zxid.value() - 1), HistoryHash.UNKNOWN, new byte[64]);
         Change change = new Change(
                 zxid, 0, true, ChangeType.DATA_CHANGED, path, znode.stat(), znode.data(), znode.acl(), null, null);
-        block.append(zxid, History.UNKNOWN, List.of(change));
+        block.append(zxid, HistoryHash.UNKNOWN, List.of(change));
         return Arrays.copyOf(Objects.requireNonNull(block.bytes()), block.length());
     }
 
@@ -138,21 +138,21 @@ public final class ChangeLog {
     /**
      * Appends a transaction, which must have at least one change, and evicts old blocks.
      *
-     * @param entry the logged request, from which the {@link History} hash is computed; null before
+     * @param entry the logged request, from which the {@link HistoryHash} hash is computed; null before
      *     {@link io.fluxkeeper.core.SemanticsVersion#HISTORY_IN_CHANGES}
      */
     public void append(Zxid zxid, byte @Nullable [] entry, List<Change> changes, Hash hash, Sink sink) {
         Invariant.check(zxid.isAfter(last), "cannot append %s: the change log is already at %s", zxid, last);
         // Hash from the newest block alone: every peer has that block, but not necessarily the older ones.
-        int said = entry == null ? History.UNKNOWN : History.after(historyOfBlock, zxid, entry);
+        int storedHistory = entry == null ? HistoryHash.UNKNOWN : HistoryHash.after(historyOfBlock, zxid, entry);
         ChangeBlock block = newest;
         if (block == null || block.isSealed()) {
-            block = new ChangeBlock(zxid, last, historyBeforeNext(Zxid.ZERO), spare.acquire(roomFor(changes)));
+            block = new ChangeBlock(zxid, last, historyBeforeNext(Zxid.ZERO), spare.acquire(bufferSizeFor(changes)));
             put(zxid, block);
             bytes += block.length();
         }
         long before = block.weight();
-        int from = block.append(zxid, said, changes);
+        int from = block.append(zxid, storedHistory, changes);
         for (int i = 0; i < changes.size(); i++) {
             acls.record(changes.get(i));
         }
@@ -162,9 +162,9 @@ public final class ChangeLog {
         }
         long ofTransaction = hash.of(block.key(), written, from, block.length() - from);
         block.addHash(ofTransaction);
-        boolean says = said != History.UNKNOWN;
-        history = says ? said : History.after(history, zxid, changes);
-        historyOfBlock = says ? said : History.after(historyOfBlock, zxid, changes);
+        boolean storesHistory = storedHistory != HistoryHash.UNKNOWN;
+        history = storesHistory ? storedHistory : HistoryHash.after(history, zxid, changes);
+        historyOfBlock = storesHistory ? storedHistory : HistoryHash.after(historyOfBlock, zxid, changes);
         added(block, changes.size(), block.weight() - before);
         sink.blockGrew(block, from, ofTransaction);
         evict(bytesMax, sink);
@@ -177,13 +177,13 @@ public final class ChangeLog {
 
     private void evict(long bytesKept, Sink sink) {
         while ((count > countMax || bytes > bytesKept) && blocks.size() > 1) {
-            ChangeBlock left = blocks.pollFirstEntry().getValue();
-            count -= left.count();
-            bytes -= left.weight();
-            if (inMemory.peekFirst() == left) {
-                forget(inMemory.removeFirst()); // not recycled: the store may still be writing these bytes
+            ChangeBlock evicted = blocks.pollFirstEntry().getValue();
+            count -= evicted.count();
+            bytes -= evicted.weight();
+            if (inMemory.peekFirst() == evicted) {
+                evictFromMemory(inMemory.removeFirst()); // not recycled: the store may still be writing these bytes
             }
-            sink.blockLeft(left);
+            sink.blockEvicted(evicted);
         }
     }
 
@@ -209,7 +209,7 @@ public final class ChangeLog {
     }
 
     private void recycle(ChangeBlock stored) {
-        byte[] written = forget(stored);
+        byte[] written = evictFromMemory(stored);
         if (written != null) {
             spare.release(written);
         }
@@ -281,7 +281,7 @@ public final class ChangeLog {
     /** Accounts for the restored block's next transaction, which ends at offset {@code end}. */
     private void restored(ChangeBlock block, byte[] value, Zxid zxid, int changes, int end) {
         long before = block.weight();
-        new BlockReader(value, block.length(), end).forEachName(name -> block.addNamed(name.length()));
+        new BlockReader(value, block.length(), end).forEachBlobRef(name -> block.addBlobBytes(name.length()));
         block.added(zxid, changes, end);
         added(block, changes, block.weight() - before);
     }
@@ -301,11 +301,11 @@ public final class ChangeLog {
         return block;
     }
 
-    /** @param left the transaction that precedes the first block if older blocks were evicted; otherwise zero */
-    private int historyBeforeNext(Zxid left) {
+    /** @param evicted the transaction that precedes the first block if older blocks were evicted; otherwise zero */
+    private int historyBeforeNext(Zxid evicted) {
         boolean oldest = blocks.isEmpty();
-        history = !oldest ? historyOfBlock : left.equals(Zxid.ZERO) ? History.BEGINNING : History.UNKNOWN;
-        historyOfBlock = History.BEGINNING;
+        history = !oldest ? historyOfBlock : evicted.equals(Zxid.ZERO) ? HistoryHash.BEGINNING : HistoryHash.UNKNOWN;
+        historyOfBlock = HistoryHash.BEGINNING;
         return history;
     }
 
@@ -342,8 +342,8 @@ public final class ChangeLog {
     }
 
     /** Returns a buffer size for a block filled with transactions of this size. */
-    private int roomFor(List<Change> changes) {
-        int bytes = ChangeBlock.bytesAbout(changes);
+    private int bufferSizeFor(List<Change> changes) {
+        int bytes = ChangeBlock.estimateBytes(changes);
         int count = (blockBytesMax() + bytes - 1) / bytes;
         return count * bytes + ChangeBlock.SPARE_BYTES;
     }
@@ -352,9 +352,9 @@ public final class ChangeLog {
         return (int) Math.min(BLOCK_BYTES_MAX, bytesMax / BLOCKS_MIN);
     }
 
-    private byte @Nullable [] forget(ChangeBlock block) {
+    private byte @Nullable [] evictFromMemory(ChangeBlock block) {
         bytesInMemory -= block.length();
-        return block.forgetBytes();
+        return block.evictBytes();
     }
 
     /** The last transaction in the log; zero if the log is empty. */
@@ -382,7 +382,7 @@ public final class ChangeLog {
         if (here == null) {
             return other.last.isAfter(oldest()) ? Lineage.LACKS_CHANGES : Lineage.UNKNOWN;
         }
-        if (here == History.UNKNOWN || other.history == History.UNKNOWN) {
+        if (here == HistoryHash.UNKNOWN || other.history == HistoryHash.UNKNOWN) {
             return Lineage.UNKNOWN;
         }
         return here == other.history ? Lineage.GOES_ON : Lineage.LACKS_CHANGES;
@@ -415,12 +415,12 @@ public final class ChangeLog {
 
     /** The history hash after the last transaction; null if unknown. */
     @Nullable Integer history() {
-        return History.told(history);
+        return HistoryHash.toWire(history);
     }
 
     /** The history hash before the oldest retained change. */
     int historyBefore() {
-        return oldest().equals(Zxid.ZERO) ? History.BEGINNING : History.UNKNOWN;
+        return oldest().equals(Zxid.ZERO) ? HistoryHash.BEGINNING : HistoryHash.UNKNOWN;
     }
 
     /** Returns the block with the last change at or before the position; null if it was evicted or never existed. */
@@ -430,7 +430,7 @@ public final class ChangeLog {
     }
 
     /** Returns the block with the first change after the position; null if there is no such change yet. */
-    @Nullable ChangeBlock blockBehind(ChangePosition position) {
+    @Nullable ChangeBlock blockAfter(ChangePosition position) {
         Map.Entry<Zxid, ChangeBlock> at = blocks.floorEntry(position.zxid());
         if (at == null) {
             at = blocks.firstEntry();

@@ -21,12 +21,12 @@ final class ChangePages {
     private final Set<Subscription> waiting = new LinkedHashSet<>();
 
     /** The subscriptions that are reading the current page. */
-    private final Set<Subscription> users = new LinkedHashSet<>();
+    private final Set<Subscription> readers = new LinkedHashSet<>();
 
     private Map<String, byte[]> page = Map.of();
 
     /** The key of the block being loaded; null if no read is in flight. */
-    private @Nullable String asked;
+    private @Nullable String requestedKey;
 
     ChangePages(WatchOutput output) {
         this.output = output;
@@ -43,19 +43,19 @@ final class ChangePages {
             return page.get(block.key());
         }
         subscription.wantedBlock = block.key();
-        users.remove(subscription);
+        readers.remove(subscription);
         waiting.add(subscription);
-        askForNext();
+        requestNextPage();
         return null;
     }
 
     /** Removes the subscription from both the readers and the waiters. */
     void leave(Subscription subscription) {
         subscription.wantedBlock = null;
-        boolean used = users.remove(subscription);
+        boolean used = readers.remove(subscription);
         boolean waited = waiting.remove(subscription);
         if (used || waited) {
-            askForNext();
+            requestNextPage();
         }
     }
 
@@ -64,9 +64,9 @@ final class ChangePages {
      *
      * @return the subscriptions that can now continue
      */
-    List<Subscription> arrived(Map<String, byte[]> rows, ChangeLog log) {
-        String wanted = asked;
-        asked = null;
+    List<Subscription> onPageLoaded(Map<String, byte[]> rows, ChangeLog log) {
+        String wanted = requestedKey;
+        requestedKey = null;
         page = rows;
         List<Subscription> served = new ArrayList<>();
         for (Subscription subscription : List.copyOf(waiting)) {
@@ -80,11 +80,11 @@ final class ChangePages {
                 waiting.remove(subscription);
                 subscription.wantedBlock = null;
                 subscription.resetDue |= !here; // the block has been dropped from the log
-                users.add(subscription);
+                readers.add(subscription);
                 served.add(subscription);
             }
         }
-        askForNext();
+        requestNextPage();
         return served;
     }
 
@@ -97,16 +97,16 @@ final class ChangePages {
     void logReplaced() {
         waiting.forEach(subscription -> subscription.wantedBlock = null);
         waiting.clear();
-        users.clear();
+        readers.clear();
         page = Map.of();
     }
 
-    private void askForNext() {
-        if (asked == null && users.isEmpty()) {
+    private void requestNextPage() {
+        if (requestedKey == null && readers.isEmpty()) {
             page = Map.of();
             for (Subscription first : waiting) {
-                asked = first.wantedBlock;
-                output.readChanges(String.valueOf(asked), PAGE_BYTES);
+                requestedKey = first.wantedBlock;
+                output.readChanges(String.valueOf(requestedKey), PAGE_BYTES);
                 return;
             }
         }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Collects the events for ZooKeeper clients during a batch, so that a burst costs one effect per connection instead of
  * one per connection and event. A connection's events must be flushed before anything else is sent to it.
  */
-public final class PendingEvents implements Registrations.Output {
+public final class PendingEvents implements ZooKeeperWatches.Output {
     private final BiConsumer<Long, EventBatch.Selection> output;
     private final Map<Long, EventBatch.Selection> byConnection = new LinkedHashMap<>();
     private EventBatch batch = new EventBatch();

@@ -141,13 +141,13 @@ final class SendBudget {
     }
 
     void block(Subscription subscription) {
-        subscription.awaitsRoom = true;
+        subscription.awaitsBudget = true;
         subscription.connection.unsent.blocked.add(subscription);
         updateQueue(subscription.connection.unsent);
     }
 
     void unblock(Subscription subscription) {
-        subscription.awaitsRoom = false;
+        subscription.awaitsBudget = false;
         if (subscription.connection.unsent.blocked.remove(subscription)) {
             updateQueue(subscription.connection.unsent);
         }

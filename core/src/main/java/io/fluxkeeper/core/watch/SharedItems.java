@@ -18,7 +18,7 @@ final class SharedItems {
 
     private static final int FORMS = 16;
 
-    private final @Nullable WatchItem[] made;
+    private final @Nullable WatchItem[] cache;
     private final @Nullable Integer history;
 
     /**
@@ -27,7 +27,7 @@ final class SharedItems {
      */
     SharedItems(int changes, @Nullable Integer history) {
         this.history = history;
-        made = new WatchItem[changes * FORMS];
+        cache = new WatchItem[changes * FORMS];
     }
 
     /**
@@ -37,8 +37,8 @@ final class SharedItems {
     WatchItem of(Change change, EventType seenAs, boolean last, boolean withStat, boolean withData) {
         boolean gone = seenAs == EventType.DELETED;
         int form = (last ? LAST : 0) + (withStat ? STAT : 0) + (withData ? DATA : 0) + (gone ? GONE : 0);
-        int place = change.ordinal() * FORMS + form;
-        WatchItem item = made[place];
+        int index = change.ordinal() * FORMS + form;
+        WatchItem item = cache[index];
         if (item == null) {
             item = new WatchItem.Changed(
                     change.zxid(),
@@ -49,7 +49,7 @@ final class SharedItems {
                     withStat && !gone ? change.stat() : null,
                     withData && !gone ? change.data() : null,
                     history);
-            made[place] = item;
+            cache[index] = item;
         }
         return item;
     }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /** One watch or observe stream of a client: its scope, its position and its outstanding demand. */
 final class Subscription {
     final long id;
-    final Connection connection;
-    final Interest interest;
+    final WatchConnection connection;
+    final WatchFilter interest;
     final boolean withData;
     final boolean withStat;
 
@@ -21,19 +21,19 @@ final class Subscription {
     final List<Identity> who;
 
     /** The ACL filter under the current enforcement setting. */
-    Sight sight;
+    AclFilter aclFilter;
 
     /** The filter that would apply if ACLs were enforced, for the dry run. Allows everything once they are enforced. */
-    Sight trial = Sight.FULL;
+    AclFilter dryRunFilter = AclFilter.ALLOW_ALL;
 
     /** The highest zxid that the client has seen. The state sent to it must not be older. */
     Zxid notBefore;
 
     /** Whether the client's position has been verified to belong to this ensemble's history. */
-    boolean proven;
+    boolean historyVerified;
 
     /** Whether this stream resumes an earlier one instead of starting now. */
-    final boolean goesOn;
+    final boolean resumed;
 
     /** Whether the stream may restart from the current state at any time. If not, it ends with an error instead. */
     final boolean showsState;
@@ -60,7 +60,7 @@ final class Subscription {
     boolean resetDue;
 
     /** Whether the stream is sending the state: znodes in path order, plus changes to those already sent. */
-    boolean showing;
+    boolean sendingState;
 
     /** The path of the last znode sent; null if none has been sent yet. */
     @Nullable String shown;
@@ -72,7 +72,7 @@ final class Subscription {
     boolean flowControlled;
 
     /** Whether the subscription is blocked in the {@link SendBudget}. */
-    boolean awaitsRoom;
+    boolean awaitsBudget;
 
     /** The size of the item for which there was no room. */
     long bytesWanted;
@@ -84,7 +84,7 @@ final class Subscription {
     boolean awaitsDemand = true;
 
     /** Whether the last items are waiting for blobs from disk. Reading continues once they are sent. */
-    boolean awaitsValues;
+    boolean awaitsBlobs;
 
     /** The number of consecutive checks that found items pending and the subscriber not accepting any. */
     int timesFoundStalled;
@@ -100,16 +100,16 @@ final class Subscription {
 
     Subscription(
             long id,
-            Connection connection,
-            Interest interest,
+            WatchConnection connection,
+            WatchFilter interest,
             boolean withData,
             boolean withStat,
             Zxid notBefore,
             ChangePosition position,
-            boolean goesOn,
+            boolean resumed,
             boolean showsState,
             List<Identity> who,
-            Sight sight) {
+            AclFilter aclFilter) {
         this.id = id;
         this.connection = connection;
         this.interest = interest;
@@ -117,10 +117,10 @@ final class Subscription {
         this.withStat = withStat;
         this.notBefore = notBefore;
         this.position = position;
-        this.goesOn = goesOn;
+        this.resumed = resumed;
         this.showsState = showsState;
         this.who = who;
-        this.sight = sight;
+        this.aclFilter = aclFilter;
         this.lastSent = position.zxid();
     }
 
@@ -141,7 +141,7 @@ final class Subscription {
     /** Applies the event type filter, except while the state is being sent. */
     Visibility filtered(Visibility visibility) {
         EventType event = visibility.event();
-        return event == null || showing || interest.wants(event) ? visibility : Visibility.HIDDEN;
+        return event == null || sendingState || interest.wants(event) ? visibility : Visibility.HIDDEN;
     }
 
     /**
@@ -150,11 +150,11 @@ final class Subscription {
      * @param acls the ACLs along the path of the change
      */
     @Nullable ZnodePath deniedInDryRun(Change change, PathAcls acls) {
-        if (!trial.shows(change.acl())) {
+        if (!dryRunFilter.allows(change.acl())) {
             return change.path();
         }
         String path = change.path().value();
-        int denied = acls.firstDenied(interest.path().value().length(), trial::shows);
+        int denied = acls.firstDenied(interest.path().value().length(), dryRunFilter::allows);
         return denied < path.length() ? new ZnodePath(path.substring(0, denied)) : null;
     }
 }

@@ -44,20 +44,20 @@ enum Visibility {
      * @param change a change at or below the watched path
      * @param acls the ACLs along its path since the change
      */
-    static Visibility of(Change change, PathAcls acls, Sight sight, Interest interest) {
+    static Visibility of(Change change, PathAcls acls, AclFilter aclFilter, WatchFilter interest) {
         String path = change.path().value();
         int top = interest.path().value().length();
         boolean childDeleted = change.type() == ChangeType.DELETED && path.length() > top;
-        if (childDeleted && !sight.shows(change.otherAcl())) {
+        if (childDeleted && !aclFilter.allows(change.otherAcl())) {
             return HIDDEN;
         }
-        int denied = acls.firstDenied(top, sight::shows);
+        int denied = acls.firstDenied(top, aclFilter::allows);
         if (denied < path.length()) {
             // If the parent became unreadable after this delete, the client may still have the znode cached but must
             // not be sent the event, so the stream is reset.
             return childDeleted && denied == Math.max(1, path.lastIndexOf('/')) ? RESET : HIDDEN;
         }
-        Visibility own = of(sight.of(change));
+        Visibility own = of(aclFilter.of(change));
         if (own == HIDDEN) {
             return HIDDEN;
         }

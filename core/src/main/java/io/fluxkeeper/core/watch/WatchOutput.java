@@ -18,23 +18,23 @@ public interface WatchOutput {
     default void wouldHide(ZnodePath path, List<Identity> who) {}
 
     /** Requests the ensemble's commit point (a read index). The result is passed to {@link Watches#committed}. */
-    void askHowFar();
+    void requestCommitPoint();
 
     /** Requests change log rows from the store, starting at the key. They are passed to {@link Watches#changesRead}. */
     void readChanges(String fromKey, int bytesMax);
 
-    /** Whether the subscription's emitted items are waiting for blobs. If so, {@link Watches#valuesSent} follows. */
-    default boolean holdsBack(long subscription) {
+    /** Whether the subscription's emitted items are waiting for blobs. If so, {@link Watches#blobsSent} follows. */
+    default boolean isWaitingForBlobs(long subscription) {
         return false;
     }
 
     /** Whether more blobs may be requested from disk now. */
-    default boolean hasRoomForValues() {
+    default boolean canLoadBlobs() {
         return true;
     }
 
     /**
      * Delays all output until the blobs just requested for a live subscription arrive, so no reply overtakes the event.
      */
-    default void holdAllForValues() {}
+    default void holdOutputForBlobs() {}
 }

@@ -51,12 +51,12 @@ public final class Watches {
     private final Bounds bounds;
     private final SendBudget sendBudget;
     private final WatchOutput output;
-    private final InterestIndex interest = new InterestIndex();
+    private final SubscriptionIndex interest = new SubscriptionIndex();
     private final ChangePages pages;
     private final Map<Long, Subscription> byId = new HashMap<>();
 
     /** The connections that have subscriptions or unsent items, or are congested. */
-    private final Map<Long, Connection> connections = new HashMap<>();
+    private final Map<Long, WatchConnection> connections = new HashMap<>();
 
     /** The cursors that are ready to read, in FIFO order. */
     private final LinkedHashSet<Subscription> catchingUp = new LinkedHashSet<>();
@@ -65,7 +65,7 @@ public final class Watches {
     private final TreeMap<Zxid, Set<Subscription>> aheadOfState = new TreeMap<>();
 
     /** The subscriptions in {@link #aheadOfState} for which a request for the commit point is in flight. */
-    private List<Subscription> doubted = List.of();
+    private List<Subscription> awaitingCommitPoint = List.of();
 
     /** A timer wheel: the subscriptions to check at each tick, modulo {@code bookmarkTicks}. */
     private final List<Set<Subscription>> buckets = new ArrayList<>();
@@ -76,7 +76,7 @@ public final class Watches {
     private long visits;
 
     /** Whether ACLs are enforced. */
-    private boolean limited;
+    private boolean aclsEnforced;
 
     /**
      * The limits and timeouts of watches.
@@ -158,11 +158,11 @@ public final class Watches {
         Zxid seen = request.atLeast() == null ? Zxid.ZERO : request.atLeast();
         ChangePosition from = request.from() == null ? ChangePosition.after(applied, log.history()) : request.from();
         boolean withStat = !(request instanceof ClientRequest.Watch watch) || watch.stat();
-        Connection connection = connection(connectionNumber);
+        WatchConnection connection = connection(connectionNumber);
         Subscription subscription = new Subscription(
                 id,
                 connection,
-                Interest.of(request),
+                WatchFilter.of(request),
                 request.data(),
                 withStat,
                 seen,
@@ -170,14 +170,14 @@ public final class Watches {
                 request.from() != null,
                 request instanceof ClientRequest.Observe || request.shown() != null,
                 who,
-                Sight.of(who, request.path(), limited, tree));
-        subscription.trial = trialOf(subscription);
+                AclFilter.of(who, request.path(), aclsEnforced, tree));
+        subscription.dryRunFilter = dryRunFilterOf(subscription);
         subscription.flowControlled = flowControlled;
         if (request instanceof ClientRequest.Observe observe) {
             subscription.resetDue = observe.from() == null;
         }
         if (request.shown() != null) {
-            subscription.showing = true;
+            subscription.sendingState = true;
             subscription.shown = request.shown().value();
         }
         byId.put(id, subscription);
@@ -185,20 +185,20 @@ public final class Watches {
         bucketOf(subscription).add(subscription);
     }
 
-    private Connection connection(long number) {
-        return connections.computeIfAbsent(number, created -> new Connection(created, bounds.memory()));
+    private WatchConnection connection(long number) {
+        return connections.computeIfAbsent(number, created -> new WatchConnection(created, bounds.memory()));
     }
 
     /** Turns ACL enforcement on or off. Streams that mirror the state are reset if their view may change. */
     public void enforcesAcls(boolean enforced) {
-        if (limited == enforced) {
+        if (aclsEnforced == enforced) {
             return;
         }
-        limited = enforced;
+        aclsEnforced = enforced;
         for (Subscription subscription : byId.values()) {
-            Sight before = subscription.sight;
-            renewSight(subscription);
-            if (subscription.sight.differsFrom(before) && subscription.showsState) {
+            AclFilter before = subscription.aclFilter;
+            refreshAclFilters(subscription);
+            if (subscription.aclFilter.differsFrom(before) && subscription.showsState) {
                 if (subscription.live) {
                     becomeCursor(subscription, ChangePosition.after(applied, log.history()));
                     interest.remove(subscription);
@@ -209,13 +209,13 @@ public final class Watches {
         }
     }
 
-    private void renewSight(Subscription subscription) {
-        subscription.sight = Sight.of(subscription.who, subscription.interest.path(), limited, tree);
-        subscription.trial = trialOf(subscription);
+    private void refreshAclFilters(Subscription subscription) {
+        subscription.aclFilter = AclFilter.of(subscription.who, subscription.interest.path(), aclsEnforced, tree);
+        subscription.dryRunFilter = dryRunFilterOf(subscription);
     }
 
-    private Sight trialOf(Subscription subscription) {
-        return limited ? Sight.FULL : Sight.of(subscription.who, subscription.interest.path(), true, tree);
+    private AclFilter dryRunFilterOf(Subscription subscription) {
+        return aclsEnforced ? AclFilter.ALLOW_ALL : AclFilter.of(subscription.who, subscription.interest.path(), true, tree);
     }
 
     /** Adds to the number of items that the subscriber has requested. */
@@ -238,7 +238,7 @@ public final class Watches {
     }
 
     public void connectionClosed(long connection) {
-        Connection closed = connections.remove(connection);
+        WatchConnection closed = connections.remove(connection);
         if (closed != null) {
             List.copyOf(closed.subscriptions).forEach(this::remove);
             sendBudget.close(closed.unsent);
@@ -249,7 +249,7 @@ public final class Watches {
      * Records the {@link ItemSize} of items written to the socket. A value of 0 reports progress within a large item.
      */
     public void itemsSent(long connectionNumber, long bytes) {
-        Connection connection = connections.get(connectionNumber);
+        WatchConnection connection = connections.get(connectionNumber);
         if (connection != null) {
             sendBudget.sent(connection.unsent, bytes);
             forgetIfIdle(connection);
@@ -258,7 +258,7 @@ public final class Watches {
 
     /** The number of watches and observations that the connection has. */
     public int sizeOf(long connection) {
-        Connection known = connections.get(connection);
+        WatchConnection known = connections.get(connection);
         return known == null ? 0 : known.subscriptions.size();
     }
 
@@ -271,17 +271,17 @@ public final class Watches {
      * Sets back-pressure. While a connection is congested, its subscriptions, including new ones, are paused cursors.
      */
     public void congested(long connectionNumber, boolean congested) {
-        Connection connection = connection(connectionNumber);
+        WatchConnection connection = connection(connectionNumber);
         connection.congested = congested;
         if (!congested) {
-            List<Subscription> rested = List.copyOf(connection.resting);
-            connection.resting.clear();
-            rested.forEach(this::wake);
+            List<Subscription> parked = List.copyOf(connection.parked);
+            connection.parked.clear();
+            parked.forEach(this::wake);
             forgetIfIdle(connection);
         }
     }
 
-    private void forgetIfIdle(Connection connection) {
+    private void forgetIfIdle(WatchConnection connection) {
         if (connection.subscriptions.isEmpty() && !connection.congested && connection.unsent.isSettled()) {
             connections.remove(connection.number);
         }
@@ -303,7 +303,7 @@ public final class Watches {
 
     /** Whether any cursor can make progress. */
     public boolean hasMoreToDo() {
-        return (!catchingUp.isEmpty() || sendBudget.canResume()) && output.hasRoomForValues();
+        return (!catchingUp.isEmpty() || sendBudget.canResume()) && output.canLoadBlobs();
     }
 
     /** Runs cursors round-robin, examining about {@code visitsMax} changes and znodes in total. */
@@ -313,28 +313,28 @@ public final class Watches {
             Subscription resumed = sendBudget.resumeNext();
             Subscription subscription = resumed == null ? catchingUp.iterator().next() : resumed;
             catchingUp.remove(subscription);
-            budget -= readOn(subscription, Math.min(budget, visitsMax / 4 + 1));
+            budget -= runCursor(subscription, Math.min(budget, visitsMax / 4 + 1));
             sendBudget.endTurn();
         }
     }
 
     /** Delivers the requested change log rows from the store, by key. */
     public void changesRead(Map<String, byte[]> rows) {
-        pages.arrived(rows, log).forEach(this::wakeReader);
+        pages.onPageLoaded(rows, log).forEach(this::wakeReader);
     }
 
     /** Called when the subscription's items that were waiting for blobs have been sent. */
-    public void valuesSent(long id) {
+    public void blobsSent(long id) {
         Subscription subscription = byId.get(id);
         if (subscription != null) {
-            subscription.awaitsValues = false;
+            subscription.awaitsBlobs = false;
             wake(subscription);
         }
     }
 
     /** Checks the subscriptions due at this tick: sends bookmarks to idle ones and ends stalled ones. */
     public void tick(long tick) {
-        askForThoseAhead();
+        checkClientsAhead();
         for (SendBudget.Account account : sendBudget.tick(tick)) {
             output.closeConnection(
                     account.connection,
@@ -343,7 +343,7 @@ public final class Watches {
         List<Subscription> stalled = new ArrayList<>();
         for (Subscription subscription : buckets.get((int) (tick % bounds.bookmarkTicks()))) {
             if (subscription.live) {
-                if (hasItsTurn(subscription, tick)) {
+                if (isBookmarkDue(subscription, tick)) {
                     bookmark(subscription);
                 }
             } else if (!subscription.mayRead() && ++subscription.timesFoundStalled > timesStalledMax()) {
@@ -354,11 +354,11 @@ public final class Watches {
     }
 
     /** Requests the commit point, which tells whether this peer is lagging or a client has seen another history. */
-    private void askForThoseAhead() {
-        if (doubted.isEmpty() && !aheadOfState.isEmpty()) {
-            doubted = new ArrayList<>();
-            aheadOfState.values().forEach(doubted::addAll);
-            output.askHowFar();
+    private void checkClientsAhead() {
+        if (awaitingCommitPoint.isEmpty() && !aheadOfState.isEmpty()) {
+            awaitingCommitPoint = new ArrayList<>();
+            aheadOfState.values().forEach(awaitingCommitPoint::addAll);
+            output.requestCommitPoint();
         }
     }
 
@@ -369,8 +369,8 @@ public final class Watches {
      * @param zxid an upper bound on everything committed at the time of the request; null if it is unavailable for now
      */
     public void committed(@Nullable Zxid zxid) {
-        List<Subscription> asked = doubted;
-        doubted = List.of();
+        List<Subscription> asked = awaitingCommitPoint;
+        awaitingCommitPoint = List.of();
         for (Subscription subscription : asked) {
             Zxid awaited = subscription.awaitedState;
             if (zxid == null || awaited == null || !awaited.isAfter(zxid)) {
@@ -378,9 +378,9 @@ public final class Watches {
             }
             ChangePosition position = subscription.position;
             if (position.history() == null || position.zxid().isAfter(zxid)) {
-                isOfAnotherHistory(subscription);
+                onHistoryMismatch(subscription);
             } else { // only atLeast was too high; the position may still be valid, so verify it
-                notAheadAnyMore(subscription);
+                stopAwaitingState(subscription);
                 subscription.notBefore = Zxid.ZERO;
                 wake(subscription);
             }
@@ -388,13 +388,13 @@ public final class Watches {
     }
 
     /** Restarts the stream from the current state if possible, or ends it with {@code OTHER_HISTORY}. */
-    private void isOfAnotherHistory(Subscription subscription) {
-        notAheadAnyMore(subscription);
+    private void onHistoryMismatch(Subscription subscription) {
+        stopAwaitingState(subscription);
         subscription.notBefore = Zxid.ZERO;
-        if (subscription.showsState || subscription.showing) {
+        if (subscription.showsState || subscription.sendingState) {
             subscription.resetDue = true;
             subscription.position = ChangePosition.after(applied, log.history());
-        } else if (subscription.goesOn) {
+        } else if (subscription.resumed) {
             remove(subscription);
             output.end(
                     subscription.id,
@@ -410,7 +410,7 @@ public final class Watches {
         wake(subscription);
     }
 
-    private void notAheadAnyMore(Subscription subscription) {
+    private void stopAwaitingState(Subscription subscription) {
         Zxid awaited = subscription.awaitedState;
         subscription.awaitedState = null;
         Set<Subscription> waiting = awaited == null ? null : aheadOfState.get(awaited);
@@ -420,7 +420,7 @@ public final class Watches {
     }
 
     /** Throttles bookmarks on connections with many watches. A bookmark only saves work when a stream resumes. */
-    private boolean hasItsTurn(Subscription subscription, long tick) {
+    private boolean isBookmarkDue(Subscription subscription, long tick) {
         int rounds = 1 + subscription.connection.subscriptions.size() / BOOKMARKS_MAX;
         return (tick + subscription.id) / bounds.bookmarkTicks() % rounds == 0;
     }
@@ -439,7 +439,7 @@ public final class Watches {
 
     private void endStalled(Subscription subscription) {
         remove(subscription);
-        String last = subscription.showing ? subscription.shown : null;
+        String last = subscription.sendingState ? subscription.shown : null;
         output.end(
                 subscription.id,
                 new Refused(
@@ -451,7 +451,7 @@ public final class Watches {
                         null,
                         null,
                         null,
-                        subscription.resetDue || subscription.showing && last == null ? null : subscription.position));
+                        subscription.resetDue || subscription.sendingState && last == null ? null : subscription.position));
     }
 
     /** Switches to a newer state. Each stream continues in the new log, or is reset if that log starts too late. */
@@ -465,7 +465,7 @@ public final class Watches {
         log = newLog;
         tree = newTree;
         applied = zxid;
-        byId.values().forEach(this::renewSight);
+        byId.values().forEach(this::refreshAclFilters);
         pages.logReplaced();
         aheadOfState.values().forEach(there -> there.forEach(subscription -> subscription.awaitedState = null));
         aheadOfState.clear();
@@ -491,7 +491,7 @@ public final class Watches {
 
         void offer(Change change) {
             acls = null;
-            interest.forEachConcernedBy(change, subscription -> offer(change, subscription));
+            interest.forEachMatching(change, subscription -> offer(change, subscription));
             fallenBehind.forEach(interest::remove);
             fallenBehind.clear();
         }
@@ -502,20 +502,20 @@ public final class Watches {
             if (visibility == Visibility.HIDDEN) {
                 return;
             }
-            boolean takes =
+            boolean accepts =
                     subscription.demand > pendingFor(concerned, subscription) && !subscription.connection.congested;
-            Change told = takes && visibility != Visibility.RESET ? reserved(change, subscription) : null;
-            if (told == null) {
+            Change toSend = accepts && visibility != Visibility.RESET ? reserved(change, subscription) : null;
+            if (toSend == null) {
                 becomeCursor(subscription, new ChangePosition(change.zxid(), change.ordinal()));
                 subscription.resetDue = visibility == Visibility.RESET;
-                subscription.awaitsDemand = !takes && !subscription.connection.congested;
+                subscription.awaitsDemand = !accepts && !subscription.connection.congested;
                 wakeReader(subscription);
                 fallenBehind.add(subscription);
                 return;
             }
-            concerned.computeIfAbsent(subscription, s -> new ArrayList<>(2)).add(told);
+            concerned.computeIfAbsent(subscription, s -> new ArrayList<>(2)).add(toSend);
             ZnodePath denied =
-                    subscription.trial.isLimited() ? subscription.deniedInDryRun(change, aclsOf(change)) : null;
+                    subscription.dryRunFilter.isLimited() ? subscription.deniedInDryRun(change, aclsOf(change)) : null;
             if (denied != null) {
                 output.wouldHide(denied, subscription.who);
             }
@@ -526,8 +526,8 @@ public final class Watches {
                 return Visibility.HIDDEN;
             }
             return subscription.filtered(
-                    subscription.sight.isLimited()
-                            ? Visibility.of(change, aclsOf(change), subscription.sight, subscription.interest)
+                    subscription.aclFilter.isLimited()
+                            ? Visibility.of(change, aclsOf(change), subscription.aclFilter, subscription.interest)
                             : Visibility.of(change.type().event()));
         }
 
@@ -562,14 +562,14 @@ public final class Watches {
         BlobRef name = change.blobRef();
         boolean onDisk = name != null && change.data() == null;
         Stat stat = change.stat();
-        if (stat != null && stat.dataLength() > ApiCodec.DATA_BYTES_MAX || onDisk && !output.hasRoomForValues()) {
+        if (stat != null && stat.dataLength() > ApiCodec.DATA_BYTES_MAX || onDisk && !output.canLoadBlobs()) {
             return null;
         }
         if (name == null || !onDisk) {
             return change;
         }
         Change whole = change.with(change.last(), tree.values().of(name));
-        output.holdAllForValues();
+        output.holdOutputForBlobs();
         return whole;
     }
 
@@ -590,17 +590,17 @@ public final class Watches {
             // A subscription that became a cursor mid-transaction still has changes of this transaction to come.
             boolean last = i == wanted.size() - 1 && subscription.live;
             Change change = wanted.get(i);
-            EventType seenAs = Objects.requireNonNull(subscription.sight.of(change), "a change selected for sending must be visible");
+            EventType seenAs = Objects.requireNonNull(subscription.aclFilter.of(change), "a change selected for sending must be visible");
             items.add(shared.of(change, seenAs, last, subscription.withStat, subscription.withData));
         }
         send(subscription, items);
     }
 
     /** @return the number of changes and znodes examined, at least 1 */
-    private int readOn(Subscription subscription, int visitsMax) {
+    private int runCursor(Subscription subscription, int visitsMax) {
         if (!subscription.mayRead()) {
             pages.leave(subscription);
-            restIfCongested(subscription);
+            parkIfCongested(subscription);
             return 1; // its connection has become congested
         }
         CatchUp turn = new CatchUp(log, tree, pages, sendBudget, subscription, applied, visitsMax);
@@ -609,14 +609,14 @@ public final class Watches {
             sendBudget.settle(subscription, 0);
         } else {
             send(subscription, turn.items());
-            subscription.awaitsValues = output.holdsBack(subscription.id);
+            subscription.awaitsBlobs = output.isWaitingForBlobs(subscription.id);
         }
-        turn.onTrial().forEach(path -> output.wouldHide(path, subscription.who));
+        turn.dryRunDenials().forEach(path -> output.wouldHide(path, subscription.who));
         ZnodePath tooLong = turn.tooLong();
         if (tooLong != null) {
-            endAt(tooLong, subscription);
+            endTooLarge(tooLong, subscription);
         } else if (chargeShown(subscription)) {
-            goOn(subscription, end);
+            onTurnEnded(subscription, end);
         } else {
             remove(subscription);
             output.end(
@@ -640,7 +640,7 @@ public final class Watches {
         return true;
     }
 
-    private void endAt(ZnodePath tooLong, Subscription subscription) {
+    private void endTooLarge(ZnodePath tooLong, Subscription subscription) {
         remove(subscription);
         output.end(
                 subscription.id,
@@ -652,24 +652,24 @@ public final class Watches {
                                 + " bytes: watch without data, and read the data separately"));
     }
 
-    private void goOn(Subscription subscription, CatchUp.End end) {
+    private void onTurnEnded(Subscription subscription, CatchUp.End end) {
         if (end == CatchUp.End.PAUSED) {
             wakeReader(subscription);
-        } else if (end != CatchUp.End.AT_OLD_BLOCK) {
+        } else if (end != CatchUp.End.AWAITS_BLOCK) {
             pages.leave(subscription);
         }
-        if (end == CatchUp.End.CAUGHT_UP && !subscription.awaitsValues) {
+        if (end == CatchUp.End.CAUGHT_UP && !subscription.awaitsBlobs) {
             subscription.live = true;
             interest.add(subscription);
         } else if (end == CatchUp.End.AHEAD_OF_STATE) {
             Zxid awaited = subscription.stateNeeded();
             subscription.awaitedState = awaited;
             aheadOfState.computeIfAbsent(awaited, zxid -> new LinkedHashSet<>()).add(subscription);
-        } else if (end == CatchUp.End.OF_ANOTHER_HISTORY) {
-            isOfAnotherHistory(subscription);
+        } else if (end == CatchUp.End.HISTORY_MISMATCH) {
+            onHistoryMismatch(subscription);
         } else if (end == CatchUp.End.AWAITS_DEMAND) {
             subscription.awaitsDemand = true;
-        } else if (end == CatchUp.End.AWAITS_ROOM && !subscription.awaitsValues) {
+        } else if (end == CatchUp.End.AWAITS_BUDGET && !subscription.awaitsBlobs) {
             sendBudget.block(subscription);
         }
     }
@@ -681,21 +681,21 @@ public final class Watches {
     }
 
     private void wakeReader(Subscription subscription) {
-        if (subscription.awaitsValues || subscription.awaitsRoom) {
+        if (subscription.awaitsBlobs || subscription.awaitsBudget) {
             return;
         }
         if (subscription.mayRead()) {
             catchingUp.add(subscription);
         } else {
             pages.leave(subscription);
-            restIfCongested(subscription);
+            parkIfCongested(subscription);
         }
     }
 
     /** Parks the subscription until its connection is no longer congested. */
-    private static void restIfCongested(Subscription subscription) {
+    private static void parkIfCongested(Subscription subscription) {
         if (subscription.connection.congested && !subscription.awaitsDemand) {
-            subscription.connection.resting.add(subscription);
+            subscription.connection.parked.add(subscription);
         }
     }
 
@@ -715,12 +715,12 @@ public final class Watches {
     private void remove(Subscription subscription) {
         byId.remove(subscription.id);
         catchingUp.remove(subscription);
-        notAheadAnyMore(subscription);
+        stopAwaitingState(subscription);
         bucketOf(subscription).remove(subscription);
         interest.remove(subscription);
         pages.leave(subscription);
-        Connection connection = subscription.connection;
-        connection.resting.remove(subscription);
+        WatchConnection connection = subscription.connection;
+        connection.parked.remove(subscription);
         sendBudget.unblock(subscription);
         connection.memory.release(subscription.shownBytesCharged);
         subscription.shownBytesCharged = 0;

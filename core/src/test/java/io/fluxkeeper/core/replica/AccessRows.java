@@ -18,8 +18,8 @@ import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchScope;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
-import io.fluxkeeper.core.watch.Registrations.Subject;
-import io.fluxkeeper.core.watch.Registrations.Watched;
+import io.fluxkeeper.core.watch.ZooKeeperWatches.WatchKind;
+import io.fluxkeeper.core.watch.ZooKeeperWatches.RestoredWatches;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.CreateOption;
 import io.fluxkeeper.core.znode.QuotaLimits;
@@ -202,28 +202,28 @@ final class AccessRows {
                 "persistent watch",
                 NONE,
                 READS,
-                s -> s.tells(new FifoRequest.Watch(Subject.PERSISTENT, s.znode.value()), set(s)));
+                s -> s.tells(new FifoRequest.Watch(WatchKind.PERSISTENT, s.znode.value()), set(s)));
         row(
                 "persistent watch of children",
                 READS,
                 NONE,
-                s -> s.tells(new FifoRequest.Watch(Subject.PERSISTENT, s.parent.value()), delete(s)));
+                s -> s.tells(new FifoRequest.Watch(WatchKind.PERSISTENT, s.parent.value()), delete(s)));
         row(
                 "recursive watch",
                 READS,
                 READS,
-                s -> s.tells(new FifoRequest.Watch(Subject.RECURSIVE, s.parent.value()), delete(s)));
+                s -> s.tells(new FifoRequest.Watch(WatchKind.RECURSIVE, s.parent.value()), delete(s)));
         row(
                 "restored watch",
                 NONE,
                 READS,
                 s -> s.tells(new FifoRequest.Restore(
-                        new Watched(Zxid.ZERO, List.of(s.znode.value()), List.of(), List.of()))));
+                        new RestoredWatches(Zxid.ZERO, List.of(s.znode.value()), List.of(), List.of()))));
         row(
                 "end a watch",
                 NONE,
                 NONE,
-                s -> isGranted(s.ask(new FifoRequest.FindWatches(Set.of(Subject.DATA), s.znode.value(), true))));
+                s -> isGranted(s.ask(new FifoRequest.FindWatches(Set.of(WatchKind.DATA), s.znode.value(), true))));
     }
 
     private void row(String name, List<Integer> ofParent, List<Integer> ofZnode, Predicate<AccessFixture> does) {

@@ -14,7 +14,7 @@ import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.value.BlobRef;
-import io.fluxkeeper.core.watch.Registrations;
+import io.fluxkeeper.core.watch.ZooKeeperWatches;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
 import java.util.Arrays;
@@ -60,7 +60,7 @@ class BlobLoaderTest {
     void aClientOfZooKeeperDoesNotSeeTheWriteThatItSentBehindItsRead() throws IOException {
         inLine(new FifoRequest.Connect(Zxid.ZERO, 10_000, null, new byte[16]));
         peer.told.clear();
-        inLine(new FifoRequest.Read("/large", SinglePeerOnDisk.getData("/large"), Registrations.Subject.DATA, false));
+        inLine(new FifoRequest.Read("/large", SinglePeerOnDisk.getData("/large"), ZooKeeperWatches.WatchKind.DATA, false));
         inLine(new FifoRequest.Write(List.of(new Operation.SetData(ZnodePath.of("/large"), new byte[1], 0)), false));
         peer.readValues();
 

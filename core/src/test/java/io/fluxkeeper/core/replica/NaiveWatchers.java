@@ -2,7 +2,7 @@ package io.fluxkeeper.core.replica;
 
 import io.fluxkeeper.core.tree.ChangeType;
 import io.fluxkeeper.core.tree.NaiveTree;
-import io.fluxkeeper.core.watch.Registrations.Subject;
+import io.fluxkeeper.core.watch.ZooKeeperWatches.WatchKind;
 import io.fluxkeeper.core.watch.WatchedEvent;
 import io.fluxkeeper.core.watch.WatchedEvent.Kind;
 import io.fluxkeeper.core.znode.Acl;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A reference model of the events for ZooKeeper clients: checks every watch against every change. */
 final class NaiveWatchers {
-    private record Watch(long connection, Subject subject, String path) {}
+    private record Watch(long connection, WatchKind subject, String path) {}
 
     private final NaivePeer peer;
     private final Set<Watch> watches = new LinkedHashSet<>();
@@ -38,12 +38,12 @@ final class NaiveWatchers {
         known.put(connection, who);
     }
 
-    void add(long connection, Subject subject, String path) {
+    void add(long connection, WatchKind subject, String path) {
         watches.add(new Watch(connection, subject, path));
     }
 
     /** @return whether such a watch existed */
-    boolean end(long connection, Set<Subject> subjects, String path) {
+    boolean end(long connection, Set<WatchKind> subjects, String path) {
         return watches.removeIf(
                 watch -> watch.connection == connection && subjects.contains(watch.subject) && watch.path.equals(path));
     }
@@ -67,15 +67,15 @@ final class NaiveWatchers {
             String path = event.path();
             String above = path.substring(0, Math.max(1, path.lastIndexOf('/')));
             switch (event.type()) {
-                case CREATED -> tell(Kind.CREATED, path, event.acl(), Set.of(Subject.DATA));
-                case DATA_CHANGED -> tell(Kind.DATA_CHANGED, path, event.acl(), Set.of(Subject.DATA));
-                case DELETED -> tell(Kind.DELETED, path, event.acl(), Set.of(Subject.DATA, Subject.CHILDREN));
+                case CREATED -> tell(Kind.CREATED, path, event.acl(), Set.of(WatchKind.DATA));
+                case DATA_CHANGED -> tell(Kind.DATA_CHANGED, path, event.acl(), Set.of(WatchKind.DATA));
+                case DELETED -> tell(Kind.DELETED, path, event.acl(), Set.of(WatchKind.DATA, WatchKind.CHILDREN));
                 case ACL_CHANGED -> {
                     continue;
                 }
             }
             if (event.type() != ChangeType.DATA_CHANGED) {
-                tell(Kind.CHILDREN_CHANGED, above, event.otherAcl(), Set.of(Subject.CHILDREN));
+                tell(Kind.CHILDREN_CHANGED, above, event.otherAcl(), Set.of(WatchKind.CHILDREN));
             }
         }
     }
@@ -90,14 +90,14 @@ final class NaiveWatchers {
     }
 
     /** @param once the one-shot watches that the change consumes, even if their client may not see it */
-    private void tell(Kind kind, String path, @Nullable List<Acl> acl, Set<Subject> once) {
+    private void tell(Kind kind, String path, @Nullable List<Acl> acl, Set<WatchKind> once) {
         Set<Long> concerned = new LinkedHashSet<>();
         Map<Long, ZnodePath> deepestRecursive = new HashMap<>();
         for (Watch watch : List.copyOf(watches)) {
             boolean used = watch.path.equals(path) && once.contains(watch.subject);
-            boolean stays = watch.subject == Subject.PERSISTENT && watch.path.equals(path);
+            boolean stays = watch.subject == WatchKind.PERSISTENT && watch.path.equals(path);
             ZnodePath top = ZnodePath.of(watch.path);
-            if (watch.subject == Subject.RECURSIVE
+            if (watch.subject == WatchKind.RECURSIVE
                     && kind != Kind.CHILDREN_CHANGED
                     && top.contains(ZnodePath.of(path))) {
                 deepestRecursive.merge(watch.connection, top, (a, b) -> a.contains(b) ? b : a);

@@ -29,7 +29,7 @@ import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree.Expiry;
-import io.fluxkeeper.core.watch.Registrations.Subject;
+import io.fluxkeeper.core.watch.ZooKeeperWatches.WatchKind;
 import io.fluxkeeper.core.watch.WatchedEvent;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
@@ -321,9 +321,9 @@ final class RandomSequence {
             return;
         }
         String path = Objects.requireNonNull(request.subject()).value();
-        Subject watched = random.nextBoolean() || request instanceof ClientRequest.GetAcl
+        WatchKind watched = random.nextBoolean() || request instanceof ClientRequest.GetAcl
                 ? null
-                : request instanceof ClientRequest.Children ? Subject.CHILDREN : Subject.DATA;
+                : request instanceof ClientRequest.Children ? WatchKind.CHILDREN : WatchKind.DATA;
         boolean exists = request instanceof ClientRequest.Exists;
         if (watched != null && !(expected instanceof Refused)) {
             watchers.add(client.connection, watched, path);
@@ -344,7 +344,7 @@ final class RandomSequence {
             return;
         }
         String path = operations.path();
-        Subject subject = random.nextBoolean() ? Subject.PERSISTENT : Subject.RECURSIVE;
+        WatchKind subject = random.nextBoolean() ? WatchKind.PERSISTENT : WatchKind.RECURSIVE;
         if (random.nextInt(3) > 0) {
             watchers.add(client.connection, subject, path);
             model.watches(path, client.who);

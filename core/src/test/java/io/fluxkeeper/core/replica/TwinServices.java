@@ -20,8 +20,8 @@ import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.tree.NaiveAccess;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
-import io.fluxkeeper.core.watch.Registrations.Subject;
-import io.fluxkeeper.core.watch.Registrations.Watched;
+import io.fluxkeeper.core.watch.ZooKeeperWatches.WatchKind;
+import io.fluxkeeper.core.watch.ZooKeeperWatches.RestoredWatches;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.CreateOption;
@@ -72,7 +72,7 @@ final class TwinServices {
     private SessionId session = SessionId.NONE;
     private long cxid;
     private long lineConnection;
-    private final Map<Subject, List<String>> watched = new TreeMap<>();
+    private final Map<WatchKind, List<String>> watched = new TreeMap<>();
 
     /** Paths that have had quotas. */
     private final List<String> limited = new ArrayList<>();
@@ -400,18 +400,18 @@ final class TwinServices {
         String path = operations.path();
         ZnodePath at = ZnodePath.of(path);
         switch (random.nextInt(5)) {
-            case 0 -> watches(Subject.DATA, new ClientRequest.GetData(at, ReadStamp.NONE));
-            case 1 -> watches(Subject.DATA, new ClientRequest.Exists(at, ReadStamp.NONE));
-            case 2 -> watches(Subject.CHILDREN, new ClientRequest.Children(at, null, null, ReadStamp.NONE));
-            case 3 -> ask(new FifoRequest.Watch(random.nextBoolean() ? Subject.PERSISTENT : Subject.RECURSIVE, path));
+            case 0 -> watches(WatchKind.DATA, new ClientRequest.GetData(at, ReadStamp.NONE));
+            case 1 -> watches(WatchKind.DATA, new ClientRequest.Exists(at, ReadStamp.NONE));
+            case 2 -> watches(WatchKind.CHILDREN, new ClientRequest.Children(at, null, null, ReadStamp.NONE));
+            case 3 -> ask(new FifoRequest.Watch(random.nextBoolean() ? WatchKind.PERSISTENT : WatchKind.RECURSIVE, path));
             default -> {
-                Subject subject = Subject.values()[random.nextInt(4)];
+                WatchKind subject = WatchKind.values()[random.nextInt(4)];
                 ask(new FifoRequest.FindWatches(Set.of(subject), path, random.nextBoolean()));
             }
         }
     }
 
-    private void watches(Subject subject, ClientRequest.ReadRequest read) {
+    private void watches(WatchKind subject, ClientRequest.ReadRequest read) {
         String path = read.subject().value();
         watched.computeIfAbsent(subject, s -> new ArrayList<>()).add(path);
         ask(new FifoRequest.Read(path, read, subject, read instanceof ClientRequest.Exists));
@@ -436,9 +436,9 @@ final class TwinServices {
         drain(peer -> peer.drain(new ReplicaInput.ConnectionClosed(lineConnection)));
         connectLine();
         Zxid seen = new Zxid(1 + random.nextLong(tree().applied().value()));
-        List<String> data = watched.getOrDefault(Subject.DATA, List.of());
-        List<String> children = watched.getOrDefault(Subject.CHILDREN, List.of());
-        ask(new FifoRequest.Restore(new Watched(seen, data, List.of(), children)));
+        List<String> data = watched.getOrDefault(WatchKind.DATA, List.of());
+        List<String> children = watched.getOrDefault(WatchKind.CHILDREN, List.of());
+        ask(new FifoRequest.Restore(new RestoredWatches(seen, data, List.of(), children)));
         watched.clear();
     }
 

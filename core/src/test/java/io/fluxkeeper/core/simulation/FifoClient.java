@@ -16,7 +16,7 @@ import io.fluxkeeper.core.simulation.check.Call;
 import io.fluxkeeper.core.simulation.check.OneShotWatches;
 import io.fluxkeeper.core.simulation.check.Violation;
 import io.fluxkeeper.core.simulation.check.WriteOutcomes;
-import io.fluxkeeper.core.watch.Registrations.Subject;
+import io.fluxkeeper.core.watch.ZooKeeperWatches.WatchKind;
 import io.fluxkeeper.core.watch.WatchedEvent;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayDeque;
@@ -222,7 +222,7 @@ final class FifoClient {
     private void read() {
         ReadStamp stamp = new ReadStamp(session, lastWrite, null);
         ClientRequest.ReadRequest read = mix.readWhole(stamp);
-        Subject subject = read instanceof ClientRequest.Children ? Subject.CHILDREN : Subject.DATA;
+        WatchKind subject = read instanceof ClientRequest.Children ? WatchKind.CHILDREN : WatchKind.DATA;
         boolean watches = watching && random.nextBoolean();
         boolean synced = syncedAt >= 0;
         send(

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 class ChangeLogTest {
     @Test
     void theLogKeepsWithinItsCountAndItsBytesAndLetsTheOldestGo() {
-        WatchScene few = new WatchScene(WatchScene.BOUNDS, 64, 1 << 24);
-        WatchScene small = new WatchScene(WatchScene.BOUNDS, 1 << 20, 16 << 10);
+        WatchFixture few = new WatchFixture(WatchFixture.BOUNDS, 64, 1 << 24);
+        WatchFixture small = new WatchFixture(WatchFixture.BOUNDS, 1 << 20, 16 << 10);
         for (int i = 1; i <= 1_000; i++) {
             few.happens("/" + i);
             small.happens("/" + i);
@@ -33,7 +33,7 @@ class ChangeLogTest {
 
     @Test
     void aTransactionLargerThanTheLogStaysUntilTheNext() {
-        WatchScene tiny = new WatchScene(WatchScene.BOUNDS, 2, 1 << 24);
+        WatchFixture tiny = new WatchFixture(WatchFixture.BOUNDS, 2, 1 << 24);
         tiny.happens("/1", "/2", "/3");
         assertThat(tiny.log.oldest()).isEqualTo(Zxid.ZERO);
         tiny.happens("/4");
@@ -42,7 +42,7 @@ class ChangeLogTest {
 
     @Test
     void whatTheStoreHasNotCommittedStaysInMemoryAndOfTheRestTheNewest() {
-        WatchScene scene = new WatchScene(WatchScene.BOUNDS, 10_000, 256 << 10); // blocks of 16 KiB
+        WatchFixture scene = new WatchFixture(WatchFixture.BOUNDS, 10_000, 256 << 10); // blocks of 16 KiB
         for (int i = 1; i <= 2_000; i++) {
             scene.happens("/some/path/" + i);
         }
@@ -56,7 +56,7 @@ class ChangeLogTest {
 
     @Test
     void cursorsReadWhatIsInTheStoreAloneOnePageAtATime() {
-        WatchScene scene = new WatchScene(WatchScene.BOUNDS, 10_000, 256 << 10);
+        WatchFixture scene = new WatchFixture(WatchFixture.BOUNDS, 10_000, 256 << 10);
         List<String> expected = new ArrayList<>();
         for (int i = 1; i <= 1_900; i++) {
             scene.happens("/" + i);
@@ -76,7 +76,7 @@ class ChangeLogTest {
 
     @Test
     void aCursorWhoseBlockLeftWhileItWaitedIsToldTheState() {
-        WatchScene scene = new WatchScene(WatchScene.BOUNDS, 16, 1 << 24);
+        WatchFixture scene = new WatchFixture(WatchFixture.BOUNDS, 16, 1 << 24);
         for (int i = 1; i <= 20; i++) {
             scene.happens("/" + i);
         }
@@ -95,17 +95,17 @@ class ChangeLogTest {
 
     @Test
     void aLogRestoredFromItsRowsGoesOnAsTheOneThatWroteThem() {
-        WatchScene scene = new WatchScene(WatchScene.BOUNDS, 128, 1 << 24);
+        WatchFixture scene = new WatchFixture(WatchFixture.BOUNDS, 128, 1 << 24);
         for (int i = 1; i <= 300; i++) {
             scene.happens("/" + i, "/a/" + i);
         }
         ChangeLog restored = new ChangeLog(128, 1 << 24);
         for (Map.Entry<String, byte[]> row : scene.rows.entrySet()) {
-            long hash = restored.restore(row.getKey(), row.getValue(), WatchScene.NO_HASH);
+            long hash = restored.restore(row.getKey(), row.getValue(), WatchFixture.NO_HASH);
             assertThat(hash).isEqualTo(scene.log.block(row.getKey()).hash());
         }
         assertThat(restored.oldest()).isEqualTo(scene.log.oldest());
-        WatchScene other = new WatchScene(WatchScene.BOUNDS, restored, scene);
+        WatchFixture other = new WatchFixture(WatchFixture.BOUNDS, restored, scene);
         for (int i = 1; i <= 100; i++) {
             scene.happens("/more");
             other.happens("/more");
@@ -116,7 +116,7 @@ class ChangeLogTest {
 
     @Test
     void rowsThatMakeNoSenseAreRefusedInWords() {
-        WatchScene scene = new WatchScene(WatchScene.BOUNDS, 32, 1 << 24);
+        WatchFixture scene = new WatchFixture(WatchFixture.BOUNDS, 32, 1 << 24);
         for (int i = 1; i <= 30; i++) {
             scene.happens("/" + i);
         }
@@ -133,16 +133,16 @@ class ChangeLogTest {
         assertRefused("the block continues after it is full", first, tooMany);
 
         ChangeLog log = new ChangeLog(32, 1 << 24);
-        log.restore(first, value, WatchScene.NO_HASH);
+        log.restore(first, value, WatchFixture.NO_HASH);
         String third = rows.higherKey(second);
-        assertThatThrownBy(() -> log.restore(third, rows.get(third), WatchScene.NO_HASH))
+        assertThatThrownBy(() -> log.restore(third, rows.get(third), WatchFixture.NO_HASH))
                 .isInstanceOf(MalformedBytesException.class)
                 .hasMessage("the block follows 1:4, but the previous block ends at 1:2");
     }
 
     private static void assertRefused(String message, String key, byte[] value) {
         ChangeLog log = new ChangeLog(32, 1 << 24);
-        assertThatThrownBy(() -> log.restore(key, value, WatchScene.NO_HASH))
+        assertThatThrownBy(() -> log.restore(key, value, WatchFixture.NO_HASH))
                 .isInstanceOf(MalformedBytesException.class)
                 .hasMessageStartingWith(message);
     }

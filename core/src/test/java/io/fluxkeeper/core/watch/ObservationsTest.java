@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Streams of the state followed by changes, for observations and for watches whose changes are no longer retained. */
 class ObservationsTest {
-    private final WatchScene scene = new WatchScene();
+    private final WatchFixture scene = new WatchFixture();
 
     @Test
     void theStateComesInTheOrderOfPathsAndThenChanges() {
@@ -33,7 +33,7 @@ class ObservationsTest {
         assertThat(story(1)).containsExactly("reset", "/a", "/a/b", "/a/b/x", "/a/c", "exact", "CREATED /a/d");
         assertThat(scene.items(1)).last().extracting(WatchItem::zxid).isEqualTo(later);
         assertThat(scene.items(1).get(1)).isInstanceOfSatisfying(WatchItem.Present.class, present -> {
-            assertThat(present.data()).isEqualTo(WatchScene.bytes("created"));
+            assertThat(present.data()).isEqualTo(WatchFixture.bytes("created"));
             assertThat(present.stat().numChildren()).isEqualTo(2);
             assertThat(present.zxid()).isEqualTo(Zxid.of(1, 1));
         });
@@ -156,7 +156,7 @@ class ObservationsTest {
 
     @Test
     void aPositionBeforeTheLogIsAnsweredWithTheStateAndThenChanges() {
-        WatchScene small = new WatchScene(WatchScene.BOUNDS, 16, 1 << 24); // one block per change
+        WatchFixture small = new WatchFixture(WatchFixture.BOUNDS, 16, 1 << 24); // one block per change
         small.creates("/a", "/a/b", "/a/b/c");
         for (int i = 0; i < 30; i++) {
             small.sets("/a", "" + i);
@@ -177,7 +177,7 @@ class ObservationsTest {
 
     @Test
     void theOldestPositionThatTheLogReachesBackToIsAnsweredWithChangesAndTheOneBeforeIsNot() {
-        WatchScene small = new WatchScene(WatchScene.BOUNDS, 16, 1 << 24);
+        WatchFixture small = new WatchFixture(WatchFixture.BOUNDS, 16, 1 << 24);
         for (int i = 1; i <= 40; i++) {
             small.happens("/" + i);
         }
@@ -192,7 +192,7 @@ class ObservationsTest {
 
     @Test
     void aSubscriberThatTheLogLeftBehindIsToldTheStateWhenItAsksOn() {
-        WatchScene small = new WatchScene(WatchScene.BOUNDS, 16, 1 << 24);
+        WatchFixture small = new WatchFixture(WatchFixture.BOUNDS, 16, 1 << 24);
         small.creates("/a");
         small.watch(1, "/a", WatchScope.ZNODE, null);
         small.demand(1, 2);
@@ -209,7 +209,7 @@ class ObservationsTest {
         scene.observe(1, "/");
         scene.observe(2, "/");
         scene.demand(1, 3);
-        scene.ticks(WatchScene.STALL_TICKS + WatchScene.BOOKMARK_TICKS);
+        scene.ticks(WatchFixture.STALL_TICKS + WatchFixture.BOOKMARK_TICKS);
         assertThat(scene.ended.get(1L).code()).isEqualTo(ErrorCode.SUBSCRIBER_STALLED);
         assertThat(scene.ended.get(1L).path()).isEqualTo("/a");
         assertThat(scene.ended.get(1L).resume()).isEqualTo(ChangePosition.after(Zxid.of(1, 1)));
@@ -223,7 +223,7 @@ class ObservationsTest {
         scene.watch(2, "/", WatchScope.SUBTREE, ChangePosition.after(Zxid.ZERO));
         scene.demand(1, 100);
         scene.demand(2, 2); // started, /a
-        WatchScene other = new WatchScene(WatchScene.BOUNDS, 16, 1 << 24);
+        WatchFixture other = new WatchFixture(WatchFixture.BOUNDS, 16, 1 << 24);
         other.creates("/a");
         other.creates("/b");
         scene.watches.stateReplaced(other.log, other.tree, Zxid.of(1, 2));
@@ -232,7 +232,7 @@ class ObservationsTest {
         assertThat(story(1)).containsExactly("started", "CREATED /b");
         assertThat(story(2)).containsExactly("started", "CREATED /a", "CREATED /b");
 
-        WatchScene far = new WatchScene(WatchScene.BOUNDS, 16, 1 << 24);
+        WatchFixture far = new WatchFixture(WatchFixture.BOUNDS, 16, 1 << 24);
         far.creates("/c");
         for (int i = 0; i < 50; i++) {
             far.sets("/c", "" + i);
@@ -249,7 +249,7 @@ class ObservationsTest {
         int exacts = 0;
         for (long seed = 1; seed <= 150; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
-            WatchScene each = new WatchScene(WatchScene.BOUNDS, random.nextBoolean() ? 64 : 10_000, 1 << 24);
+            WatchFixture each = new WatchFixture(WatchFixture.BOUNDS, random.nextBoolean() ? 64 : 10_000, 1 << 24);
             Copy copy = new Copy();
             long id = 1;
             each.observe(id, "/");
@@ -282,7 +282,7 @@ class ObservationsTest {
         assertThat(exacts).isGreaterThan(1_000);
     }
 
-    private static void changeSomething(WatchScene scene, SplittableRandom random) {
+    private static void changeSomething(WatchFixture scene, SplittableRandom random) {
         String path = "/" + random.nextInt(4) + (random.nextBoolean() ? "" : "/" + random.nextInt(3));
         boolean there = scene.tree.get(path) != null;
         String parent = path.length() > 2 ? path.substring(0, 2) : "/";
@@ -295,9 +295,9 @@ class ObservationsTest {
         }
     }
 
-    private static TreeMap<ZnodePath, String> subtree(WatchScene scene) {
+    private static TreeMap<ZnodePath, String> subtree(WatchFixture scene) {
         TreeMap<ZnodePath, String> there = new TreeMap<>();
-        for (String path = "/"; path != null; path = scene.tree.next("/", path, Interest.ALL_LEVELS)) {
+        for (String path = "/"; path != null; path = scene.tree.next("/", path, WatchFilter.ALL_LEVELS)) {
             there.put(ZnodePath.of(path), text(scene.tree.get(path).data()));
         }
         return there;
@@ -345,7 +345,7 @@ class ObservationsTest {
             position = ChangePosition.after(last);
         }
 
-        boolean isExactAt(WatchScene scene) {
+        boolean isExactAt(WatchFixture scene) {
             return !showing && last.equals(scene.last());
         }
     }
@@ -354,7 +354,7 @@ class ObservationsTest {
         return story(scene, id);
     }
 
-    private static List<String> story(WatchScene of, long id) {
+    private static List<String> story(WatchFixture of, long id) {
         List<String> story = new ArrayList<>();
         for (WatchItem item : of.items(id)) {
             if (item instanceof WatchItem.Changed changed) {

@@ -16,7 +16,7 @@ class SendBudgetTest {
     private static final long READER = WATCHERS + 1;
     private static final String LARGE = "x".repeat(1_000_000);
 
-    private final WatchScene scene = new WatchScene(WatchScene.bounds(1_000, 1_000, 0), 10_000, 1 << 28);
+    private final WatchFixture scene = new WatchFixture(WatchFixture.bounds(1_000, 1_000, 0), 10_000, 1 << 28);
 
     @BeforeEach
     void create() {
@@ -49,7 +49,7 @@ class SendBudgetTest {
     }
 
     private void closeStalledConnections() {
-        scene.ticks(WatchScene.UNSENT_STALL_TICKS);
+        scene.ticks(WatchFixture.UNSENT_STALL_TICKS);
         for (long connection : scene.closed) {
             scene.unsent.remove(connection);
             scene.watches.connectionClosed(connection);
@@ -61,7 +61,7 @@ class SendBudgetTest {
     void manyWatchesOfOneConnectionGetALargeValueAsFastAsItReads() {
         LongStream.rangeClosed(1, WATCHERS).forEach(id -> watch(1, id, "/large"));
         set("/large", LARGE);
-        scene.ticks(10 * WatchScene.UNSENT_STALL_TICKS);
+        scene.ticks(10 * WatchFixture.UNSENT_STALL_TICKS);
         while (unsent() > 0) {
             assertThat(unsent()).isLessThan(SendBudget.CONNECTION_BYTES_MAX + 2L * LARGE.length());
             read(1);
@@ -77,8 +77,8 @@ class SendBudgetTest {
         set("/large", LARGE);
         set("/large", LARGE);
         while (unsent() > 0) {
-            assertThat(unsent()).isLessThan(WatchScene.UNSENT_BYTES_MAX);
-            scene.ticks(WatchScene.UNSENT_STALL_TICKS - 1);
+            assertThat(unsent()).isLessThan(WatchFixture.UNSENT_BYTES_MAX);
+            scene.ticks(WatchFixture.UNSENT_STALL_TICKS - 1);
             List.copyOf(scene.unsent.keySet()).forEach(this::read);
         }
         LongStream.rangeClosed(1, WATCHERS)
@@ -97,7 +97,7 @@ class SendBudgetTest {
         assertThat(scene.paths(READER + 1)).containsExactly("/small");
 
         for (int round = 0; round < WATCHERS && scene.paths(READER).isEmpty(); round++) {
-            assertThat(unsent()).isLessThan(WatchScene.UNSENT_BYTES_MAX);
+            assertThat(unsent()).isLessThan(WatchFixture.UNSENT_BYTES_MAX);
             closeStalledConnections();
         }
         assertThat(scene.paths(READER)).containsExactly("/large");
@@ -120,7 +120,7 @@ class SendBudgetTest {
     void aSlowReaderOfOneLargeValueIsNotClosed() {
         LongStream.rangeClosed(1, WATCHERS).forEach(id -> watch(id, id, "/large"));
         set("/large", LARGE);
-        scene.ticks(WatchScene.UNSENT_STALL_TICKS - 1);
+        scene.ticks(WatchFixture.UNSENT_STALL_TICKS - 1);
         scene.watches.itemsSent(1, 0);
         scene.ticks(1);
         assertThat(scene.closed).contains(2L).doesNotContain(1L);

@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.watch;
 
-import static io.fluxkeeper.core.watch.WatchScene.bytes;
+import static io.fluxkeeper.core.watch.WatchFixture.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.Zxid;
@@ -22,7 +22,7 @@ class StreamAccessTest {
     private static final List<Acl> CLOSED = List.of(new Acl(Acl.ALL, new Identity("digest", "anna:x")));
     private static final List<Acl> OPEN = List.of(Acl.OPEN);
 
-    private WatchScene scene = new WatchScene();
+    private WatchFixture scene = new WatchFixture();
     private long lastId;
 
     @BeforeEach
@@ -104,8 +104,8 @@ class StreamAccessTest {
         assertThat(history()).containsExactly("CREATED /open", "DELETED /open");
 
         ChangeLog restored = new ChangeLog(10_000, 1 << 24);
-        scene.rows.forEach((key, row) -> restored.restore(key, row, WatchScene.NO_HASH));
-        scene = new WatchScene(WatchScene.BOUNDS, restored, scene);
+        scene.rows.forEach((key, row) -> restored.restore(key, row, WatchFixture.NO_HASH));
+        scene = new WatchFixture(WatchFixture.BOUNDS, restored, scene);
         enforce();
         assertThat(history()).containsExactly("CREATED /open", "DELETED /open");
     }
@@ -145,7 +145,7 @@ class StreamAccessTest {
     @Test
     void aWatchOfChildrenNeedsToReadTheParent() {
         scene.creates("/team", "/team/a");
-        long id = subscribe(WatchScene.watchOf("/team", WatchScope.CHILDREN));
+        long id = subscribe(WatchFixture.watchOf("/team", WatchScope.CHILDREN));
         setAcl("/team", CLOSED);
         scene.creates("/team/b");
         assertThat(seen(id)).containsExactly("Reset", "Exact");
@@ -165,7 +165,7 @@ class StreamAccessTest {
 
     @Test
     void whereWholePathsAreForgottenHistoryIsReplacedByTheState() {
-        scene = new WatchScene(WatchScene.BOUNDS, 10_000, 1 << 28);
+        scene = new WatchFixture(WatchFixture.BOUNDS, 10_000, 1 << 28);
         enforce();
         scene.creates("/db");
         setAcl("/db", CLOSED);

@@ -11,7 +11,7 @@ import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.protocol.WatchScope;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.ChangeType;
-import io.fluxkeeper.core.watch.Registrations.Subject;
+import io.fluxkeeper.core.watch.ZooKeeperWatches.WatchKind;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -30,12 +30,12 @@ class WatchLimitsTest {
     private static final String DEEP = "/abc".repeat(1_000);
 
     private final WatchBudget budget = new WatchBudget(BUDGET);
-    private final WatchScene scene = new WatchScene(new Watches.Bounds(1_000, 20, 0, budget, BUDGET, 10), 100, 1 << 24);
+    private final WatchFixture scene = new WatchFixture(new Watches.Bounds(1_000, 20, 0, budget, BUDGET, 10), 100, 1 << 24);
     private final List<WatchedEvent> events = new ArrayList<>();
-    private final Registrations registrations =
-            new Registrations((connection, event) -> events.add(event), new Unrestricted(), budget);
+    private final ZooKeeperWatches registrations =
+            new ZooKeeperWatches((connection, event) -> events.add(event), new Unrestricted(), budget);
 
-    private static final class Unrestricted implements Registrations.Readers {
+    private static final class Unrestricted implements ZooKeeperWatches.ReadAuthorizer {
         @Override
         public boolean mayRead(long connection, String path, List<Acl> acl) {
             return true;
@@ -64,8 +64,8 @@ class WatchLimitsTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Subject.class)
-    void zooKeeperWatchesAreChargedWithTheirPathsAndLeaveRoomForOthers(Subject subject) {
+    @EnumSource(WatchKind.class)
+    void zooKeeperWatchesAreChargedWithTheirPathsAndLeaveRoomForOthers(WatchKind subject) {
         int added = 0;
         while (added < 1_000 && registrations.add(1, subject, DEEP + added)) {
             added++;
@@ -106,7 +106,7 @@ class WatchLimitsTest {
     void aChangeOfADeepPathCostsAFewCopiesOfIt() {
         scene.watch(1, "/", WatchScope.SUBTREE, null);
         scene.demand(1, 100);
-        registrations.add(1, Subject.RECURSIVE, "/");
+        registrations.add(1, WatchKind.RECURSIVE, "/");
         assertThat(allocatedBy(() -> scene.happens(DEEP))).isLessThan(50L * DEEP.length());
         assertThat(allocatedBy(() -> changes(DEEP))).isLessThan(50L * DEEP.length());
         assertThat(scene.paths(1)).containsExactly(DEEP, DEEP);

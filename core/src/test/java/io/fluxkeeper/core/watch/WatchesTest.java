@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** The guarantees of each kind of watch. */
 class WatchesTest {
-    private final WatchScene scene = new WatchScene();
+    private final WatchFixture scene = new WatchFixture();
 
     @Test
     void nothingIsSentBeforeItIsAskedFor() {
@@ -46,7 +46,7 @@ class WatchesTest {
     @Test
     void aScopeSeesWhatItShouldAndNothingElseLiveAndLater() {
         for (boolean later : new boolean[] {false, true}) {
-            WatchScene each = new WatchScene();
+            WatchFixture each = new WatchFixture();
             each.watch(1, "/a", WatchScope.ZNODE, null);
             each.watch(2, "/a", WatchScope.CHILDREN, null);
             each.watch(3, "/a", WatchScope.SUBTREE, null);
@@ -106,7 +106,7 @@ class WatchesTest {
         scene.demand(3, 10);
         scene.demand(4, 10);
         for (long id = 1; id <= 3; id += 2) {
-            assertThat(scene.changed(id).get(0).data()).isEqualTo(WatchScene.bytes("created"));
+            assertThat(scene.changed(id).get(0).data()).isEqualTo(WatchFixture.bytes("created"));
             assertThat(scene.changed(id).get(0).stat().dataLength()).isEqualTo(7);
             assertThat(scene.changed(id + 1).get(0).data()).isNull();
             assertThat(scene.changed(id + 1).get(0).stat()).isNull();
@@ -224,24 +224,24 @@ class WatchesTest {
         scene.demand(1, 2);
         scene.happens("/other");
         scene.happens("/other");
-        scene.ticks(2 * WatchScene.BOOKMARK_TICKS);
+        scene.ticks(2 * WatchFixture.BOOKMARK_TICKS);
         assertThat(scene.items(1))
                 .containsExactly(new WatchItem.Started(Zxid.ZERO), new WatchItem.Bookmark(Zxid.of(1, 2)));
         scene.happens("/other");
-        scene.ticks(2 * WatchScene.BOOKMARK_TICKS);
+        scene.ticks(2 * WatchFixture.BOOKMARK_TICKS);
         assertThat(scene.items(1)).hasSize(2);
     }
 
     @Test
     void oneConnectionCannotTakeAllSubscriptionsAndNobodyButOperatorsGetsMore() {
-        for (long id = 1; id <= WatchScene.SUBSCRIPTIONS_MAX; id++) {
+        for (long id = 1; id <= WatchFixture.SUBSCRIPTIONS_MAX; id++) {
             scene.watch(id, "/", WatchScope.ZNODE, null);
         }
-        assertThat(scene.watches.sizeOf(7)).isEqualTo(FairShare.unreserved(WatchScene.SUBSCRIPTIONS_MAX));
+        assertThat(scene.watches.sizeOf(7)).isEqualTo(FairShare.unreserved(WatchFixture.SUBSCRIPTIONS_MAX));
         for (long id = 101; id <= 200; id++) {
             scene.watches.subscribe(id, id, watchOf(ZnodePath.ROOT, WatchScope.ZNODE), List.of(Identity.ANYONE), false);
         }
-        assertThat(scene.watches.size()).isEqualTo(WatchScene.SUBSCRIPTIONS_MAX);
+        assertThat(scene.watches.size()).isEqualTo(WatchFixture.SUBSCRIPTIONS_MAX);
         assertThat(scene.ended.get(200L).code()).isEqualTo(ErrorCode.LIMIT_REACHED);
         assertThat(scene.ended.get(200L).message()).contains("100 of at most 100 (replica.subscriptionsMax)");
         scene.watches.subscribe(201, 201, watchOf(ZnodePath.ROOT, WatchScope.ZNODE), List.of(Identity.SUPER), false);
@@ -272,9 +272,9 @@ class WatchesTest {
         scene.demand(2, 1);
         scene.happens("/1");
         scene.happens("/2", "/3");
-        scene.ticks(WatchScene.STALL_TICKS);
+        scene.ticks(WatchFixture.STALL_TICKS);
         scene.demand(3, 2);
-        scene.ticks(2 * WatchScene.BOOKMARK_TICKS);
+        scene.ticks(2 * WatchFixture.BOOKMARK_TICKS);
 
         assertThat(scene.ended).containsOnlyKeys(1L); // the others consumed items, or had none pending
         assertThat(scene.ended.get(1L).code()).isEqualTo(ErrorCode.SUBSCRIBER_STALLED);
@@ -293,7 +293,7 @@ class WatchesTest {
 
     /** Returns the number of path lookups and of subscriptions visited. */
     private static List<Long> costOfAWrite(int subscriptions) {
-        WatchScene crowded = new WatchScene(WatchScene.bounds(subscriptions, 20, 0), 10_000, 1 << 24);
+        WatchFixture crowded = new WatchFixture(WatchFixture.bounds(subscriptions, 20, 0), 10_000, 1 << 24);
         for (long id = 1; id <= subscriptions; id++) {
             ZnodePath path = ZnodePath.of("/elsewhere/" + id);
             crowded.watches.subscribe(
@@ -315,7 +315,7 @@ class WatchesTest {
 
     @Test
     void aWriteMeetsOnlyTheSubscriptionsItConcerns() {
-        WatchScene crowded = new WatchScene(WatchScene.bounds(20_000, 20, 0), 10_000, 1 << 24);
+        WatchFixture crowded = new WatchFixture(WatchFixture.bounds(20_000, 20, 0), 10_000, 1 << 24);
         for (long id = 1; id <= 10_000; id++) {
             crowded.watch(id, "/elsewhere/" + id, WatchScope.SUBTREE, null);
             crowded.demand(id, 10);
@@ -338,7 +338,7 @@ class WatchesTest {
         for (long seed = 1; seed <= 200; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             // With so few bytes, the log has small blocks, most of which are only in the store.
-            WatchScene each = new WatchScene(WatchScene.BOUNDS, 10_000, random.nextBoolean() ? 1 << 24 : 16 << 10);
+            WatchFixture each = new WatchFixture(WatchFixture.BOUNDS, 10_000, random.nextBoolean() ? 1 << 24 : 16 << 10);
             for (long id = 1; id <= 5; id++) {
                 each.watch(id, "/a", WatchScope.SUBTREE, null);
             }
@@ -376,17 +376,17 @@ class WatchesTest {
     @Test
     void theBookmarksOfAConnectionAreBoundedAndEachOfItsWatchesHasItsTurn() {
         int watches = 5_000;
-        WatchScene crowded = new WatchScene(
-                WatchScene.bounds(2 * watches, WatchScene.BOOKMARK_TICKS, WatchScene.STALL_TICKS), 10_000, 1 << 24);
+        WatchFixture crowded = new WatchFixture(
+                WatchFixture.bounds(2 * watches, WatchFixture.BOOKMARK_TICKS, WatchFixture.STALL_TICKS), 10_000, 1 << 24);
         for (long id = 0; id < watches; id++) {
             crowded.watch(id, "/a/" + id, WatchScope.ZNODE, null);
             crowded.demand(id, 100);
         }
         crowded.happens("/b");
         crowded.emits = 0;
-        crowded.ticks(WatchScene.BOOKMARK_TICKS);
+        crowded.ticks(WatchFixture.BOOKMARK_TICKS);
         assertThat(crowded.emits).isBetween(1, 1_000);
-        crowded.ticks(WatchScene.BOOKMARK_TICKS * watches / 1_000);
+        crowded.ticks(WatchFixture.BOOKMARK_TICKS * watches / 1_000);
         for (long id = 0; id < watches; id++) {
             assertThat(crowded.items(id)).endsWith(new WatchItem.Bookmark(crowded.last()));
         }

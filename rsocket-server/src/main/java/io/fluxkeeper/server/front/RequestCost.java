@@ -3,7 +3,7 @@ package io.fluxkeeper.server.front;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
-import io.fluxkeeper.core.watch.Registrations;
+import io.fluxkeeper.core.watch.ZooKeeperWatches;
 import io.fluxkeeper.core.znode.Acl;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +67,7 @@ public final class RequestCost {
                 bytes += ofAcl(write.operations().get(i).newAcl(), 0); // auth has been expanded already
             }
         } else if (request instanceof FifoRequest.Restore restore) {
-            Registrations.Watched paths = restore.watched();
+            ZooKeeperWatches.RestoredWatches paths = restore.watched();
             long count = (long) paths.data().size()
                     + paths.absent().size()
                     + paths.children().size()

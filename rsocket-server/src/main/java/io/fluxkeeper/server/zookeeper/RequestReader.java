@@ -7,8 +7,8 @@ import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.contract.FifoRequest.LookUp;
-import io.fluxkeeper.core.watch.Registrations;
-import io.fluxkeeper.core.watch.Registrations.Subject;
+import io.fluxkeeper.core.watch.ZooKeeperWatches;
+import io.fluxkeeper.core.watch.ZooKeeperWatches.WatchKind;
 import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.front.Identities;
@@ -30,15 +30,15 @@ final class RequestReader {
             List.of(new Operation.Check(new ZnodePath(ConfigZnode.PATH), Operation.ANY_VERSION)), true);
 
     /** Indexed by ZooKeeper's {@code addWatch} mode. */
-    private static final List<Subject> WATCHES = List.of(Subject.PERSISTENT, Subject.RECURSIVE);
+    private static final List<WatchKind> WATCHES = List.of(WatchKind.PERSISTENT, WatchKind.RECURSIVE);
 
     /** Indexed by ZooKeeper's {@code removeWatches} watcher type, minus 1. */
-    private static final List<Set<Subject>> FOUND_WATCHES = List.of(
-            Set.of(Subject.CHILDREN),
-            Set.of(Subject.DATA),
-            Set.of(Subject.values()),
-            Set.of(Subject.PERSISTENT),
-            Set.of(Subject.RECURSIVE));
+    private static final List<Set<WatchKind>> FOUND_WATCHES = List.of(
+            Set.of(WatchKind.CHILDREN),
+            Set.of(WatchKind.DATA),
+            Set.of(WatchKind.values()),
+            Set.of(WatchKind.PERSISTENT),
+            Set.of(WatchKind.RECURSIVE));
 
     private final ZooKeeperConnection connection;
     private final Identities identities;
@@ -151,7 +151,7 @@ final class RequestReader {
 
     private static FifoRequest restore(JuteReader in, boolean withPersistent) {
         Zxid seen = new Zxid(Math.max(0, in.readLong()));
-        return new FifoRequest.Restore(new Registrations.Watched(
+        return new FifoRequest.Restore(new ZooKeeperWatches.RestoredWatches(
                 seen,
                 in.readStrings(),
                 in.readStrings(),
@@ -162,7 +162,7 @@ final class RequestReader {
 
     private static FifoRequest read(int operation, String path, boolean watch) {
         boolean ofChildren = operation == OpCode.GET_CHILDREN || operation == OpCode.GET_CHILDREN_2;
-        Subject subject = ofChildren ? Subject.CHILDREN : Subject.DATA;
+        WatchKind subject = ofChildren ? WatchKind.CHILDREN : WatchKind.DATA;
         return new FifoRequest.Read(
                 path, readRequest(operation, path), watch ? subject : null, operation == OpCode.EXISTS);
     }

@@ -7,7 +7,7 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.watch.Registrations;
+import io.fluxkeeper.core.watch.ZooKeeperWatches;
 import io.fluxkeeper.core.znode.Acl;
 import java.util.List;
 import java.util.Set;
@@ -166,7 +166,7 @@ public sealed interface FifoRequest {
     record Read(
             String path,
             ClientRequest.ReadRequest request,
-            Registrations.@Nullable Subject watched,
+            ZooKeeperWatches.@Nullable WatchKind watched,
             boolean watchAbsent)
             implements LocalRequest {
         @Override
@@ -236,7 +236,7 @@ public sealed interface FifoRequest {
      *
      * @param subject {@code PERSISTENT} or {@code RECURSIVE}
      */
-    record Watch(Registrations.Subject subject, String path) implements SmallLocalRequest {
+    record Watch(ZooKeeperWatches.WatchKind subject, String path) implements SmallLocalRequest {
         @Override
         public <C> @Nullable ServerReply answeredBy(Answerer<C> answerer, C client) {
             return answerer.watch(client, this);
@@ -249,7 +249,7 @@ public sealed interface FifoRequest {
      * @param subjects the kinds of watch to match
      * @param ends whether to remove the matching watches
      */
-    record FindWatches(Set<Registrations.Subject> subjects, String path, boolean ends) implements SmallLocalRequest {
+    record FindWatches(Set<ZooKeeperWatches.WatchKind> subjects, String path, boolean ends) implements SmallLocalRequest {
         @Override
         public <C> ServerReply answeredBy(Answerer<C> answerer, C client) {
             return answerer.findWatches(client, this);
@@ -265,7 +265,7 @@ public sealed interface FifoRequest {
     }
 
     /** Re-registers the watches that the client had before it reconnected ({@code setWatches}). */
-    record Restore(Registrations.Watched watched) implements SmallLocalRequest {
+    record Restore(ZooKeeperWatches.RestoredWatches watched) implements SmallLocalRequest {
         @Override
         public <C> @Nullable ServerReply answeredBy(Answerer<C> answerer, C client) {
             return answerer.restore(client, this);

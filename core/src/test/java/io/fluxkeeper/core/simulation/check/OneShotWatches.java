@@ -2,8 +2,8 @@ package io.fluxkeeper.core.simulation.check;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.EventType;
-import io.fluxkeeper.core.watch.Registrations.Subject;
-import io.fluxkeeper.core.watch.Registrations.Watched;
+import io.fluxkeeper.core.watch.ZooKeeperWatches.WatchKind;
+import io.fluxkeeper.core.watch.ZooKeeperWatches.RestoredWatches;
 import io.fluxkeeper.core.watch.WatchedEvent;
 import io.fluxkeeper.core.watch.WatchedEvent.Kind;
 import java.util.ArrayDeque;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * change. Changes made while the client was disconnected fire when it restores its watches.
  */
 public final class OneShotWatches {
-    private record Key(Subject subject, String path) {}
+    private record Key(WatchKind subject, String path) {}
 
     private final Model model;
 
@@ -35,7 +35,7 @@ public final class OneShotWatches {
     private int next;
 
     /** The watches in a pending restore request. */
-    private @Nullable Watched restoring;
+    private @Nullable RestoredWatches restoring;
 
     private boolean live;
 
@@ -73,40 +73,40 @@ public final class OneShotWatches {
      *
      * @param seen the zxid of the last reply
      */
-    public Watched restore(Zxid seen) {
+    public RestoredWatches restore(Zxid seen) {
         List<String> data = new ArrayList<>();
         List<String> absent = new ArrayList<>();
         List<String> children = new ArrayList<>();
         set.forEach((key, shown) -> {
-            List<String> list = key.subject == Subject.CHILDREN ? children : shown == null ? absent : data;
+            List<String> list = key.subject == WatchKind.CHILDREN ? children : shown == null ? absent : data;
             list.add(key.path);
         });
-        restoring = new Watched(seen, data, absent, children);
+        restoring = new RestoredWatches(seen, data, absent, children);
         return restoring;
     }
 
     /** Called when the watches have been restored at that zxid. */
     public void restored(Zxid zxid) {
-        Watched watched = Objects.requireNonNull(restoring);
+        RestoredWatches watched = Objects.requireNonNull(restoring);
         List<WatchedEvent> expected = new ArrayList<>();
         for (String path : watched.data()) {
             Model.Node node = model.node(path, zxid);
             if (node == null || node.stat().mzxid().isAfter(watched.seen())) {
                 expected.add(missed(node == null ? Kind.DELETED : Kind.DATA_CHANGED, path));
-                set.remove(new Key(Subject.DATA, path));
+                set.remove(new Key(WatchKind.DATA, path));
             }
         }
         for (String path : watched.absent()) {
             if (model.node(path, zxid) != null) {
                 expected.add(missed(Kind.CREATED, path));
-                set.remove(new Key(Subject.DATA, path));
+                set.remove(new Key(WatchKind.DATA, path));
             }
         }
         for (String path : watched.children()) {
             Model.Node node = model.node(path, zxid);
             if (node == null || node.stat().pzxid().isAfter(watched.seen())) {
                 expected.add(missed(node == null ? Kind.DELETED : Kind.CHILDREN_CHANGED, path));
-                set.remove(new Key(Subject.CHILDREN, path));
+                set.remove(new Key(WatchKind.CHILDREN, path));
             }
         }
         if (!expected.equals(missed)) {
@@ -146,7 +146,7 @@ public final class OneShotWatches {
      *
      * @param alsoAbsent whether the watch is also set if the znode does not exist
      */
-    public void set(Subject subject, String path, boolean alsoAbsent, Zxid zxid) {
+    public void set(WatchKind subject, String path, boolean alsoAbsent, Zxid zxid) {
         Key key = new Key(subject, path);
         Object shown = look(key, zxid);
         if (shown != null || alsoAbsent) {
@@ -164,7 +164,7 @@ public final class OneShotWatches {
     /** Returns null if the znode does not exist. */
     private @Nullable Object look(Key key, Zxid zxid) {
         Model.Node node = model.node(key.path, zxid);
-        return node == null ? null : key.subject == Subject.DATA ? node.stat().mzxid() : model.children(key.path, zxid);
+        return node == null ? null : key.subject == WatchKind.DATA ? node.stat().mzxid() : model.children(key.path, zxid);
     }
 
     /** Whether every change has been reported. */
@@ -175,11 +175,11 @@ public final class OneShotWatches {
     }
 
     private boolean isWatched(Model.Event event) {
-        return event.type() != null && set.containsKey(new Key(Subject.DATA, event.path()))
+        return event.type() != null && set.containsKey(new Key(WatchKind.DATA, event.path()))
                 || event.type() != null
                         && event.type() != EventType.DATA_CHANGED
-                        && (set.containsKey(new Key(Subject.CHILDREN, event.path()))
-                                || set.containsKey(new Key(Subject.CHILDREN, parent(event.path()))));
+                        && (set.containsKey(new Key(WatchKind.CHILDREN, event.path()))
+                                || set.containsKey(new Key(WatchKind.CHILDREN, parent(event.path()))));
     }
 
     private void advance(Zxid zxid) {
@@ -195,19 +195,19 @@ public final class OneShotWatches {
     private void fire(Model.Event event) {
         String path = event.path();
         long zxid = event.zxid().value();
-        boolean data = take(Subject.DATA, path);
+        boolean data = take(WatchKind.DATA, path);
         switch (event.type()) {
             case CREATED -> expect(data, Kind.CREATED, path, zxid);
             case DATA_CHANGED -> {
                 expect(data, Kind.DATA_CHANGED, path, zxid);
                 return;
             }
-            case DELETED -> expect(take(Subject.CHILDREN, path) || data, Kind.DELETED, path, zxid); // fires once
+            case DELETED -> expect(take(WatchKind.CHILDREN, path) || data, Kind.DELETED, path, zxid); // fires once
         }
-        expect(take(Subject.CHILDREN, parent(path)), Kind.CHILDREN_CHANGED, parent(path), zxid);
+        expect(take(WatchKind.CHILDREN, parent(path)), Kind.CHILDREN_CHANGED, parent(path), zxid);
     }
 
-    private boolean take(Subject subject, String path) {
+    private boolean take(WatchKind subject, String path) {
         Key key = new Key(subject, path);
         boolean watched = set.containsKey(key);
         set.remove(key);

@@ -35,14 +35,14 @@ final class AccessMutants {
                             "earlier changes are shown to all",
                             "watch events, exact state, watch before data",
                             "watch/CatchUp",
-                            "if (!subscription.sight.isLimited()) {",
+                            "if (!subscription.aclFilter.isLimited()) {",
                             "if (block.type().event() != null) {")
                     .whereAclsChange(),
             Mutant.of(
                             "streams check no ACL but the one in the change",
                             "watch events, exact state, state shown, watch before data",
                             "watch/Visibility",
-                            "int denied = acls.firstDenied(top, sight::shows);",
+                            "int denied = acls.firstDenied(top, aclFilter::allows);",
                             "int denied = PathAcls.NONE;")
                     .whereAclsChange(),
             Mutant.of(

@@ -19,7 +19,7 @@ final class BlobMutants {
                             "the cleaner forgets the values of the change log",
                             LOST,
                             "valuestore/BlobRefCollector",
-                            "ChangeBlock.forEachName(row, names::add);",
+                            "ChangeBlock.forEachBlobRef(row, names::add);",
                             ""),
                     Mutant.of(
                             "the cleaner forgets the entries of the history",

@@ -302,13 +302,13 @@ public final class Mutants {
                     "a watch goes on although other things happened up to its position",
                     "one history",
                     "watch/CatchUp",
-                    "} else if (happened != claimed) {",
+                    "} else if (actual != claimed) {",
                     "} else if (false) {"),
             Mutant.of(
                     "a watch waits for ever until the service has got to its position",
                     "one history",
                     "watch/Watches",
-                    "            output.askHowFar();\n",
+                    "            output.requestCommitPoint();\n",
                     ""),
             Mutant.of(
                     "an observation misses changes of the last znode shown",
@@ -331,7 +331,7 @@ public final class Mutants {
 
     private static final String LINE = "replica/FifoQueue";
     private static final String LINE_DESK = "replica/FifoProcessor";
-    private static final String REGISTRATIONS = "watch/Registrations";
+    private static final String REGISTRATIONS = "watch/ZooKeeperWatches";
 
     private static final List<Mutant> LINES = List.of(
             Mutant.of(
@@ -417,7 +417,7 @@ public final class Mutants {
                     "what changed while a client was away is not told",
                     "one-shot watches",
                     REGISTRATIONS,
-                    "            tell(Set.of(connection), event, znode == null ? gone : znode.acl());\n",
+                    "            fire(Set.of(connection), event, znode == null ? gone : znode.acl());\n",
                     ""));
 
     private static final String UNKNOWN = "nothing unknown in the log, defect, equal digests";

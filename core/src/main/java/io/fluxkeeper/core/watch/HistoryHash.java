@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * For them it is computed from their block and the previous one, using zxids and timestamps, or paths for deletes,
  * which have no timestamp. Two such histories are indistinguishable if they consist only of the same deletes.
  */
-final class History {
+final class HistoryHash {
     /** The hash cannot be computed: the transaction does not store it, and the previous block was evicted. */
     static final int UNKNOWN = 0;
 
@@ -27,7 +27,7 @@ final class History {
 
     private static final long SPREAD = 0x9e37_79b9_7f4a_7c15L;
 
-    private History() {}
+    private HistoryHash() {}
 
     /** @param entry the log entry of the transaction */
     static int after(int before, Zxid zxid, byte[] entry) {
@@ -46,7 +46,7 @@ final class History {
             if (stat != null) {
                 return after(before, zxid.value(), stat.mtime());
             }
-            deleted = 31 * deleted + PathFilter.hashOf(change.path().value().getBytes(StandardCharsets.UTF_8));
+            deleted = 31 * deleted + PathBloomFilter.hashOf(change.path().value().getBytes(StandardCharsets.UTF_8));
         }
         return after(before, zxid.value(), deleted);
     }
@@ -65,7 +65,7 @@ final class History {
     }
 
     /** Converts the hash to the form sent to clients, where null means unknown. */
-    static @Nullable Integer told(int history) {
+    static @Nullable Integer toWire(int history) {
         return history == UNKNOWN ? null : history;
     }
 }

@@ -6,7 +6,7 @@ import io.fluxkeeper.core.protocol.WatchScope;
  * A Bloom filter of a block's changed paths and their ancestors, which lets cursors skip most blocks. Without it,
  * thousands of lagging cursors, as after the loss of a peer, would each scan the same changes.
  */
-final class PathFilter {
+final class PathBloomFilter {
     /** Gives a false positive rate of about 1% for a typical block of 200 changes. */
     private static final int BITS = 4096;
 
@@ -36,12 +36,12 @@ final class PathFilter {
     }
 
     /** Whether the filter covers a whole block of the given length. */
-    boolean hasAllOf(int blockLength) {
+    boolean coversLength(int blockLength) {
         return length == blockLength;
     }
 
     /** Returns false only if no change matches. True may be a false positive. */
-    boolean mayConcern(Interest interest) {
+    boolean mayMatch(WatchFilter interest) {
         boolean itself = has(interest.pathHash(), ITSELF); // its ACL also affects a watch on its children
         boolean below = interest.scope() != WatchScope.ZNODE && has(interest.pathHash(), BELOW);
         return itself || below;
@@ -58,7 +58,7 @@ final class PathFilter {
         set(pathLength == 1 ? 0 : hash, ITSELF);
     }
 
-    /** Hashes a path in the form of {@link Interest#prefix}. */
+    /** Hashes a path in the form of {@link WatchFilter#prefix}. */
     static int hashOf(byte[] prefix) {
         return hashOf(prefix, 0, prefix.length);
     }
@@ -73,16 +73,16 @@ final class PathFilter {
 
     private void set(int hash, int kind) {
         long spread = spread(hash, kind);
-        bits[place(spread)] |= 1L << spread;
+        bits[wordIndex(spread)] |= 1L << spread;
         spread >>>= 32;
-        bits[place(spread)] |= 1L << spread;
+        bits[wordIndex(spread)] |= 1L << spread;
     }
 
     private boolean has(int hash, int kind) {
         long spread = spread(hash, kind);
-        boolean first = (bits[place(spread)] >>> spread & 1) != 0;
+        boolean first = (bits[wordIndex(spread)] >>> spread & 1) != 0;
         spread >>>= 32;
-        return first && (bits[place(spread)] >>> spread & 1) != 0;
+        return first && (bits[wordIndex(spread)] >>> spread & 1) != 0;
     }
 
     private static long spread(int hash, int kind) {
@@ -91,7 +91,7 @@ final class PathFilter {
     }
 
     /** Returns the index of the word that holds the bit. The lowest six bits select the bit within the word. */
-    private static int place(long spread) {
+    private static int wordIndex(long spread) {
         return (int) (spread >>> 6) & (BITS / Long.SIZE - 1);
     }
 }

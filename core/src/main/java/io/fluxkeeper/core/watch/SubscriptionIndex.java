@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Finds the live subscriptions that match a changed path. A change costs one lookup for the znode, one for its parent
  * and one pass over its path; unrelated subscriptions cost nothing.
  */
-final class InterestIndex {
+final class SubscriptionIndex {
     private final Map<ZnodePath, Set<Subscription>> ofZnode = new HashMap<>();
     private final Map<ZnodePath, Set<Subscription>> ofChildren = new HashMap<>();
 
@@ -29,12 +29,12 @@ final class InterestIndex {
     private long lookUps;
 
     void add(Subscription subscription) {
-        Interest interest = subscription.interest;
+        WatchFilter interest = subscription.interest;
         if (interest.scope() == WatchScope.SUBTREE) {
             String path = interest.path().value();
             Subtrees subtrees = ofSubtree.get(path);
             if (subtrees == null) {
-                subtrees = new Subtrees(Interest.levelOf(path), new TreeMap<>());
+                subtrees = new Subtrees(WatchFilter.levelOf(path), new TreeMap<>());
                 ofSubtree.put(path, subtrees);
             }
             subtrees.byDepth
@@ -49,7 +49,7 @@ final class InterestIndex {
 
     /** Does nothing if the subscription is not in the index. */
     void remove(Subscription subscription) {
-        Interest interest = subscription.interest;
+        WatchFilter interest = subscription.interest;
         if (interest.scope() != WatchScope.SUBTREE) {
             remove(paths(interest.scope()), interest.path(), subscription);
             return;
@@ -64,8 +64,8 @@ final class InterestIndex {
     }
 
     private static <K> void remove(Map<K, Set<Subscription>> from, K key, Subscription subscription) {
-        Set<Subscription> there = from.get(key);
-        if (there != null && there.remove(subscription) && there.isEmpty()) {
+        Set<Subscription> found = from.get(key);
+        if (found != null && found.remove(subscription) && found.isEmpty()) {
             from.remove(key);
         }
     }
@@ -74,7 +74,7 @@ final class InterestIndex {
      * Visits each subscription whose scope includes the changed path, once and in a deterministic order. The action
      * must not add or remove subscriptions.
      */
-    void forEachConcernedBy(Change change, Consumer<Subscription> action) {
+    void forEachMatching(Change change, Consumer<Subscription> action) {
         ZnodePath changed = change.path();
         forEachAt(ofZnode, changed, action);
         if (!ofChildren.isEmpty()) {
@@ -87,13 +87,13 @@ final class InterestIndex {
             return;
         }
         lookUps++;
-        int level = Interest.levelOf(changed.value());
+        int level = WatchFilter.levelOf(changed.value());
         ofSubtree.forEachAlong(
                 changed.value(),
                 (subtrees, pathLength) -> subtrees.byDepth
                         .tailMap(level - subtrees.level)
                         .values()
-                        .forEach(there -> there.forEach(action)));
+                        .forEach(found -> found.forEach(action)));
     }
 
     /** The number of path lookups so far. */
@@ -107,9 +107,9 @@ final class InterestIndex {
             return;
         }
         lookUps++;
-        Set<Subscription> there = paths.get(path);
-        if (there != null) {
-            there.forEach(action);
+        Set<Subscription> found = paths.get(path);
+        if (found != null) {
+            found.forEach(action);
         }
     }
 

@@ -25,18 +25,18 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @ParameterizedClass(name = "transactions say their history: {0}")
 @ValueSource(booleans = {true, false})
-class HistoryTest {
+class HistoryHashTest {
     /**
      * A log this small has one change per block; the hash of a transaction without a recorded one is derived from its
      * block.
      */
     private static final int SMALL_LOG = 16;
 
-    private final WatchScene before = new WatchScene();
-    private final WatchScene after = new WatchScene();
+    private final WatchFixture before = new WatchFixture();
+    private final WatchFixture after = new WatchFixture();
     private final boolean saysHistory;
 
-    HistoryTest(boolean saysHistory) {
+    HistoryHashTest(boolean saysHistory) {
         this.saysHistory = saysHistory;
         before.saysHistory = saysHistory;
         after.saysHistory = saysHistory;
@@ -68,8 +68,8 @@ class HistoryTest {
         after.catchUp();
     }
 
-    private static void sameBeginning(WatchScene... scenes) {
-        for (WatchScene scene : scenes) {
+    private static void sameBeginning(WatchFixture... scenes) {
+        for (WatchFixture scene : scenes) {
             scene.at(1_000);
             scene.creates("/a");
             scene.creates("/a/b");
@@ -200,8 +200,8 @@ class HistoryTest {
     /** Transactions without a history hash cannot distinguish this case. */
     @Test
     void andOneWhereTheSameWasDeletedSince() {
-        WatchScene[] services = {
-            new WatchScene(WatchScene.BOUNDS, SMALL_LOG, 1 << 24), new WatchScene(WatchScene.BOUNDS, SMALL_LOG, 1 << 24)
+        WatchFixture[] services = {
+            new WatchFixture(WatchFixture.BOUNDS, SMALL_LOG, 1 << 24), new WatchFixture(WatchFixture.BOUNDS, SMALL_LOG, 1 << 24)
         };
         sameBeginning(services);
         for (int i = 0; i < services.length; i++) {
@@ -235,7 +235,7 @@ class HistoryTest {
         for (long seed = 1; seed <= 100; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             int raisedAt = random.nextInt(60);
-            WatchScene scene = new WatchScene(WatchScene.BOUNDS, 10_000, 16 << 10);
+            WatchFixture scene = new WatchFixture(WatchFixture.BOUNDS, 10_000, 16 << 10);
             scene.saysHistory = false;
             sameBeginning(scene);
             scene.watch(1, "/", WatchScope.SUBTREE, null);
@@ -254,8 +254,8 @@ class HistoryTest {
                 told.add(ChangePosition.after(scene.last(), scene.histories.get(1L)));
             }
             ChangeLog restored = new ChangeLog(10_000, 16 << 10);
-            scene.rows.forEach((key, value) -> restored.restore(key, value, WatchScene.NO_HASH));
-            WatchScene restarted = new WatchScene(WatchScene.BOUNDS, restored, scene);
+            scene.rows.forEach((key, value) -> restored.restore(key, value, WatchFixture.NO_HASH));
+            WatchFixture restarted = new WatchFixture(WatchFixture.BOUNDS, restored, scene);
             for (int i = 0; i < told.size(); i++) {
                 restarted.watch(i, "/", WatchScope.SUBTREE, told.get(i));
                 restarted.demand(i, 1_000);

@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** A Bloom filter of paths lets cursors skip blocks: it must have no false negatives and few false positives. */
-class PathFilterTest {
+class PathBloomFilterTest {
     private static final int WATCHES = 300;
 
     /** Without the filter, {@code catchUp} would scan this many changes for each watch. */
@@ -22,22 +22,22 @@ class PathFilterTest {
     void aFilterNeverDeniesWhatABlockHas() {
         for (long seed = 1; seed <= 200; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
-            WatchScene scene = new WatchScene();
+            WatchFixture scene = new WatchFixture();
             List<String> changed = new ArrayList<>();
             for (int i = 0; i < 30; i++) {
                 changed.add(randomPath(random));
                 scene.happens(changed.get(i));
             }
-            ChangeBlock block = scene.log.blockBehind(ChangePosition.after(Zxid.ZERO));
-            PathFilter filter = new PathFilter();
+            ChangeBlock block = scene.log.blockAfter(ChangePosition.after(Zxid.ZERO));
+            PathBloomFilter filter = new PathBloomFilter();
             filter.read(block.bytes(), block.length());
             for (int i = 0; i < 30; i++) {
                 for (WatchScope scope : WatchScope.values()) {
-                    Interest interest = Interest.of(WatchScene.watchOf(randomPath(random), scope));
+                    WatchFilter interest = WatchFilter.of(WatchFixture.watchOf(randomPath(random), scope));
                     boolean there = changed.stream()
                             .map(path -> path.getBytes(StandardCharsets.UTF_8))
                             .anyMatch(path -> interest.covers(path, 0, path.length));
-                    assertThat(filter.mayConcern(interest) || !there)
+                    assertThat(filter.mayMatch(interest) || !there)
                             .as("seed %s: %s of %s among %s", seed, scope, interest.path(), changed)
                             .isTrue();
                 }
@@ -59,7 +59,7 @@ class PathFilterTest {
      */
     @Test
     void thousandsOfCursorsDoNotGoThroughTheSameChangesOneByOne() {
-        WatchScene scene = new WatchScene(WatchScene.bounds(10_000, 20, 0), 100_000, 1 << 24);
+        WatchFixture scene = new WatchFixture(WatchFixture.bounds(10_000, 20, 0), 100_000, 1 << 24);
         for (int i = 0; i < CHANGES; i++) {
             scene.happens("/a/" + i);
         }

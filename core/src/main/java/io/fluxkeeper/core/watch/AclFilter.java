@@ -14,17 +14,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Checks individual ACLs for the client of a stream. {@link Visibility} combines the checks along a path. */
-final class Sight {
+final class AclFilter {
     private static final ZnodePath USERS = new ZnodePath(Users.PATH);
 
     /** Allows everything. */
-    static final Sight FULL = new Sight(List.of(), false, null);
+    static final AclFilter ALLOW_ALL = new AclFilter(List.of(), false, null);
 
     private final List<Identity> who;
     private final boolean enforced;
     private final @Nullable ZnodeTree tree;
 
-    private Sight(List<Identity> who, boolean enforced, @Nullable ZnodeTree tree) {
+    private AclFilter(List<Identity> who, boolean enforced, @Nullable ZnodeTree tree) {
         this.who = who;
         this.enforced = enforced;
         this.tree = tree;
@@ -36,31 +36,31 @@ final class Sight {
      * @param enforced whether ACLs are enforced
      * @param tree used to look up which users still exist
      */
-    static Sight of(List<Identity> who, ZnodePath path, boolean enforced, ZnodeTree tree) {
+    static AclFilter of(List<Identity> who, ZnodePath path, boolean enforced, ZnodeTree tree) {
         boolean mayMeetUsers = path.contains(USERS) || Users.isWithin(path.value());
-        return (enforced || mayMeetUsers) && !AccessRules.isSuper(who) ? new Sight(who, enforced, tree) : FULL;
+        return (enforced || mayMeetUsers) && !AccessRules.isSuper(who) ? new AclFilter(who, enforced, tree) : ALLOW_ALL;
     }
 
     /** Whether the two filters differ in whether they enforce ACLs. */
-    boolean differsFrom(Sight other) {
+    boolean differsFrom(AclFilter other) {
         return enforced != other.enforced;
     }
 
     /** Whether this filter can hide anything. */
     boolean isLimited() {
-        return this != FULL;
+        return this != ALLOW_ALL;
     }
 
-    boolean shows(@Nullable List<Acl> acl) {
+    boolean allows(@Nullable List<Acl> acl) {
         return acl == null || tree == null || AccessRules.allow(acl, Acl.READ, EffectiveIdentities.of(who, tree), enforced);
     }
 
     /** Returns the event type that the client sees for the change, or null if the change is hidden. */
     @Nullable EventType of(Change change) {
-        boolean shown = shows(change.acl());
+        boolean shown = allows(change.acl());
         if (change.type() != ChangeType.ACL_CHANGED) {
             return shown ? change.type().event() : null;
         }
-        return shown == shows(change.otherAcl()) ? null : shown ? EventType.CREATED : EventType.DELETED;
+        return shown == allows(change.otherAcl()) ? null : shown ? EventType.CREATED : EventType.DELETED;
     }
 }

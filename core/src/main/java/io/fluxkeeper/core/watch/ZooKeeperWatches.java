@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * ZooKeeper-style watches, both one-shot and persistent, indexed by path and by connection. They have no flow control
  * and never lag: an event is emitted in the step that changes the znode, before any reply that could reveal the change.
  */
-public final class Registrations {
+public final class ZooKeeperWatches {
     /** The heap used by a watch, excluding its path: the key and its entries in both tables. */
     private static final int WATCH_BYTES = 360;
 
@@ -33,7 +33,7 @@ public final class Registrations {
     private static final int RECURSIVE_BYTES = 280;
 
     /** The kind of watch. */
-    public enum Subject {
+    public enum WatchKind {
         /** A one-shot watch on the znode itself, which need not exist yet. */
         DATA,
         CHILDREN,
@@ -49,7 +49,7 @@ public final class Registrations {
     }
 
     /** Checks the read permissions of clients. */
-    public interface Readers {
+    public interface ReadAuthorizer {
         /** Whether the client may be notified about a znode with this ACL. If so, the caller sends the event. */
         boolean mayRead(long connection, String path, List<Acl> acl);
 
@@ -67,7 +67,7 @@ public final class Registrations {
     }
 
     /** Comparable, so that a hash table stays fast when a client chooses paths with equal hash codes. */
-    private record Key(Subject subject, String path) implements Comparable<Key> {
+    private record Key(WatchKind subject, String path) implements Comparable<Key> {
         @Override
         public int compareTo(Key other) {
             return subject == other.subject ? path.compareTo(other.path) : subject.compareTo(other.subject);
@@ -75,25 +75,25 @@ public final class Registrations {
 
         long heapBytes() {
             long pathBytes = WatchBudget.bytesOf(path);
-            return WATCH_BYTES + pathBytes + (subject == Subject.RECURSIVE ? RECURSIVE_BYTES + pathBytes : 0);
+            return WATCH_BYTES + pathBytes + (subject == WatchKind.RECURSIVE ? RECURSIVE_BYTES + pathBytes : 0);
         }
     }
 
     /** The watches of one connection. */
-    private record Owned(Set<Key> keys, WatchBudget.Account memory) {}
+    private record ConnectionWatches(Set<Key> keys, WatchBudget.Account memory) {}
 
     private final Map<Key, Set<Long>> byKey = new HashMap<>();
 
-    /** The sets in {@link #byKey} for {@link Subject#RECURSIVE}, by path. */
+    /** The sets in {@link #byKey} for {@link WatchKind#RECURSIVE}, by path. */
     private final PathTrie<Set<Long>> recursive = new PathTrie<>();
 
-    private final Map<Long, Owned> byConnection = new HashMap<>();
+    private final Map<Long, ConnectionWatches> byConnection = new HashMap<>();
     private final Output output;
-    private final Readers readers;
+    private final ReadAuthorizer readers;
     private final WatchBudget budget;
     private int size;
 
-    public Registrations(Output output, Readers readers, WatchBudget budget) {
+    public ZooKeeperWatches(Output output, ReadAuthorizer readers, WatchBudget budget) {
         this.output = output;
         this.readers = readers;
         this.budget = budget;
@@ -109,14 +109,14 @@ public final class Registrations {
     }
 
     private Set<Key> keysOf(long connection) {
-        Owned owned = byConnection.get(connection);
+        ConnectionWatches owned = byConnection.get(connection);
         return owned == null ? Set.of() : owned.keys;
     }
 
     /** @return false if the watch budget has no room for the watch */
-    public boolean add(long connection, Subject subject, String path) {
+    public boolean add(long connection, WatchKind subject, String path) {
         Key key = new Key(subject, path);
-        Owned owned = byConnection.computeIfAbsent(connection, c -> new Owned(new HashSet<>(), budget.newAccount()));
+        ConnectionWatches owned = byConnection.computeIfAbsent(connection, c -> new ConnectionWatches(new HashSet<>(), budget.newAccount()));
         if (owned.keys.contains(key)) {
             return true;
         }
@@ -126,7 +126,7 @@ public final class Registrations {
         owned.keys.add(key);
         Set<Long> connections = byKey.computeIfAbsent(key, k -> new LinkedHashSet<>(2));
         connections.add(connection);
-        if (subject == Subject.RECURSIVE) {
+        if (subject == WatchKind.RECURSIVE) {
             recursive.put(path, connections);
         }
         size++;
@@ -134,19 +134,19 @@ public final class Registrations {
     }
 
     /** Whether the connection has a watch of any of these kinds on the path. */
-    public boolean has(long connection, Set<Subject> subjects, String path) {
+    public boolean has(long connection, Set<WatchKind> subjects, String path) {
         Set<Key> keys = keysOf(connection);
         return subjects.stream().anyMatch(subject -> keys.contains(new Key(subject, path)));
     }
 
     /** @return whether any watch was removed */
-    public boolean remove(long connection, Set<Subject> subjects, String path) {
+    public boolean remove(long connection, Set<WatchKind> subjects, String path) {
         boolean found = false;
-        for (Subject subject : subjects) {
+        for (WatchKind subject : subjects) {
             Key key = new Key(subject, path);
-            if (disown(connection, key)) {
+            if (removeFromConnection(connection, key)) {
                 found = true;
-                forget(key, connection);
+                removeFromIndex(key, connection);
             }
         }
         return found;
@@ -154,8 +154,8 @@ public final class Registrations {
 
     public void connectionClosed(long connection) {
         for (Key key : List.copyOf(keysOf(connection))) {
-            disown(connection, key);
-            forget(key, connection);
+            removeFromConnection(connection, key);
+            removeFromIndex(key, connection);
         }
         byConnection.remove(connection);
     }
@@ -165,8 +165,8 @@ public final class Registrations {
      *
      * @return whether the watch existed
      */
-    private boolean disown(long connection, Key key) {
-        Owned owned = byConnection.get(connection);
+    private boolean removeFromConnection(long connection, Key key) {
+        ConnectionWatches owned = byConnection.get(connection);
         if (owned == null || !owned.keys.remove(key)) {
             return false;
         }
@@ -193,40 +193,40 @@ public final class Registrations {
             ZnodePath parent = change.path().parent();
             switch (change.type()) {
                 case CREATED ->
-                    tell(
-                            ofZnode(change, tree, log),
+                    fire(
+                            recipientsOf(change, tree, log),
                             new WatchedEvent(WatchedEvent.Kind.CREATED, path, zxid),
                             change.acl());
                 case ACL_CHANGED -> {
                     continue; // no event in ZooKeeper
                 }
                 case DATA_CHANGED -> {
-                    tell(
-                            ofZnode(change, tree, log),
+                    fire(
+                            recipientsOf(change, tree, log),
                             new WatchedEvent(WatchedEvent.Kind.DATA_CHANGED, path, zxid),
                             change.acl());
                     continue;
                 }
                 case DELETED -> {
-                    Set<Long> once = ofZnode(change, tree, log); // a set, so that each watcher gets one event
-                    once.addAll(take(new Key(Subject.CHILDREN, path)));
-                    tell(once, new WatchedEvent(WatchedEvent.Kind.DELETED, path, zxid), change.acl());
+                    Set<Long> once = recipientsOf(change, tree, log); // a set, so that each watcher gets one event
+                    once.addAll(consume(new Key(WatchKind.CHILDREN, path)));
+                    fire(once, new WatchedEvent(WatchedEvent.Kind.DELETED, path, zxid), change.acl());
                 }
             }
             if (parent != null) {
                 String above = parent.value();
-                Set<Long> ofChildren = new LinkedHashSet<>(take(new Key(Subject.CHILDREN, above)));
-                ofChildren.addAll(look(Subject.PERSISTENT, above));
-                tell(ofChildren, new WatchedEvent(WatchedEvent.Kind.CHILDREN_CHANGED, above, zxid), change.otherAcl());
+                Set<Long> ofChildren = new LinkedHashSet<>(consume(new Key(WatchKind.CHILDREN, above)));
+                ofChildren.addAll(watchersOf(WatchKind.PERSISTENT, above));
+                fire(ofChildren, new WatchedEvent(WatchedEvent.Kind.CHILDREN_CHANGED, above, zxid), change.otherAcl());
             }
         }
     }
 
     /** Returns the connections to notify about a change to the znode itself, and removes their one-shot watches. */
-    private Set<Long> ofZnode(Change change, ZnodeTree tree, ChangeLog log) {
+    private Set<Long> recipientsOf(Change change, ZnodeTree tree, ChangeLog log) {
         String path = change.path().value();
-        Set<Long> watching = new LinkedHashSet<>(take(new Key(Subject.DATA, path)));
-        watching.addAll(look(Subject.PERSISTENT, path));
+        Set<Long> watching = new LinkedHashSet<>(consume(new Key(WatchKind.DATA, path)));
+        watching.addAll(watchersOf(WatchKind.PERSISTENT, path));
         if (recursive.isEmpty()) {
             return watching;
         }
@@ -262,12 +262,12 @@ public final class Registrations {
         return true;
     }
 
-    private Set<Long> look(Subject subject, String path) {
+    private Set<Long> watchersOf(WatchKind subject, String path) {
         return byKey.getOrDefault(new Key(subject, path), Set.of());
     }
 
     /** Notifies only clients that may read the znode. As in ZooKeeper, the others still lose their one-shot watch. */
-    private void tell(Set<Long> connections, WatchedEvent event, @Nullable List<Acl> acl) {
+    private void fire(Set<Long> connections, WatchedEvent event, @Nullable List<Acl> acl) {
         for (long connection : connections) {
             if (acl == null || readers.mayRead(connection, event.path(), acl)) {
                 output.event(connection, event);
@@ -275,22 +275,22 @@ public final class Registrations {
         }
     }
 
-    private Set<Long> take(Key key) {
+    private Set<Long> consume(Key key) {
         Set<Long> connections = byKey.remove(key);
         if (connections == null) {
             return Set.of();
         }
         for (Long connection : connections) {
-            disown(connection, key);
+            removeFromConnection(connection, key);
         }
         return connections;
     }
 
-    private void forget(Key key, long connection) {
-        Set<Long> there = byKey.get(key);
-        if (there != null && there.remove(connection) && there.isEmpty()) {
+    private void removeFromIndex(Key key, long connection) {
+        Set<Long> watchers = byKey.get(key);
+        if (watchers != null && watchers.remove(connection) && watchers.isEmpty()) {
             byKey.remove(key);
-            if (key.subject == Subject.RECURSIVE) {
+            if (key.subject == WatchKind.RECURSIVE) {
                 recursive.remove(key.path);
             }
         }
@@ -301,7 +301,7 @@ public final class Registrations {
      *
      * @return false if the watch budget has no room for all of them
      */
-    public boolean restore(long connection, Watched watched, ZnodeTree tree) {
+    public boolean restore(long connection, RestoredWatches watched, ZnodeTree tree) {
         List<WatchedEvent> missed = new ArrayList<>();
         boolean room = true;
         for (String path : watched.data()) {
@@ -311,14 +311,14 @@ public final class Registrations {
             } else if (stat.mzxid().isAfter(watched.seen())) {
                 missed.add(WatchedEvent.missed(WatchedEvent.Kind.DATA_CHANGED, path));
             } else {
-                room &= add(connection, Subject.DATA, path);
+                room &= add(connection, WatchKind.DATA, path);
             }
         }
         for (String path : watched.absent()) {
             if (stat(tree, path) != null) {
                 missed.add(WatchedEvent.missed(WatchedEvent.Kind.CREATED, path));
             } else {
-                room &= add(connection, Subject.DATA, path);
+                room &= add(connection, WatchKind.DATA, path);
             }
         }
         for (String path : watched.children()) {
@@ -328,19 +328,19 @@ public final class Registrations {
             } else if (stat.pzxid().isAfter(watched.seen())) {
                 missed.add(WatchedEvent.missed(WatchedEvent.Kind.CHILDREN_CHANGED, path));
             } else {
-                room &= add(connection, Subject.CHILDREN, path);
+                room &= add(connection, WatchKind.CHILDREN, path);
             }
         }
         for (String path : watched.persistent()) {
-            room &= add(connection, Subject.PERSISTENT, path);
+            room &= add(connection, WatchKind.PERSISTENT, path);
         }
         for (String path : watched.recursive()) {
-            room &= add(connection, Subject.RECURSIVE, path);
+            room &= add(connection, WatchKind.RECURSIVE, path);
         }
         for (WatchedEvent event : missed) {
             Znode znode = tree.get(event.path());
             List<Acl> gone = Users.isWithin(event.path()) ? Users.ACL : null; // hide which users do not exist, too
-            tell(Set.of(connection), event, znode == null ? gone : znode.acl());
+            fire(Set.of(connection), event, znode == null ? gone : znode.acl());
         }
         return room;
     }
@@ -359,7 +359,7 @@ public final class Registrations {
      * @param persistent persistent watches; missed events are not replayed for them
      * @param recursive persistent recursive watches; missed events are not replayed for them
      */
-    public record Watched(
+    public record RestoredWatches(
             Zxid seen,
             List<String> data,
             List<String> absent,
@@ -367,7 +367,7 @@ public final class Registrations {
             List<String> persistent,
             List<String> recursive) {
         /** Creates a set of one-shot watches only. */
-        public Watched(Zxid seen, List<String> data, List<String> absent, List<String> children) {
+        public RestoredWatches(Zxid seen, List<String> data, List<String> absent, List<String> children) {
             this(seen, data, absent, children, List.of(), List.of());
         }
     }

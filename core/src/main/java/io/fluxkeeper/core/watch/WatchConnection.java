@@ -5,7 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /** The watch state of one client connection, which may have tens of thousands of subscriptions. */
-final class Connection {
+final class WatchConnection {
     final long number;
 
     final Set<Subscription> subscriptions = new LinkedHashSet<>();
@@ -14,14 +14,14 @@ final class Connection {
     boolean congested;
 
     /** The cursors to wake when the congestion ends. */
-    final Set<Subscription> resting = new LinkedHashSet<>();
+    final Set<Subscription> parked = new LinkedHashSet<>();
 
     final SendBudget.Account unsent;
 
     /** Charged for the paths at which the connection's observations have paused. */
     final WatchBudget.Account memory;
 
-    Connection(long number, WatchBudget budget) {
+    WatchConnection(long number, WatchBudget budget) {
         this.number = number;
         this.unsent = new SendBudget.Account(number);
         this.memory = budget.newAccount();

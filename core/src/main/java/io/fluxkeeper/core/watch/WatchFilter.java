@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param depth the number of levels below the path; only used for the scope {@code SUBTREE}
  * @param types the matching event types; null for all
  * @param prefix the path in UTF-8; empty for the root, so that every descendant continues with a slash
- * @param pathHash the {@link PathFilter} hash of the prefix
+ * @param pathHash the {@link PathBloomFilter} hash of the prefix
  */
-record Interest(
+record WatchFilter(
         ZnodePath path,
         WatchScope scope,
         int depth,
@@ -27,7 +27,7 @@ record Interest(
     /** The depth of an unlimited subtree. */
     static final int ALL_LEVELS = Integer.MAX_VALUE;
 
-    static Interest of(ClientRequest.StreamRequest request) {
+    static WatchFilter of(ClientRequest.StreamRequest request) {
         if (request instanceof ClientRequest.Watch watch) {
             return of(watch.path(), watch.scope(), watch.depth(), watch.types());
         } else if (request instanceof ClientRequest.Observe observe) {
@@ -36,10 +36,10 @@ record Interest(
         throw new IllegalArgumentException("unsupported stream request: " + request);
     }
 
-    private static Interest of(
+    private static WatchFilter of(
             ZnodePath path, WatchScope scope, @Nullable Integer depth, @Nullable Set<EventType> types) {
         byte[] prefix = path.isRoot() ? new byte[0] : path.value().getBytes(StandardCharsets.UTF_8);
-        return new Interest(path, scope, depth == null ? ALL_LEVELS : depth, types, prefix, PathFilter.hashOf(prefix));
+        return new WatchFilter(path, scope, depth == null ? ALL_LEVELS : depth, types, prefix, PathBloomFilter.hashOf(prefix));
     }
 
     boolean wants(EventType type) {

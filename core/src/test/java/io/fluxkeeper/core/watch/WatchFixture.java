@@ -35,7 +35,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** A test fixture with watches on a tree, its change log and a store. It has one connection, number 7. */
-final class WatchScene implements WatchOutput, ChangeLog.Sink {
+final class WatchFixture implements WatchOutput, ChangeLog.Sink {
     static final int BOOKMARK_TICKS = 4;
     static final int STALL_TICKS = 40;
     static final int SUBSCRIPTIONS_MAX = 100;
@@ -73,17 +73,17 @@ final class WatchScene implements WatchOutput, ChangeLog.Sink {
     /** Whether transactions record a history hash, as they do from {@link SemanticsVersion#HISTORY_IN_CHANGES} on. */
     boolean saysHistory = true;
 
-    WatchScene() {
+    WatchFixture() {
         this(BOUNDS, 10_000, 1 << 24);
     }
 
-    WatchScene(Watches.Bounds bounds, int countMax, long bytesMax) {
+    WatchFixture(Watches.Bounds bounds, int countMax, long bytesMax) {
         log = new ChangeLog(countMax, bytesMax);
         watches = new Watches(bounds, log, tree, Zxid.ZERO, this);
     }
 
     /** Continues from a change log that was restored from another fixture's rows. */
-    WatchScene(Watches.Bounds bounds, ChangeLog restored, WatchScene as) {
+    WatchFixture(Watches.Bounds bounds, ChangeLog restored, WatchFixture as) {
         log = restored;
         counter = as.counter;
         rows.putAll(as.rows);
@@ -111,7 +111,7 @@ final class WatchScene implements WatchOutput, ChangeLog.Sink {
         emits++;
         got.computeIfAbsent(subscription, s -> new ArrayList<>())
                 .addAll(items.stream()
-                        .map(item -> ofAnyHistory.computeIfAbsent(item, WatchScene::ofAnyHistory))
+                        .map(item -> ofAnyHistory.computeIfAbsent(item, WatchFixture::ofAnyHistory))
                         .toList());
         Integer history = items.get(items.size() - 1).history();
         if (history != null) {
@@ -135,7 +135,7 @@ final class WatchScene implements WatchOutput, ChangeLog.Sink {
 
     /** Reports the service's committed zxid, which this peer may not have reached. */
     @Override
-    public void askHowFar() {
+    public void requestCommitPoint() {
         watches.committed(serviceIsAt == null ? last() : serviceIsAt);
     }
 
@@ -157,7 +157,7 @@ final class WatchScene implements WatchOutput, ChangeLog.Sink {
     }
 
     @Override
-    public void blockLeft(ChangeBlock block) {
+    public void blockEvicted(ChangeBlock block) {
         rows.remove(block.key());
     }
 
