@@ -19,7 +19,7 @@ final class QuotaZnodes {
 
     /** @throws IllegalArgumentException if that path cannot have a quota */
     QuotaZnodes(FluxkeeperClient client, ZnodePath path) {
-        if (!QuotaPaths.canHaveOne(path.value())) {
+        if (!QuotaPaths.canHaveQuota(path.value())) {
             throw new IllegalArgumentException(path + " cannot have a quota: / and /zookeeper do not support quotas");
         }
         this.client = client;

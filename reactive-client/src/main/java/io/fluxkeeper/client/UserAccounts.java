@@ -128,7 +128,7 @@ public final class UserAccounts {
 
     private static Mono<Void> validateName(String name) {
         return Mono.defer(() -> {
-            String wrong = Users.whatIsWrongWithName(name);
+            String wrong = Users.validateName(name);
             return wrong == null
                     ? Mono.empty()
                     : Mono.error(FluxkeeperClient.badArguments(new IllegalArgumentException(wrong)));

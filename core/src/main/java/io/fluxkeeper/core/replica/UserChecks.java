@@ -43,7 +43,7 @@ final class UserChecks {
 
     private static @Nullable String validate(String path, byte @Nullable [] data) {
         String name = Users.nameAt(path);
-        String wrong = name == null ? null : Users.whatIsWrongWithName(name);
+        String wrong = name == null ? null : Users.validateName(name);
         if (name == null || wrong != null) {
             return wrong;
         }

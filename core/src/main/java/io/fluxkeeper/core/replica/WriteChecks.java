@@ -134,7 +134,7 @@ final class WriteChecks {
     }
 
     private @Nullable String validateAcl(Operation operation, List<Acl> acl) {
-        String wrong = Acls.whatIsWrong(acl, identities);
+        String wrong = Acls.validate(acl, identities);
         if (wrong != null && state.enforcesAcls()) {
             return wrong;
         }

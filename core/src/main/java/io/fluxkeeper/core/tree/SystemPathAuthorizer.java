@@ -45,7 +45,7 @@ final class SystemPathAuthorizer {
     private @Nullable String checkQuotaWrite(Operation operation, String path) {
         String subject = subjectOf(path);
         boolean intermediate = isEmpty(operation, path) && plan.get(path.substring(QuotaPaths.TOP.length())) != null;
-        String why = intermediate && QuotaPaths.canHaveOne(subject) ? null : checkAdmin(subject);
+        String why = intermediate && QuotaPaths.canHaveQuota(subject) ? null : checkAdmin(subject);
         for (String at = ZnodeTree.parentOf(subject); why == null && !at.equals(ROOT); at = ZnodeTree.parentOf(at)) {
             why = plan.get(QuotaPaths.limits(at)) == null ? null : checkAdmin(at);
         }
@@ -67,7 +67,7 @@ final class SystemPathAuthorizer {
 
     /** Setting a quota requires ADMIN on the limited znode or, if it does not exist, on its nearest ancestor. */
     private @Nullable String checkAdmin(String limited) {
-        String existing = QuotaPaths.canHaveOne(limited) ? plan.nearest(limited) : ROOT;
+        String existing = QuotaPaths.canHaveQuota(limited) ? plan.nearest(limited) : ROOT;
         return access.checkPermission(Acl.ADMIN, existing, aclOf(existing));
     }
 

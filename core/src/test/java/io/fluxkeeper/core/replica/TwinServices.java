@@ -140,7 +140,7 @@ final class TwinServices {
     /** Sets quotas that cannot reveal secret znodes: they allow either any number of znodes or none. */
     private void limits() {
         String path = operations.path();
-        if (!QuotaPaths.canHaveOne(path)) {
+        if (!QuotaPaths.canHaveQuota(path)) {
             return;
         }
         limited.add(path);

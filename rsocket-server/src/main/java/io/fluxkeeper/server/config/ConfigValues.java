@@ -162,7 +162,7 @@ final class ConfigValues {
         Set<Identity> identities = new LinkedHashSet<>();
         for (Identity identity : IdentityFormat.parseList(text)) {
             require(PROVABLE.contains(identity.scheme())
-                    && Acls.whatIsWrong(List.of(new Acl(Acl.ALL, identity)), List.of()) == null);
+                    && Acls.validate(List.of(new Acl(Acl.ALL, identity)), List.of()) == null);
             identities.add(identity);
         }
         return identities;

@@ -97,7 +97,7 @@ public final class UserProofs {
         String text = proof.length <= PROOF_BYTES_MAX ? new String(proof, StandardCharsets.UTF_8) : "";
         int colon = text.indexOf(':');
         InetAddress address = ((InetSocketAddress) connection.channel().remoteAddress()).getAddress();
-        if (colon < 0 || Users.whatIsWrongWithName(text.substring(0, colon)) != null) {
+        if (colon < 0 || Users.validateName(text.substring(0, colon)) != null) {
             then.accept(Refusals.noAuth("a credential of the scheme user must be NAME:PASSWORD or NAME:TOKEN"));
         } else if (!plain && !address.isLoopbackAddress() && !isEncrypted(connection.channel())) {
             then.accept(

@@ -106,7 +106,7 @@ final class Conversion {
         if (znode.acl == null) {
             return null;
         }
-        return znode.acl.isEmpty() ? "its ACL is missing from the snapshot" : Acls.whatIsWrong(znode.acl, List.of());
+        return znode.acl.isEmpty() ? "its ACL is missing from the snapshot" : Acls.validate(znode.acl, List.of());
     }
 
     int znodes() {

@@ -95,7 +95,7 @@ final class OperationReader {
             }
             lines.add(line);
         }
-        if (Acls.whatIsWrong(lines, identities.known()) != null) {
+        if (Acls.validate(lines, identities.known()) != null) {
             throw new RefusedException(ErrorCode.INVALID_ACL);
         }
         return Acls.resolved(lines, identities.known());

@@ -20,8 +20,8 @@ public final class AccessRules {
         if (acl == null || acl.isEmpty() || isSuper(who)) {
             return true;
         }
-        for (Acl line : acl) {
-            if ((line.permissions() & permission) != 0 && matches(line.identity(), who)) {
+        for (Acl entry : acl) {
+            if ((entry.permissions() & permission) != 0 && matches(entry.identity(), who)) {
                 return true;
             }
         }
@@ -30,7 +30,7 @@ public final class AccessRules {
 
     /** Checks the ACL only if ACLs are enforced. The ACL that protects {@link Users} is always checked. */
     public static boolean allow(@Nullable List<Acl> acl, int permission, List<Identity> who, boolean enforced) {
-        return acl == null || !enforced && !Users.isClosed(acl) || allow(acl, permission, who);
+        return acl == null || !enforced && !Users.isAccountAcl(acl) || allow(acl, permission, who);
     }
 
     /** Whether the client is a superuser, to whom no ACL applies. */
@@ -45,7 +45,7 @@ public final class AccessRules {
 
     /** Whether the text is a valid IP address or network for an ACL entry. */
     public static boolean isNetwork(String text) {
-        return Network.parse(text) != null;
+        return IpRange.parse(text) != null;
     }
 
     private static boolean matches(Identity allowed, List<Identity> who) {
@@ -64,8 +64,8 @@ public final class AccessRules {
         if (!allowed.scheme().equals(IP) || !identity.scheme().equals(IP)) {
             return false;
         }
-        Network network = Network.parse(allowed.id());
-        Network address = Network.parse(identity.id());
+        IpRange network = IpRange.parse(allowed.id());
+        IpRange address = IpRange.parse(identity.id());
         return network != null && address != null && network.contains(address);
     }
 }

@@ -82,7 +82,7 @@ public record Account(@Nullable PasswordHash password, SortedMap<String, String>
             String[] words = line.split(" ", -1);
             if (words.length == 5 && words[0].equals(PASSWORD) && words[1].equals(PBKDF2) && password == null) {
                 password = new PasswordHash(Integer.parseInt(words[2]), base64(words[3]), base64(words[4]));
-            } else if (words.length == 3 && words[0].equals(TOKEN) && Users.whatIsWrongWithName(words[1]) == null) {
+            } else if (words.length == 3 && words[0].equals(TOKEN) && Users.validateName(words[1]) == null) {
                 tokens.put(words[1], words[2]);
             } else {
                 throw new IllegalArgumentException("an account has lines such as `" + PASSWORD + " " + PBKDF2
@@ -101,8 +101,8 @@ public record Account(@Nullable PasswordHash password, SortedMap<String, String>
         try {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));
             return Base64.getEncoder().encodeToString(hash);
-        } catch (NoSuchAlgorithmException everyJavaHasIt) {
-            throw new IllegalStateException(everyJavaHasIt);
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible);
         }
     }
 }

@@ -43,9 +43,9 @@ public final class AclCodec {
             return;
         }
         out.writeByte(1).writeInt(acl.size());
-        for (Acl line : acl) {
-            out.writeInt(line.permissions());
-            writeIdentity(out, line.identity());
+        for (Acl entry : acl) {
+            out.writeInt(entry.permissions());
+            writeIdentity(out, entry.identity());
         }
     }
 

@@ -18,12 +18,12 @@ public final class Acls {
      *
      * @param who the authenticated identities of the client that sets the ACL
      */
-    public static @Nullable String whatIsWrong(List<Acl> acl, List<Identity> who) {
+    public static @Nullable String validate(List<Acl> acl, List<Identity> who) {
         if (acl.isEmpty()) {
             return "an ACL has one line or more; leave it out to let everybody do everything";
         }
-        for (Acl line : acl) {
-            String wrong = whatIsWrong(line.identity(), who);
+        for (Acl entry : acl) {
+            String wrong = validate(entry.identity(), who);
             if (wrong != null) {
                 return wrong;
             }
@@ -31,7 +31,7 @@ public final class Acls {
         return null;
     }
 
-    private static @Nullable String whatIsWrong(Identity identity, List<Identity> who) {
+    private static @Nullable String validate(Identity identity, List<Identity> who) {
         String id = identity.id();
         return switch (identity.scheme()) {
             case "world" -> identity.equals(Identity.ANYONE) ? null : "the scheme world has the id anyone, not " + id;
@@ -41,10 +41,10 @@ public final class Acls {
                 AccessRules.isNetwork(id)
                         ? null
                         : "the scheme ip has an address or a network such as 10.0.0.0/8, not " + id;
-            case Users.SCHEME -> Users.whatIsWrongWithName(id);
+            case Users.SCHEME -> Users.validateName(id);
             case "sasl", "x509" -> id.isEmpty() ? "the scheme " + identity.scheme() + " needs an id" : null;
             case AUTH ->
-                proved(who).isEmpty() ? "the scheme auth stands for who you are, and you have not proved that" : null;
+                authenticated(who).isEmpty() ? "the scheme auth stands for who you are, and you have not proved that" : null;
             default ->
                 "there is no scheme " + identity.scheme() + "; there are world, auth, digest, ip, sasl, user and"
                         + " x509";
@@ -57,18 +57,18 @@ public final class Acls {
      */
     public static List<Acl> resolved(List<Acl> acl, List<Identity> who) {
         Set<Acl> resolved = new LinkedHashSet<>();
-        for (Acl line : acl) {
-            List<Identity> proved = line.identity().scheme().equals(AUTH) ? proved(who) : List.of();
-            if (proved.isEmpty()) {
-                resolved.add(line);
+        for (Acl entry : acl) {
+            List<Identity> authenticatedIds = entry.identity().scheme().equals(AUTH) ? authenticated(who) : List.of();
+            if (authenticatedIds.isEmpty()) {
+                resolved.add(entry);
             }
-            proved.forEach(identity -> resolved.add(new Acl(line.permissions(), identity)));
+            authenticatedIds.forEach(identity -> resolved.add(new Acl(entry.permissions(), identity)));
         }
         return new ArrayList<>(resolved);
     }
 
     /** Returns the identities that {@code auth} expands to. An IP address is not one, since it identifies no user. */
-    private static List<Identity> proved(List<Identity> who) {
+    private static List<Identity> authenticated(List<Identity> who) {
         return who.stream()
                 .filter(identity -> !identity.equals(Identity.ANYONE)
                         && !identity.equals(Identity.SUPER)

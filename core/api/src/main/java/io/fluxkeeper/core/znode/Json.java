@@ -33,8 +33,8 @@ public record Json<T>(JavaType type) {
     public byte[] write(@Nullable T value) {
         try {
             return MAPPER.writeValueAsBytes(value);
-        } catch (JsonProcessingException cannot) {
-            throw new IllegalArgumentException("cannot serialize " + name() + " as JSON: " + cannot.getOriginalMessage(), cannot);
+        } catch (JsonProcessingException failure) {
+            throw new IllegalArgumentException("cannot serialize " + name() + " as JSON: " + failure.getOriginalMessage(), failure);
         }
     }
 
@@ -46,8 +46,8 @@ public record Json<T>(JavaType type) {
     public @Nullable T read(byte @Nullable [] data) {
         try {
             return MAPPER.readValue(data == null ? new byte[0] : data, type);
-        } catch (IOException cannot) {
-            throw invalid(cannot);
+        } catch (IOException failure) {
+            throw invalid(failure);
         }
     }
 
@@ -55,8 +55,8 @@ public record Json<T>(JavaType type) {
     public @Nullable T read(JsonNode tree) {
         try {
             return MAPPER.readValue(MAPPER.treeAsTokens(tree), type);
-        } catch (IOException cannot) {
-            throw invalid(cannot);
+        } catch (IOException failure) {
+            throw invalid(failure);
         }
     }
 
@@ -70,14 +70,14 @@ public record Json<T>(JavaType type) {
         }
     }
 
-    private IllegalArgumentException invalid(IOException cannot) {
-        String why = cannot instanceof JsonProcessingException json ? json.getOriginalMessage() : cannot.getMessage();
-        return new IllegalArgumentException("is not a valid " + name() + ": " + where(cannot) + why, cannot);
+    private IllegalArgumentException invalid(IOException failure) {
+        String why = failure instanceof JsonProcessingException json ? json.getOriginalMessage() : failure.getMessage();
+        return new IllegalArgumentException("is not a valid " + name() + ": " + where(failure) + why, failure);
     }
 
     /** Returns the path of the failing field, such as {@code limits.requests}; empty if the whole value failed. */
-    private static String where(IOException cannot) {
-        List<Reference> path = cannot instanceof JsonMappingException mapping ? mapping.getPath() : List.of();
+    private static String where(IOException failure) {
+        List<Reference> path = failure instanceof JsonMappingException mapping ? mapping.getPath() : List.of();
         String field = path.stream()
                 .map(part -> part.getFieldName() == null ? Integer.toString(part.getIndex()) : part.getFieldName())
                 .collect(Collectors.joining("."));

@@ -45,8 +45,8 @@ public record PasswordHash(int iterations, byte[] salt, byte[] hash) {
             return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
                     .generateSecret(key)
                     .getEncoded();
-        } catch (GeneralSecurityException everyJavaHasIt) {
-            throw new IllegalStateException(everyJavaHasIt);
+        } catch (GeneralSecurityException impossible) {
+            throw new IllegalStateException(impossible);
         } finally {
             key.clearPassword();
         }

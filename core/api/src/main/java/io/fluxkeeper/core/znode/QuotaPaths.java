@@ -35,7 +35,7 @@ public final class QuotaPaths {
     }
 
     /** Whether a path can have a quota. */
-    public static boolean canHaveOne(String path) {
+    public static boolean canHaveQuota(String path) {
         return path.length() > 1 && !path.equals(SYSTEM) && !path.startsWith(SYSTEM + "/");
     }
 
@@ -56,6 +56,6 @@ public final class QuotaPaths {
 
     private static @Nullable String subject(String path, String name) {
         String subject = path.endsWith(name) ? path.substring(TOP.length(), path.length() - name.length()) : "";
-        return canHaveOne(subject) ? subject : null;
+        return canHaveQuota(subject) ? subject : null;
     }
 }

@@ -41,7 +41,7 @@ public final class Users {
     }
 
     /** Returns an error message, or null if the name is valid. */
-    public static @Nullable String whatIsWrongWithName(String name) {
+    public static @Nullable String validateName(String name) {
         return NAME.matcher(name).matches()
                 ? null
                 : "the name of a user has 1 to 64 letters of A-Z and a-z, digits, and _ . @ -, and begins with none of the"
@@ -49,7 +49,7 @@ public final class Users {
     }
 
     /** Whether this is the ACL of account znodes, which applies even if ACLs are not enforced. */
-    static boolean isClosed(List<Acl> acl) {
+    static boolean isAccountAcl(List<Acl> acl) {
         return acl.size() == 1 && acl.get(0).identity().equals(NOBODY);
     }
 }

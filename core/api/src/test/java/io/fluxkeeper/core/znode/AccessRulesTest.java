@@ -53,7 +53,7 @@ class AccessRulesTest {
             })
     void whatIsNoNetworkIsRefused(String text) {
         assertThat(AccessRules.isNetwork(text)).isFalse();
-        assertThat(Acls.whatIsWrong(List.of(new Acl(Acl.READ, new Identity("ip", text))), List.of()))
+        assertThat(Acls.validate(List.of(new Acl(Acl.READ, new Identity("ip", text))), List.of()))
                 .contains("10.0.0.0/8");
     }
 
@@ -63,17 +63,17 @@ class AccessRulesTest {
         List<Identity> who = List.of(Identity.ANYONE, new Identity("ip", "10.0.0.1"), ANNA);
         assertThat(Acls.resolved(wanted, who))
                 .containsExactly(new Acl(Acl.ALL, ANNA), new Acl(Acl.READ, Identity.ANYONE));
-        assertThat(Acls.whatIsWrong(wanted, who)).isNull();
-        assertThat(Acls.whatIsWrong(wanted, List.of(Identity.ANYONE))).contains("have not proved");
+        assertThat(Acls.validate(wanted, who)).isNull();
+        assertThat(Acls.validate(wanted, List.of(Identity.ANYONE))).contains("have not proved");
     }
 
     @Test
     void aListSaysWhatIsWrongWithIt() {
-        assertThat(Acls.whatIsWrong(List.of(), List.of())).contains("one line or more");
-        assertThat(Acls.whatIsWrong(List.of(new Acl(1, new Identity("digets", "a:b"))), List.of()))
+        assertThat(Acls.validate(List.of(), List.of())).contains("one line or more");
+        assertThat(Acls.validate(List.of(new Acl(1, new Identity("digets", "a:b"))), List.of()))
                 .contains("digets")
                 .contains("digest");
-        assertThat(Acls.whatIsWrong(List.of(new Acl(1, new Identity("digest", "anna"))), List.of()))
+        assertThat(Acls.validate(List.of(new Acl(1, new Identity("digest", "anna"))), List.of()))
                 .contains("NAME:HASH");
     }
 }

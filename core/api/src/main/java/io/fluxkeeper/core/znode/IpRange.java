@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * An IPv4 or IPv6 address or CIDR range, such as {@code 10.0.0.0/8} or {@code 2001:db8::/32}. Only numeric addresses
  * are parsed; there is never a DNS lookup.
  */
-final class Network {
+final class IpRange {
     private static final int GROUPS = 8;
 
     /** The prefix of IPv4-mapped IPv6 addresses. */
@@ -16,13 +16,13 @@ final class Network {
     private final byte[] address;
     private final int bits;
 
-    private Network(byte[] address, int bits) {
+    private IpRange(byte[] address, int bits) {
         this.address = address;
         this.bits = bits;
     }
 
     /** Returns null if the text is neither an address nor a range. */
-    static @Nullable Network parse(String text) {
+    static @Nullable IpRange parse(String text) {
         int slash = text.indexOf('/');
         byte[] address = address(slash < 0 ? text : text.substring(0, slash));
         if (address == null) {
@@ -30,11 +30,11 @@ final class Network {
         }
         int all = address.length * Byte.SIZE;
         int bits = slash < 0 ? all : number(text.substring(slash + 1), 10, all);
-        return bits < 0 ? null : new Network(address, bits);
+        return bits < 0 ? null : new IpRange(address, bits);
     }
 
     /** Whether this range contains the other. An IPv4-mapped IPv6 address counts as its IPv4 address. */
-    boolean contains(Network other) {
+    boolean contains(IpRange other) {
         byte[] theirs = other.address;
         if (theirs.length != address.length || other.bits < bits) {
             return false;
@@ -51,10 +51,10 @@ final class Network {
     private static byte @Nullable [] address(String text) {
         int zone = text.indexOf('%'); // the zone id of a link-local address
         String numbers = zone < 0 ? text : text.substring(0, zone);
-        return numbers.indexOf(':') < 0 ? ofFour(numbers) : ofSix(numbers);
+        return numbers.indexOf(':') < 0 ? parseIpv4(numbers) : parseIpv6(numbers);
     }
 
-    private static byte @Nullable [] ofFour(String text) {
+    private static byte @Nullable [] parseIpv4(String text) {
         String[] parts = text.split("\\.", -1);
         byte[] address = new byte[4];
         if (parts.length != address.length) {
@@ -70,7 +70,7 @@ final class Network {
         return address;
     }
 
-    private static byte @Nullable [] ofSix(String text) {
+    private static byte @Nullable [] parseIpv6(String text) {
         int gap = text.indexOf("::");
         byte[] head = groups(gap < 0 ? text : text.substring(0, gap));
         byte[] tail = gap < 0 ? new byte[0] : groups(text.substring(gap + 2));
@@ -98,7 +98,7 @@ final class Network {
         }
         byte[] bytes = new byte[0];
         for (int i = 0; i < parts.length; i++) {
-            byte[] four = i == parts.length - 1 && parts[i].indexOf('.') >= 0 ? ofFour(parts[i]) : null;
+            byte[] four = i == parts.length - 1 && parts[i].indexOf('.') >= 0 ? parseIpv4(parts[i]) : null;
             int group = four == null ? number(parts[i], 16, 0xffff) : 0;
             if (group < 0) {
                 return null;
