@@ -44,7 +44,7 @@ public final class LinkTransport implements ClientTransport {
     private final TcpClient client;
     private final int frameBytesMax;
     private final @Nullable ClientTls tls;
-    private final Function<Connection, DuplexConnection> asLiving;
+    private final Function<Connection, DuplexConnection> withKeepAlive;
 
     /**
      * @param host unresolved, so that the name is looked up for each connection
@@ -95,8 +95,8 @@ public final class LinkTransport implements ClientTransport {
                     }
                 })
                 .doOnConnected(tcp ->
-                        tcp.addHandlerLast(new TextCheck()).addHandlerLast(new RSocketLengthCodec(frameBytesMax)));
-        this.asLiving = tcp ->
+                        tcp.addHandlerLast(new TextProtocolDetector()).addHandlerLast(new RSocketLengthCodec(frameBytesMax)));
+        this.withKeepAlive = tcp ->
                 LiveConnection.dialled(new TcpDuplexConnection("client", tcp), tcp.channel(), keepAlive, listener);
     }
 
@@ -117,22 +117,22 @@ public final class LinkTransport implements ClientTransport {
                     if (tcp.isDisposed()) { // closed immediately, e.g. by a port forwarder without a backend
                         sink.error(new ClosedChannelException());
                     } else {
-                        sink.next(asLiving.apply(tcp));
+                        sink.next(withKeepAlive.apply(tcp));
                     }
                 });
     }
 
     /** One connection attempt across a host's addresses. Confined to the event loop. */
-    private final class Dialling implements SideBySide.Listener<InetSocketAddress, Connection> {
+    private final class Dialling implements HappyEyeballs.Listener<InetSocketAddress, Connection> {
         private final MonoSink<Connection> sink;
-        private final SideBySide<InetSocketAddress, Connection> addresses;
+        private final HappyEyeballs<InetSocketAddress, Connection> addresses;
         private @Nullable Connection reached;
         private @Nullable Throwable firstFailure;
 
         Dialling(List<InetSocketAddress> all, MonoSink<Connection> sink) {
             this.sink = sink;
             Iterator<InetSocketAddress> each = all.iterator();
-            this.addresses = new SideBySide<>(
+            this.addresses = new HappyEyeballs<>(
                     each::next, all.size(), HEAD_START, LinkTransport.this::after, LinkTransport.this::dial, this);
         }
 

@@ -27,7 +27,7 @@ import reactor.core.publisher.Flux;
  * RSocket an interval of 0. The SETUP frame on the wire carries the real values, and this class handles the KEEPALIVE
  * frames.
  */
-public final class LiveConnection extends FrontedConnection {
+public final class LiveConnection extends ForwardingConnection {
     /**
      * Disables RSocket's keep-alive. {@code RSocketConnector.keepAlive} requires a positive duration, and this one
      * rounds to 0 ms.
@@ -40,13 +40,13 @@ public final class LiveConnection extends FrontedConnection {
          * The first bytes have arrived. An accepted connection proves less, because the kernel also accepts for a hung
          * process.
          */
-        default void heard() {}
+        default void onFirstBytes() {}
 
         /** The remote end sent something other than RSocket frames. The connection is closed next. */
-        default void garbled(DecoderException why) {}
+        default void onInvalidFrame(DecoderException why) {}
 
         /** Nothing was received for too long. The connection is closed next. */
-        default void silent(String why) {}
+        default void onTimeout(String why) {}
     }
 
     // Frame layout (RSocket protocol 1.0).
@@ -59,11 +59,11 @@ public final class LiveConnection extends FrontedConnection {
 
     private final Channel channel;
     private final boolean dialled;
-    private final UnaryOperator<KeepAlive> ours;
+    private final UnaryOperator<KeepAlive> localKeepAlive;
     private final Listener listener;
 
     /** The values in the SETUP frame on the wire. */
-    private volatile KeepAlive wished;
+    private volatile KeepAlive requested;
 
     // Confined to the event loop.
     private boolean heard;
@@ -75,19 +75,19 @@ public final class LiveConnection extends FrontedConnection {
             DuplexConnection source,
             Channel channel,
             boolean dialled,
-            KeepAlive wished,
-            UnaryOperator<KeepAlive> ours,
+            KeepAlive requested,
+            UnaryOperator<KeepAlive> localKeepAlive,
             Listener listener) {
         super(source);
         this.channel = channel;
         this.dialled = dialled;
-        this.wished = wished;
-        this.ours = ours;
+        this.requested = requested;
+        this.localKeepAlive = localKeepAlive;
         this.listener = listener;
-        channel.pipeline().addFirst(new Ear());
+        channel.pipeline().addFirst(new ActivityHandler());
         ChannelHandlerContext codec = channel.pipeline().context(RSocketLengthCodec.class);
         if (codec != null) { // absent for WebSocket, which has its own framing
-            channel.pipeline().addAfter(codec.name(), null, new Judge());
+            channel.pipeline().addAfter(codec.name(), null, new DecodeErrorHandler());
         }
         channel.closeFuture().addListener(closed -> endTicks());
     }
@@ -105,37 +105,37 @@ public final class LiveConnection extends FrontedConnection {
     /**
      * Wraps an inbound connection.
      *
-     * @param ours derives this end's values from those in the SETUP frame
+     * @param localKeepAlive derives this end's values from those in the SETUP frame
      */
     public static LiveConnection accepted(
-            DuplexConnection source, Channel channel, UnaryOperator<KeepAlive> ours, Listener listener) {
-        return new LiveConnection(source, channel, false, new KeepAlive(Duration.ZERO, Duration.ZERO), ours, listener);
+            DuplexConnection source, Channel channel, UnaryOperator<KeepAlive> localKeepAlive, Listener listener) {
+        return new LiveConnection(source, channel, false, new KeepAlive(Duration.ZERO, Duration.ZERO), localKeepAlive, listener);
     }
 
     /** The values from the SETUP frame; zero until it has arrived. */
-    public KeepAlive wished() {
-        return wished;
+    public KeepAlive requested() {
+        return requested;
     }
 
     /** Records inbound activity. First in the pipeline, so that partial frames count too. */
-    private final class Ear extends ChannelInboundHandlerAdapter {
+    private final class ActivityHandler extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object bytes) {
             heard = true;
             if (!heardBefore) {
                 heardBefore = true;
-                listener.heard();
+                listener.onFirstBytes();
             }
             context.fireChannelRead(bytes);
         }
     }
 
     /** Catches errors from the frame codec, which RSocket would report as an ordinary disconnect. */
-    private final class Judge extends ChannelInboundHandlerAdapter {
+    private final class DecodeErrorHandler extends ChannelInboundHandlerAdapter {
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             if (cause instanceof DecoderException noFrame) {
-                listener.garbled(noFrame);
+                listener.onInvalidFrame(noFrame);
             }
             context.fireExceptionCaught(cause);
         }
@@ -144,10 +144,10 @@ public final class LiveConnection extends FrontedConnection {
     @Override
     public void sendFrame(int streamId, ByteBuf frame) {
         if (dialled && streamId == 0 && is(FrameType.SETUP, frame)) {
-            frame.setInt(frame.readerIndex() + SETUP_INTERVAL_AT, millis(wished.interval()));
-            frame.setInt(frame.readerIndex() + SETUP_LIFETIME_AT, millis(wished.lifetime()));
+            frame.setInt(frame.readerIndex() + SETUP_INTERVAL_AT, millis(requested.interval()));
+            frame.setInt(frame.readerIndex() + SETUP_LIFETIME_AT, millis(requested.lifetime()));
             source.sendFrame(streamId, frame);
-            ask();
+            sendKeepAlive();
             beginTicks();
         } else {
             source.sendFrame(streamId, frame);
@@ -173,7 +173,7 @@ public final class LiveConnection extends FrontedConnection {
             return false;
         }
         if (!dialled && size >= SETUP_BYTES_MIN && is(FrameType.SETUP, frame)) {
-            wished = new KeepAlive(takeMillis(frame, SETUP_INTERVAL_AT), takeMillis(frame, SETUP_LIFETIME_AT));
+            requested = new KeepAlive(takeMillis(frame, SETUP_INTERVAL_AT), takeMillis(frame, SETUP_LIFETIME_AT));
             beginTicks();
         }
         return true;
@@ -195,7 +195,7 @@ public final class LiveConnection extends FrontedConnection {
     }
 
     private void beginTicks() {
-        KeepAlive keepAlive = ours.apply(wished);
+        KeepAlive keepAlive = localKeepAlive.apply(requested);
         channel.eventLoop().execute(() -> tickLater(keepAlive));
     }
 
@@ -210,12 +210,12 @@ public final class LiveConnection extends FrontedConnection {
         silentIntervals = heard ? 0 : silentIntervals + 1;
         heard = false;
         if (silentIntervals >= keepAlive.silentIntervalsMax()) {
-            listener.silent("nothing was received for " + keepAlive.lifetime().toMillis() + " ms");
+            listener.onTimeout("nothing was received for " + keepAlive.lifetime().toMillis() + " ms");
             dispose();
             return;
         }
         if (silentIntervals > 0) {
-            ask();
+            sendKeepAlive();
         }
         tickLater(keepAlive);
     }
@@ -226,7 +226,7 @@ public final class LiveConnection extends FrontedConnection {
         }
     }
 
-    private void ask() {
+    private void sendKeepAlive() {
         source.sendFrame(0, KeepAliveFrameCodec.encode(alloc(), true, 0, Unpooled.EMPTY_BUFFER));
     }
 
@@ -234,7 +234,7 @@ public final class LiveConnection extends FrontedConnection {
     @Override
     public void sendErrorAndClose(RSocketErrorException error) {
         source.sendErrorAndClose(error);
-        KeepAlive keepAlive = ours.apply(wished);
+        KeepAlive keepAlive = localKeepAlive.apply(requested);
         channel.eventLoop().execute(() -> {
             Future<?> goodbye = channel.eventLoop()
                     .schedule(this::dispose, keepAlive.lifetime().toNanos(), TimeUnit.NANOSECONDS);

@@ -25,7 +25,7 @@ public final class Loops {
      */
     public static LoopResources create(String name, int count) {
         LoopResources created = LoopResources.create(name, count, true);
-        return canMakeLoops(created) ? created : new OlderNettysLoops(name, count);
+        return canMakeLoops(created) ? created : new Netty41Loops(name, count);
     }
 
     private static boolean canMakeLoops(LoopResources loops) {
@@ -39,6 +39,6 @@ public final class Loops {
 
     /** Created on first use. */
     private static final class SharedForOlderNetty {
-        static final LoopResources LOOPS = new OlderNettysLoops("fluxkeeper", SHARED_COUNT);
+        static final LoopResources LOOPS = new Netty41Loops("fluxkeeper", SHARED_COUNT);
     }
 }

@@ -35,12 +35,12 @@ class LiveConnectionTest {
     private final List<String> told = new ArrayList<>();
     private final LiveConnection.Listener listener = new LiveConnection.Listener() {
         @Override
-        public void heard() {
+        public void onFirstBytes() {
             told.add("heard");
         }
 
         @Override
-        public void silent(String why) {
+        public void onTimeout(String why) {
             told.add(why);
         }
     };
@@ -151,7 +151,7 @@ class LiveConnectionTest {
         wire.comes(setup(60_000, 300_000));
         channel.runPendingTasks();
         assertThat(seen).as("0 switches RSocket's own keep-alive off").containsExactly(0, 0);
-        assertThat(connection.wished()).isEqualTo(new KeepAlive(Duration.ofMinutes(1), Duration.ofMinutes(5)));
+        assertThat(connection.requested()).isEqualTo(new KeepAlive(Duration.ofMinutes(1), Duration.ofMinutes(5)));
         pass(Duration.ofSeconds(2));
         pass(Duration.ofSeconds(2));
         assertThat(wire.disposed).isTrue();

@@ -2,8 +2,8 @@ package io.fluxkeeper.client.connection;
 
 import io.fluxkeeper.link.HostsFile;
 import io.fluxkeeper.link.Loops;
-import io.fluxkeeper.link.Names;
-import io.fluxkeeper.link.OneLoop;
+import io.fluxkeeper.link.HostResolver;
+import io.fluxkeeper.link.SingleLoopResources;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -137,18 +137,18 @@ public final class ClientLoop implements Executor {
 
     /** Returns the host name resolver. */
     Function<InetSocketAddress, Mono<List<InetSocketAddress>>> names() {
-        Names names = SharedNames.of(shared);
+        HostResolver names = SharedNames.of(shared);
         return host -> names.addressesOf(host, events);
     }
 
     /** The resolver shared by all clients. It is recreated if the application replaces the shared event loops. */
-    private record SharedNames(LoopResources loops, Names names) {
+    private record SharedNames(LoopResources loops, HostResolver names) {
         private static @Nullable SharedNames last;
 
-        static synchronized Names of(LoopResources loops) {
+        static synchronized HostResolver of(LoopResources loops) {
             SharedNames known = last;
             if (known == null || known.loops != loops) {
-                known = new SharedNames(loops, Names.of(HostsFile.ofSystem(), loops));
+                known = new SharedNames(loops, HostResolver.of(HostsFile.ofSystem(), loops));
                 last = known;
             }
             return known.names;
@@ -157,7 +157,7 @@ public final class ClientLoop implements Executor {
 
     /** This loop as resources for {@code TcpClient.runOn}, with the channel class of the shared loops. */
     LoopResources resources() {
-        return new OneLoop(shared, events);
+        return new SingleLoopResources(shared, events);
     }
 
     private record EventLoopTimer(EventLoop events) implements Timer {

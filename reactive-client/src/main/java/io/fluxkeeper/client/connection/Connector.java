@@ -95,7 +95,7 @@ public final class Connector {
         private final Consumer<Link> connected;
         private final Consumer<Throwable> failed;
         private final Disposable timeout;
-        private boolean heard;
+        private boolean onFirstBytes;
         private boolean over;
         private @Nullable Link link;
 
@@ -132,7 +132,7 @@ public final class Connector {
         }
 
         @Override
-        public void garbled(DecoderException why) {
+        public void onInvalidFrame(DecoderException why) {
             loop.execute(() -> {
                 if (link != null) { // the invalid bytes counted as the peer's first response
                     link.violated(why);
@@ -150,22 +150,22 @@ public final class Connector {
 
         /** Deferred to a later task, so that the received frame, which may be a rejection, is processed first. */
         @Override
-        public void heard() {
+        public void onFirstBytes() {
             loop.execute(() -> {
-                heard = true;
+                onFirstBytes = true;
                 connectedOnceHeard();
             });
         }
 
         private void connectedOnceHeard() {
-            if (heard && link != null && !over) {
+            if (onFirstBytes && link != null && !over) {
                 end();
                 connected.accept(link);
             }
         }
 
         @Override
-        public void silent(String why) {
+        public void onTimeout(String why) {
             if (link != null) {
                 link.violated(new SocketTimeoutException(why));
             }

@@ -12,7 +12,7 @@ import io.fluxkeeper.client.connection.ReplyHandler;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.link.SideBySide;
+import io.fluxkeeper.link.HappyEyeballs;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 
 /**
- * Finds a peer and opens or reattaches the session there. Connection attempts are staggered by {@link SideBySide}. If a
+ * Finds a peer and opens or reattaches the session there. Connection attempts are staggered by {@link HappyEyeballs}. If a
  * peer connects but rejects the session, the next peer is tried immediately. Failed rounds are separated by exponential
  * backoff. The session is never requested from two peers at once. Confined to the client's event loop.
  */
@@ -156,14 +156,14 @@ final class SessionAttacher {
 
     /** One connection race, followed by attaching the session at the winning peer. */
     private final class Attempt
-            implements SideBySide.Listener<Candidate, Link>, ReplyHandler<ServerReply.SessionOpened> {
-        private final SideBySide<Candidate, Link> search;
+            implements HappyEyeballs.Listener<Candidate, Link>, ReplyHandler<ServerReply.SessionOpened> {
+        private final HappyEyeballs<Candidate, Link> search;
         private @Nullable Disposable timeout;
         private @Nullable Link link;
         private long sentNanos;
 
         Attempt(int triesMax) {
-            search = new SideBySide<>(
+            search = new HappyEyeballs<>(
                     () -> new Candidate(addresses.next(), loop.nanos()),
                     triesMax,
                     HEAD_START,

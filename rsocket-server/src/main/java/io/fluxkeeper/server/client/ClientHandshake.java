@@ -82,7 +82,7 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
         FrameGate gate = new FrameGate(transport, unsent, services.limits(), services.metrics());
         LiveConnection living =
                 LiveConnection.accepted(gate, channel, services.limits()::keepAlive, new LiveConnection.Listener() {});
-        return RSocketServer.create((setup, requester) -> accept(setup, living.wished(), gate, unsent))
+        return RSocketServer.create((setup, requester) -> accept(setup, living.requested(), gate, unsent))
                 .payloadDecoder(PayloadDecoder.ZERO_COPY)
                 // FrameGate already limits requests to far less and rejects fragments. RSocket requires this limit to
                 // fit a whole frame, and responses may use the largest frame size.

@@ -2,7 +2,7 @@ package io.fluxkeeper.server.client;
 
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PipelineFormat;
-import io.fluxkeeper.link.FrontedConnection;
+import io.fluxkeeper.link.ForwardingConnection;
 import io.fluxkeeper.server.front.ClientLimits;
 import io.netty.buffer.ByteBuf;
 import io.rsocket.DuplexConnection;
@@ -18,7 +18,7 @@ import reactor.core.publisher.Flux;
  * Filters frames before they reach RSocket, so that RSocket keeps no state for anything outside the API: no fragments,
  * no oversized frames, and one request-channel at a time. Also counts outgoing bytes.
  */
-final class FrameGate extends FrontedConnection {
+final class FrameGate extends ForwardingConnection {
     /** RSocket allows no larger frame. */
     static final int FRAME_BYTES_MAX = (1 << 24) - 1;
 

@@ -1,7 +1,7 @@
 package io.fluxkeeper.server.peer;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.link.Names;
+import io.fluxkeeper.link.HostResolver;
 import io.fluxkeeper.server.loop.PeerMeters;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -32,7 +32,7 @@ final class Partners {
     private final ForeignPeers foreign;
     private final PeerLink.Shared shared;
     private final LoopResources loops;
-    private final Names names;
+    private final HostResolver names;
     private final PeerMeters meters;
     private final AtomicLong lastLink = new AtomicLong();
     private final Map<PeerId, InetSocketAddress> places;
@@ -60,7 +60,7 @@ final class Partners {
             ForeignPeers foreign,
             PeerLink.Shared shared,
             LoopResources loops,
-            Names names,
+            HostResolver names,
             PeerMeters meters) {
         this.config = config;
         this.foreign = foreign;

@@ -3,8 +3,8 @@ package io.fluxkeeper.server.peer;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.link.LinkTransport;
 import io.fluxkeeper.link.LiveConnection;
-import io.fluxkeeper.link.Names;
-import io.fluxkeeper.link.OneLoop;
+import io.fluxkeeper.link.HostResolver;
+import io.fluxkeeper.link.SingleLoopResources;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.rsocket.RSocket;
@@ -37,9 +37,9 @@ final class PeerDialer {
     private final PeerSlot slot;
     private final PeerLink.Shared shared;
     private final EventLoop loop;
-    private final OneLoop loops;
+    private final SingleLoopResources loops;
     private final Map<PeerId, InetSocketAddress> places;
-    private final Names names;
+    private final HostResolver names;
     private final SplittableRandom jitter = new SplittableRandom();
 
     // Confined to the event loop.
@@ -66,13 +66,13 @@ final class PeerDialer {
             PeerSlot slot,
             PeerLink.Shared shared,
             LoopResources loops,
-            Names names) {
+            HostResolver names) {
         this.config = config;
         this.foreign = foreign;
         this.slot = slot;
         this.shared = shared;
         this.loop = loops.onClient(LoopResources.DEFAULT_NATIVE).next();
-        this.loops = new OneLoop(loops, loop);
+        this.loops = new SingleLoopResources(loops, loop);
         this.places = places;
         this.names = names;
     }

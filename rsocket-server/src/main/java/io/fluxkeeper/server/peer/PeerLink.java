@@ -156,7 +156,7 @@ final class PeerLink implements LiveConnection.Listener {
 
     /** Called on a keep-alive timeout: the other process, its host or the network has failed. */
     @Override
-    public void silent(String why) {
+    public void onTimeout(String why) {
         close(why);
     }
 

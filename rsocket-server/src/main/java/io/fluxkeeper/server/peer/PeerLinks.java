@@ -8,7 +8,7 @@ import io.fluxkeeper.core.replica.contract.PeerFrameCodec;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.StateStores;
-import io.fluxkeeper.link.Names;
+import io.fluxkeeper.link.HostResolver;
 import io.fluxkeeper.server.loop.Mailbox;
 import io.fluxkeeper.server.loop.PeerMeters;
 import io.fluxkeeper.server.loop.PeerPort;
@@ -46,7 +46,7 @@ public final class PeerLinks implements PeerPort {
     private final ValueTransfer values;
     private final VersionCheck versions;
     private final StateFetch.Shared fetching;
-    private final Names names;
+    private final HostResolver names;
     /** Set once by {@link #start} and read by {@link #stop}, possibly on another thread. */
     private volatile @Nullable DisposableServer server;
 
@@ -82,7 +82,7 @@ public final class PeerLinks implements PeerPort {
         this.versions = new VersionCheck(config.self());
         PeerLink.Shared shared = new PeerLink.Shared(
                 codec, mailbox, config.bounds(), giver, values, new RepairTransfer(repairResponder), versions);
-        this.names = Names.of(config.hosts(), loops);
+        this.names = HostResolver.of(config.hosts(), loops);
         this.partners = new Partners(config, foreign, shared, loops, names, meters);
         this.listener = new PeerListener(config, foreign, partners, shared);
     }

@@ -110,7 +110,7 @@ final class PeerListener {
         }
 
         @Override
-        public void silent(String why) {
+        public void onTimeout(String why) {
             if (link != null) {
                 link.close(why);
             }

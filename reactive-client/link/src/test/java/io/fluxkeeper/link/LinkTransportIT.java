@@ -20,7 +20,7 @@ import reactor.core.publisher.Mono;
 import reactor.netty.resources.LoopResources;
 
 /** Tests connecting to a host with several addresses, some of which are unreachable. */
-class LinkTransportTest {
+class LinkTransportIT {
     private static final Duration SOON = Duration.ofSeconds(10);
     private static final Duration LONG = Duration.ofMinutes(5);
 
@@ -46,7 +46,7 @@ class LinkTransportTest {
                         InetSocketAddress.createUnresolved("a-host", 7400),
                         host -> Mono.just(List.of(addresses)),
                         loop,
-                        new OneLoop(loops, loop),
+                        new SingleLoopResources(loops, loop),
                         LONG,
                         1 << 20,
                         new KeepAlive(LONG, LONG),

@@ -11,7 +11,7 @@ import reactor.netty.resources.LoopResources;
  * <p>Reactor Netty for Netty 4.1 recognises native transports only by their group, and would treat a single loop as
  * NIO. The channel class is therefore looked up for the whole group.
  */
-public record OneLoop(LoopResources all, EventLoop loop) implements LoopResources {
+public record SingleLoopResources(LoopResources all, EventLoop loop) implements LoopResources {
     @Override
     public EventLoopGroup onServer(boolean useNative) {
         return loop;

@@ -11,7 +11,7 @@ import io.rsocket.frame.FrameLengthCodec;
  * {@code HTTP/1.1} form a valid frame length, but the following letters form a stream id too high for any connection's
  * first frame.
  */
-final class TextCheck extends ChannelInboundHandlerAdapter {
+final class TextProtocolDetector extends ChannelInboundHandlerAdapter {
     private static final int STREAM_AT = FrameLengthCodec.FRAME_LENGTH_SIZE;
 
     @Override

@@ -17,24 +17,24 @@ import reactor.core.Disposable;
  * @param <W> a candidate, such as an address
  * @param <R> the result of a successful attempt
  */
-public final class SideBySide<W, R> implements Disposable {
+public final class HappyEyeballs<W, R> implements Disposable {
     /** Tries one candidate. Calls exactly one of the two callbacks, or none once the returned handle is disposed. */
     @FunctionalInterface
     public interface Attempt<W, R> {
-        Disposable begin(W way, Consumer<R> reached, Consumer<Throwable> failed);
+        Disposable begin(W candidate, Consumer<R> reached, Consumer<Throwable> failed);
     }
 
     /** Receives the outcome of the attempts. */
     public interface Listener<W, R> {
         /** An attempt has succeeded, which ends the race. */
-        void reached(W way, R result);
+        void reached(W candidate, R result);
 
         /**
          * An attempt has failed.
          *
          * @param last whether all attempts have now failed
          */
-        void failed(W way, Throwable why, boolean last);
+        void failed(W candidate, Throwable why, boolean last);
     }
 
     /** Runs a task after a delay. */
@@ -43,8 +43,8 @@ public final class SideBySide<W, R> implements Disposable {
         Disposable after(Duration delay, Runnable task);
     }
 
-    private final Supplier<? extends W> ways;
-    private final int waysMax;
+    private final Supplier<? extends W> candidates;
+    private final int candidatesMax;
     private final Duration headStart;
     private final Timer timer;
     private final Attempt<W, R> attempt;
@@ -56,19 +56,19 @@ public final class SideBySide<W, R> implements Disposable {
     private boolean over;
 
     /**
-     * @param ways supplies the next candidate when it is due
-     * @param waysMax the number of candidates, at least 1
+     * @param candidates supplies the next candidate when it is due
+     * @param candidatesMax the number of candidates, at least 1
      * @param headStart the delay before the next candidate is tried
      */
-    public SideBySide(
-            Supplier<? extends W> ways,
-            int waysMax,
+    public HappyEyeballs(
+            Supplier<? extends W> candidates,
+            int candidatesMax,
             Duration headStart,
             Timer timer,
             Attempt<W, R> attempt,
             Listener<W, R> listener) {
-        this.ways = ways;
-        this.waysMax = waysMax;
+        this.candidates = candidates;
+        this.candidatesMax = candidatesMax;
         this.headStart = headStart;
         this.timer = timer;
         this.attempt = attempt;
@@ -81,12 +81,12 @@ public final class SideBySide<W, R> implements Disposable {
             next.dispose();
             next = null;
         }
-        if (over || begun.size() == waysMax) {
+        if (over || begun.size() == candidatesMax) {
             return;
         }
-        W way = ways.get();
-        begun.add(attempt.begin(way, result -> reached(way, result), why -> failed(way, why)));
-        if (begun.size() < waysMax) {
+        W candidate = candidates.get();
+        begun.add(attempt.begin(candidate, result -> reached(candidate, result), why -> failed(candidate, why)));
+        if (begun.size() < candidatesMax) {
             next = timer.after(headStart, this::begin);
         }
     }
@@ -96,18 +96,18 @@ public final class SideBySide<W, R> implements Disposable {
         return begun.size();
     }
 
-    private void reached(W way, R result) {
+    private void reached(W candidate, R result) {
         if (!over) {
             dispose();
-            listener.reached(way, result);
+            listener.reached(candidate, result);
         }
     }
 
-    private void failed(W way, Throwable why) {
+    private void failed(W candidate, Throwable why) {
         if (!over) {
             failures++;
-            over = failures == waysMax;
-            listener.failed(way, why, over);
+            over = failures == candidatesMax;
+            listener.failed(candidate, why, over);
             begin();
         }
     }

@@ -9,10 +9,10 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** A connection decorator that forwards every call to another connection unless overridden. */
-public abstract class FrontedConnection implements DuplexConnection {
+public abstract class ForwardingConnection implements DuplexConnection {
     protected final DuplexConnection source;
 
-    protected FrontedConnection(DuplexConnection source) {
+    protected ForwardingConnection(DuplexConnection source) {
         this.source = source;
     }
 

@@ -15,11 +15,11 @@ import reactor.core.publisher.Mono;
 import reactor.netty.resources.LoopResources;
 
 /** NIO event loops created through the Netty 4.1 API. */
-final class OlderNettysLoops implements LoopResources {
+final class Netty41Loops implements LoopResources {
     private final EventLoopGroup group;
 
     @SuppressWarnings("deprecation") // Netty 4.1 has no replacement
-    OlderNettysLoops(String name, int count) {
+    Netty41Loops(String name, int count) {
         group = new NioEventLoopGroup(count, new DefaultThreadFactory(name + "-nio", true));
     }
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
  * On macOS, Netty's name resolver logs an error when its class is loaded, unless a native library is present. To check
  * that the class is never loaded, a child process pretends to run on macOS and lists its loaded classes.
  */
-class MacTest {
+class MacIT {
     private static final String NETTYS_LOOKUP = "io.netty.resolver.dns.DnsServerAddressStreamProviders";
 
     @Test
@@ -29,14 +29,14 @@ class MacTest {
                         "-Xlog:class+load:stdout",
                         "-cp",
                         System.getProperty("java.class.path"),
-                        MacTest.class.getName())
+                        MacIT.class.getName())
                 .redirectErrorStream(true)
                 .start();
         try {
             String printed = new String(mac.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             assertThat(mac.waitFor(10, TimeUnit.SECONDS)).isTrue();
             assertThat(printed.contains("refused as expected")).as("it dialled").isTrue();
-            assertThat(printed.contains(SystemNames.class.getName())).isTrue();
+            assertThat(printed.contains(SystemResolver.class.getName())).isTrue();
             assertThat(printed.contains(NETTYS_LOOKUP)).as("it is loaded").isFalse();
         } finally {
             mac.destroyForcibly();

@@ -15,7 +15,7 @@ import reactor.core.scheduler.Schedulers;
  * Looks up names through the operating system, as the JVM does, on threads that may block. Used on macOS, where name
  * servers can differ per domain, and where Netty would need a native library to find them.
  */
-final class SystemNames extends AddressResolverGroup<InetSocketAddress> {
+final class SystemResolver extends AddressResolverGroup<InetSocketAddress> {
     @Override
     protected AddressResolver<InetSocketAddress> newResolver(EventExecutor executor) {
         return new InetNameResolver(executor) {

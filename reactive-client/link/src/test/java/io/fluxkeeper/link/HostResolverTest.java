@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import reactor.netty.resources.LoopResources;
 
 /** Tests host name resolution with a temporary hosts file. No DNS server is queried. */
-class NamesTest {
+class HostResolverTest {
     private static final Duration SOON = Duration.ofSeconds(10);
 
     @TempDir
@@ -28,12 +28,12 @@ class NamesTest {
     private final LoopResources loops = LoopResources.create("test-names", 1, true);
     private final EventLoop loop = loops.onClient(true).next();
     private Path file;
-    private Names names;
+    private HostResolver names;
 
     @BeforeEach
     void open() throws Exception {
         file = directory.resolve("hosts");
-        names = Names.with(HostsFile.at(file.toFile()), new NoDns());
+        names = HostResolver.with(HostsFile.at(file.toFile()), new NoDns());
     }
 
     @AfterEach
@@ -69,7 +69,7 @@ class NamesTest {
                 IntStream.rangeClosed(1, 20)
                         .mapToObj(i -> "127.0.0." + i + " peer-1")
                         .toList());
-        assertThat(addressesOf("peer-1")).hasSize(Names.ADDRESSES_MAX).startsWith("127.0.0.1:7400");
+        assertThat(addressesOf("peer-1")).hasSize(HostResolver.ADDRESSES_MAX).startsWith("127.0.0.1:7400");
     }
 
     @Test
@@ -90,7 +90,7 @@ class NamesTest {
 
     @Test
     void turns() {
-        assertThat(Names.inTurns(Stream.of("::1", "127.0.0.1", "127.0.0.2")
+        assertThat(HostResolver.interleaveFamilies(Stream.of("::1", "127.0.0.1", "127.0.0.2")
                         .map(each -> new InetSocketAddress(each, 1))
                         .toList()))
                 .extracting(each -> each.getAddress().getHostAddress())

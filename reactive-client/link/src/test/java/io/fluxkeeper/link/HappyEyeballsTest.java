@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 
 /** Tests when each connection attempt starts, and what happens to the attempts that lose. */
-class SideBySideTest {
+class HappyEyeballsTest {
     private static final Duration HEAD_START = Duration.ofMillis(250);
 
     private final Map<String, Way> ways = new TreeMap<>();
@@ -33,9 +33,9 @@ class SideBySideTest {
         }
     }
 
-    private SideBySide<String, String> begin(String... names) {
+    private HappyEyeballs<String, String> begin(String... names) {
         Iterator<String> each = List.of(names).iterator();
-        SideBySide<String, String> tries = new SideBySide<>(
+        HappyEyeballs<String, String> tries = new HappyEyeballs<>(
                 each::next,
                 names.length,
                 HEAD_START,
@@ -45,7 +45,7 @@ class SideBySideTest {
                     return () -> timer = null;
                 },
                 this::go,
-                new SideBySide.Listener<>() {
+                new HappyEyeballs.Listener<>() {
                     @Override
                     public void reached(String way, String result) {
                         told.add(way + " reached " + result);
@@ -106,7 +106,7 @@ class SideBySideTest {
 
     @Test
     void nothingGoesOnAfterItWasGivenUp() {
-        SideBySide<String, String> tries = begin("a", "b");
+        HappyEyeballs<String, String> tries = begin("a", "b");
         tries.dispose();
         assertThat(timer).isNull();
         assertThat(ways.get("a").givenUp).isTrue();

@@ -19,24 +19,24 @@ import reactor.netty.transport.NameResolverProvider;
 
 /**
  * Resolves a host name for every connection: first in the current hosts file, then through DNS, whose answers are
- * cached for their TTL. On macOS, {@link SystemNames} replaces the DNS step.
+ * cached for their TTL. On macOS, {@link SystemResolver} replaces the DNS step.
  */
-public final class Names implements AutoCloseable {
+public final class HostResolver implements AutoCloseable {
     /** Maximum number of addresses used per name, which bounds the parallel connection attempts. */
     static final int ADDRESSES_MAX = 8;
 
     private final HostsFile hosts;
     private final AddressResolverGroup<InetSocketAddress> dns;
 
-    private Names(HostsFile hosts, AddressResolverGroup<InetSocketAddress> dns) {
+    private HostResolver(HostsFile hosts, AddressResolverGroup<InetSocketAddress> dns) {
         this.hosts = hosts;
         this.dns = dns;
     }
 
     /** @param loops run the DNS queries; call {@link #close} before disposing of them */
-    public static Names of(HostsFile hosts, LoopResources loops) {
+    public static HostResolver of(HostsFile hosts, LoopResources loops) {
         if (PlatformDependent.isOsx()) {
-            return with(hosts, new SystemNames());
+            return with(hosts, new SystemResolver());
         }
         // Disable Netty's hosts file lookup, which uses a stale copy. addressesOf reads the current file first.
         return with(
@@ -47,8 +47,8 @@ public final class Names implements AutoCloseable {
                         .newNameResolverGroup(loops, LoopResources.DEFAULT_NATIVE));
     }
 
-    static Names with(HostsFile hosts, AddressResolverGroup<InetSocketAddress> dns) {
-        return new Names(hosts, dns);
+    static HostResolver with(HostsFile hosts, AddressResolverGroup<InetSocketAddress> dns) {
+        return new HostResolver(hosts, dns);
     }
 
     /**
@@ -67,11 +67,11 @@ public final class Names implements AutoCloseable {
         }
         return Mono.fromCallable(() -> hosts.addressesOf(name))
                 .subscribeOn(Schedulers.boundedElastic())
-                .flatMap(known -> known.isEmpty() ? askDns(host, loop) : Mono.just(withPort(known, host.getPort())))
-                .map(Names::inTurns);
+                .flatMap(known -> known.isEmpty() ? queryDns(host, loop) : Mono.just(withPort(known, host.getPort())))
+                .map(HostResolver::interleaveFamilies);
     }
 
-    private Mono<List<InetSocketAddress>> askDns(InetSocketAddress host, EventLoop loop) {
+    private Mono<List<InetSocketAddress>> queryDns(InetSocketAddress host, EventLoop loop) {
         return Mono.create(sink -> {
             Future<List<InetSocketAddress>> answer = dns.getResolver(loop).resolveAll(host);
             sink.onCancel(() -> answer.cancel(false));
@@ -99,12 +99,12 @@ public final class Names implements AutoCloseable {
     }
 
     /** Alternates between IPv4 and IPv6, as a whole family may be unreachable (RFC 8305, section 4). */
-    static List<InetSocketAddress> inTurns(List<InetSocketAddress> addresses) {
-        boolean sixFirst = isSix(addresses.get(0));
+    static List<InetSocketAddress> interleaveFamilies(List<InetSocketAddress> addresses) {
+        boolean sixFirst = isIpv6(addresses.get(0));
         List<InetSocketAddress> first =
-                addresses.stream().filter(each -> isSix(each) == sixFirst).toList();
+                addresses.stream().filter(each -> isIpv6(each) == sixFirst).toList();
         List<InetSocketAddress> second =
-                addresses.stream().filter(each -> isSix(each) != sixFirst).toList();
+                addresses.stream().filter(each -> isIpv6(each) != sixFirst).toList();
         List<InetSocketAddress> turns = new ArrayList<>();
         for (int i = 0; i < Math.max(first.size(), second.size()); i++) {
             first.stream().skip(i).limit(1).forEach(turns::add);
@@ -113,7 +113,7 @@ public final class Names implements AutoCloseable {
         return turns.subList(0, Math.min(ADDRESSES_MAX, turns.size()));
     }
 
-    private static boolean isSix(InetSocketAddress address) {
+    private static boolean isIpv6(InetSocketAddress address) {
         return address.getAddress() instanceof Inet6Address;
     }
 
