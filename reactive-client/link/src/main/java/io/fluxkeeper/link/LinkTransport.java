@@ -91,7 +91,7 @@ public final class LinkTransport implements ClientTransport {
                         Math.min(connectTimeout.toMillis(), Integer.MAX_VALUE))
                 .doOnChannelInit((observer, channel, remote) -> {
                     if (tls != null) {
-                        tls.begin(channel, host, connectTimeout);
+                        tls.install(channel, host, connectTimeout);
                     }
                 })
                 .doOnConnected(tcp ->
@@ -108,7 +108,7 @@ public final class LinkTransport implements ClientTransport {
     @Override
     public Mono<DuplexConnection> connect() {
         Mono<List<InetSocketAddress>> addresses = names.apply(host);
-        return (tls == null ? addresses : tls.upToDate().then(addresses)).flatMap(this::connectToOneOf);
+        return (tls == null ? addresses : tls.reloadIfChanged().then(addresses)).flatMap(this::connectToOneOf);
     }
 
     private Mono<DuplexConnection> connectToOneOf(List<InetSocketAddress> addresses) {

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.tls;
 
-import io.fluxkeeper.link.tls.CurrentTls;
+import io.fluxkeeper.link.tls.ReloadingTlsContext;
 import io.fluxkeeper.link.tls.TlsFiles;
 import io.fluxkeeper.server.loop.PeerMeters;
 import io.netty.buffer.ByteBuf;
@@ -70,7 +70,7 @@ public final class PortTls implements AutoCloseable {
 
     static PortTls of(TlsFiles files, Supplier<SslContext> read, boolean plainAllowed) {
         CertificateExpiry expiry = new CertificateExpiry(files);
-        CurrentTls current = new CurrentTls(files, () -> {
+        ReloadingTlsContext current = new ReloadingTlsContext(files, () -> {
             SslContext context = read.get();
             expiry.read(); // only after a successful load, so that the gauges describe the certificates in use
             return context;

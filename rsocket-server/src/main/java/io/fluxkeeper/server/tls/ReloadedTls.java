@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.tls;
 
-import io.fluxkeeper.link.tls.CurrentTls;
+import io.fluxkeeper.link.tls.ReloadingTlsContext;
 import io.netty.handler.ssl.SslContext;
 import java.time.Duration;
 import java.util.concurrent.Executors;
@@ -11,14 +11,14 @@ import java.util.concurrent.TimeUnit;
 final class ReloadedTls implements AutoCloseable {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
-    private final CurrentTls current;
+    private final ReloadingTlsContext current;
     private final ScheduledExecutorService thread;
 
-    ReloadedTls(CurrentTls current) {
+    ReloadedTls(ReloadingTlsContext current) {
         this(current, CHECK_INTERVAL);
     }
 
-    ReloadedTls(CurrentTls current, Duration interval) {
+    ReloadedTls(ReloadingTlsContext current, Duration interval) {
         this.current = current;
         this.thread = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread own = new Thread(task, "fluxkeeper-tls");
@@ -26,7 +26,7 @@ final class ReloadedTls implements AutoCloseable {
             return own;
         });
         long nanos = interval.toNanos();
-        var unused = thread.scheduleWithFixedDelay(current::look, nanos, nanos, TimeUnit.NANOSECONDS);
+        var unused = thread.scheduleWithFixedDelay(current::reloadIfChanged, nanos, nanos, TimeUnit.NANOSECONDS);
     }
 
     SslContext context() {

@@ -15,17 +15,17 @@ import reactor.core.scheduler.Schedulers;
  *
  * @param serverName the name to verify in the server's certificate; null for the host being connected to
  */
-public record ClientTls(CurrentTls current, @Nullable String serverName) {
+public record ClientTls(ReloadingTlsContext current, @Nullable String serverName) {
     /** @throws TlsFileException if a file cannot be used */
     public static ClientTls of(TlsFiles files, @Nullable String serverName) {
-        return new ClientTls(new CurrentTls(files, files::forClient), serverName);
+        return new ClientTls(new ReloadingTlsContext(files, files::forClient), serverName);
     }
 
     /**
      * Reloads the TLS files if they have changed, on a scheduler for blocking work. Run before each connection attempt.
      */
-    public Mono<Void> upToDate() {
-        return Mono.<Void>fromRunnable(current::look).subscribeOn(Schedulers.boundedElastic());
+    public Mono<Void> reloadIfChanged() {
+        return Mono.<Void>fromRunnable(current::reloadIfChanged).subscribeOn(Schedulers.boundedElastic());
     }
 
     /**
@@ -33,14 +33,14 @@ public record ClientTls(CurrentTls current, @Nullable String serverName) {
      *
      * @param host the unresolved host, as configured
      */
-    public SslHandler begin(Channel channel, InetSocketAddress host, Duration patience) {
+    public SslHandler install(Channel channel, InetSocketAddress host, Duration handshakeTimeout) {
         String name = serverName == null ? host.getHostString() : serverName;
         SslHandler handler = current.context().newHandler(channel.alloc(), name, host.getPort());
         // Netty 4.1, which an application may bring, does not verify the host name by default.
         SSLParameters parameters = handler.engine().getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         handler.engine().setSSLParameters(parameters);
-        handler.setHandshakeTimeout(patience.toNanos(), TimeUnit.NANOSECONDS);
+        handler.setHandshakeTimeout(handshakeTimeout.toNanos(), TimeUnit.NANOSECONDS);
         channel.pipeline().addFirst("fluxkeeper.tls", handler);
         return handler;
     }

@@ -38,7 +38,7 @@ public record TlsFiles(
     }
 
     /** The file names, for logging. */
-    String inWords() {
+    String describe() {
         return Stream.of(certificate, key, ca)
                 .filter(Objects::nonNull)
                 .distinct()
@@ -112,13 +112,13 @@ public record TlsFiles(
         }
         List<X509Certificate> chain = Pem.certificates(certificateFile);
         PrivateKey ofCertificate = Pem.privateKey(keyFile);
-        if (!fits(ofCertificate, chain.get(0).getPublicKey())) {
+        if (!keyMatches(ofCertificate, chain.get(0).getPublicKey())) {
             throw new TlsFileException(keyFile, "is not the key of the certificate in " + certificateFile, null);
         }
         return new Own(ofCertificate, chain.toArray(X509Certificate[]::new));
     }
 
-    private static boolean fits(PrivateKey key, PublicKey certified) {
+    private static boolean keyMatches(PrivateKey key, PublicKey certified) {
         String algorithm = switch (key.getAlgorithm()) {
             case "RSA" -> "SHA256withRSA";
             case "EC" -> "SHA256withECDSA";

@@ -3,7 +3,7 @@ package io.fluxkeeper.server.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.fluxkeeper.link.tls.CurrentTls;
+import io.fluxkeeper.link.tls.ReloadingTlsContext;
 import io.fluxkeeper.link.tls.TlsFiles;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
@@ -29,7 +29,7 @@ class ReloadedTlsTest {
         TlsFiles files = new TlsFiles(certificate, key, null);
         AtomicInteger reads = new AtomicInteger();
         try (ReloadedTls tls = new ReloadedTls(
-                new CurrentTls(files, () -> {
+                new ReloadingTlsContext(files, () -> {
                     reads.incrementAndGet();
                     return files.forServer(ClientAuth.NONE, "TLSv1.3");
                 }),

@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
  * symlink rather than the files. A key and its certificate are rarely replaced at the same instant, so new files are
  * used only once they match, and only for new connections. Thread-safe.
  */
-public final class CurrentTls {
-    private static final Logger LOG = LoggerFactory.getLogger(CurrentTls.class);
+public final class ReloadingTlsContext {
+    private static final Logger LOG = LoggerFactory.getLogger(ReloadingTlsContext.class);
 
     private final TlsFiles files;
     private final Supplier<SslContext> read;
@@ -32,7 +32,7 @@ public final class CurrentTls {
      * @param read builds the context from the files
      * @throws IllegalArgumentException if a file is unusable
      */
-    public CurrentTls(TlsFiles files, Supplier<SslContext> read) {
+    public ReloadingTlsContext(TlsFiles files, Supplier<SslContext> read) {
         this.files = files;
         this.read = read;
         this.contents = hashOfContents();
@@ -45,7 +45,7 @@ public final class CurrentTls {
     }
 
     /** Reloads the files if they have changed. Blocks on file I/O. */
-    public synchronized void look() {
+    public synchronized void reloadIfChanged() {
         int now = hashOfContents();
         if (now == contents) {
             return;
@@ -53,7 +53,7 @@ public final class CurrentTls {
         contents = now;
         try {
             context = read.get();
-            LOG.info("reloaded the TLS files for new connections: {}", files.inWords());
+            LOG.info("reloaded the TLS files for new connections: {}", files.describe());
         } catch (IllegalArgumentException notYet) {
             LOG.warn("cannot reload the TLS files; keeping the previous ones: {}", notYet.getMessage());
         }
@@ -61,7 +61,7 @@ public final class CurrentTls {
 
     private int hashOfContents() {
         return Stream.of(files.certificate(), files.key(), files.ca())
-                .mapToInt(CurrentTls::hashOf)
+                .mapToInt(ReloadingTlsContext::hashOf)
                 .reduce(1, (all, one) -> 31 * all + one);
     }
 
