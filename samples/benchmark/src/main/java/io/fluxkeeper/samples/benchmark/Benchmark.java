@@ -121,12 +121,12 @@ public final class Benchmark {
         znodes.connect(addresses);
         znodes.fill();
         Trial trial = new Trial(
-                znodes.load(), () -> Usage.cpuMicros(servers), () -> Usage.cpuMicros(List.of(ProcessHandle.current())));
+                znodes.load(), () -> ResourceUsage.cpuMicros(servers), () -> ResourceUsage.cpuMicros(List.of(ProcessHandle.current())));
         out.println("Warming up ...");
         trial.warmUp(options.warmupSeconds);
         Measurement echo = options.noEcho ? rounds(trial) : roundsInTurn(trial);
         List<Long> peaks = servers.stream()
-                .map(server -> Usage.peakMegabytes(server.pid()))
+                .map(server -> ResourceUsage.peakMegabytes(server.pid()))
                 .toList();
         if (own == null) {
             znodes.clear();

@@ -1,6 +1,6 @@
 package io.fluxkeeper.samples.benchmark;
 
-import io.fluxkeeper.samples.benchmark.Contender.Launch;
+import io.fluxkeeper.samples.benchmark.RunningService.Launch;
 import io.fluxkeeper.samples.benchmark.LoadProcess.Client;
 import io.fluxkeeper.samples.processes.JavaProgram;
 import java.io.File;
@@ -35,7 +35,7 @@ final class Comparison {
     }
 
     void run(String against) throws IOException, InterruptedException {
-        List<Competitor> competitors = switch (against.toLowerCase(Locale.ROOT)) {
+        List<ServiceSpec> competitors = switch (against.toLowerCase(Locale.ROOT)) {
             case ZOOKEEPER -> withZooKeeper();
             case TLS -> withTls();
             default -> withOthers(against);
@@ -53,27 +53,27 @@ final class Comparison {
         }
         out.println();
         ComparisonTable.lines(
-                        options, competitors.stream().map(Competitor::name).toList(), launches)
+                        options, competitors.stream().map(ServiceSpec::name).toList(), launches)
                 .forEach(out::println);
     }
 
-    private void launch(List<Competitor> competitors, List<List<Launch>> launches)
+    private void launch(List<ServiceSpec> competitors, List<List<Launch>> launches)
             throws IOException, InterruptedException {
-        List<Contender> contenders = new ArrayList<>();
+        List<RunningService> contenders = new ArrayList<>();
         try {
-            for (Competitor competitor : competitors) {
-                contenders.add(Contender.start(competitor, options));
+            for (ServiceSpec competitor : competitors) {
+                contenders.add(RunningService.start(competitor, options));
             }
             for (long warm = 0; warm < options.warmupSeconds * 1_000L; warm += TURN_MILLIS) {
-                for (Contender contender : contenders) {
+                for (RunningService contender : contenders) {
                     contender.warmUp(Math.min(TURN_MILLIS, options.warmupSeconds * 1_000L - warm));
                 }
             }
             Thread.sleep(Trial.SETTLE_MILLIS);
-            contenders.forEach(Contender::beginCounting);
-            List<Contender> turns = new ArrayList<>(contenders);
+            contenders.forEach(RunningService::beginCounting);
+            List<RunningService> turns = new ArrayList<>(contenders);
             for (int i = 0; i < options.seconds; i++) {
-                for (Contender contender : turns) {
+                for (RunningService contender : turns) {
                     contender.round(ROUND_MILLIS);
                 }
                 Collections.reverse(turns);
@@ -82,13 +82,13 @@ final class Comparison {
                 launches.get(i).add(contenders.get(i).measured());
             }
         } finally {
-            for (Contender contender : contenders) {
+            for (RunningService contender : contenders) {
                 contender.close();
             }
         }
     }
 
-    private static List<Competitor> withZooKeeper() throws IOException {
+    private static List<ServiceSpec> withZooKeeper() throws IOException {
         Path jars = Build.ownJar()
                 .resolve("../../../distributions/zookeeper/target/jars")
                 .normalize();
@@ -99,34 +99,34 @@ final class Comparison {
         String own = Build.ownJar().toString();
         String zooKeeper = JavaProgram.jarsOf(jars);
         String zooKeeperClient = zooKeeper + File.pathSeparator + own;
-        Ensembles fluxkeeper =
-                new Ensembles(own, false, true, Encryption.NONE, Build.own().jvmOptions());
+        EnsembleLauncher fluxkeeper =
+                new EnsembleLauncher(own, false, true, Encryption.NONE, Build.own().jvmOptions());
         return List.of(
-                new Competitor(
+                new ServiceSpec(
                         "ZooKeeper",
-                        new Ensembles(zooKeeper, true, true, Encryption.NONE, List.of()),
+                        new EnsembleLauncher(zooKeeper, true, true, Encryption.NONE, List.of()),
                         Client.ZOOKEEPER,
                         zooKeeperClient),
-                new Competitor("Fluxkeeper, by ZooKeeper's client", fluxkeeper, Client.ZOOKEEPER, zooKeeperClient),
-                new Competitor("Fluxkeeper", fluxkeeper, Client.FLUXKEEPER, own));
+                new ServiceSpec("Fluxkeeper, by ZooKeeper's client", fluxkeeper, Client.ZOOKEEPER, zooKeeperClient),
+                new ServiceSpec("Fluxkeeper", fluxkeeper, Client.FLUXKEEPER, own));
     }
 
     /** Compares this build with and without TLS. */
-    private static List<Competitor> withTls() throws IOException {
+    private static List<ServiceSpec> withTls() throws IOException {
         return List.of(with("without TLS", Encryption.NONE), with("with TLS", Encryption.TLS));
     }
 
-    private static Competitor with(String name, Encryption encryption) throws IOException {
+    private static ServiceSpec with(String name, Encryption encryption) throws IOException {
         String own = Build.ownJar().toString();
-        return new Competitor(
-                name, new Ensembles(own, false, false, encryption, Build.own().jvmOptions()), Client.FLUXKEEPER, own);
+        return new ServiceSpec(
+                name, new EnsembleLauncher(own, false, false, encryption, Build.own().jvmOptions()), Client.FLUXKEEPER, own);
     }
 
     /**
      * Compares this build with others. Each uses its own server and client, but this build's load generator, which
      * needs only API that every version has.
      */
-    private static List<Competitor> withOthers(String directories) throws IOException {
+    private static List<ServiceSpec> withOthers(String directories) throws IOException {
         List<Build> others = Stream.of(directories.split(","))
                 .map(directory -> new Build(Path.of(directory).toAbsolutePath()))
                 .toList();
@@ -140,17 +140,17 @@ final class Comparison {
             }
         }
         Path load = LoadClasses.beside(Build.ownJar());
-        List<Competitor> all = new ArrayList<>();
+        List<ServiceSpec> all = new ArrayList<>();
         others.forEach(other ->
                 all.add(of(others.size() == 1 ? "other" : other.directory().toString(), other, load)));
         all.add(of("this", Build.own(), load));
         return all;
     }
 
-    private static Competitor of(String name, Build build, Path load) {
-        return new Competitor(
+    private static ServiceSpec of(String name, Build build, Path load) {
+        return new ServiceSpec(
                 name,
-                new Ensembles(build.server().toString(), false, false, Encryption.NONE, build.jvmOptions()),
+                new EnsembleLauncher(build.server().toString(), false, false, Encryption.NONE, build.jvmOptions()),
                 Client.FLUXKEEPER,
                 load + File.pathSeparator + build.benchmark());
     }

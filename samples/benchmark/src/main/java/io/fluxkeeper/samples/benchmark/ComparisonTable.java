@@ -1,6 +1,6 @@
 package io.fluxkeeper.samples.benchmark;
 
-import io.fluxkeeper.samples.benchmark.Contender.Launch;
+import io.fluxkeeper.samples.benchmark.RunningService.Launch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -70,8 +70,8 @@ final class Echo implements AutoCloseable {
     Trial trial() {
         return new Trial(
                 load,
-                () -> Usage.cpuMicros(List.of(server.handle())),
-                () -> Usage.cpuMicros(List.of(ProcessHandle.current())));
+                () -> ResourceUsage.cpuMicros(List.of(server.handle())),
+                () -> ResourceUsage.cpuMicros(List.of(ProcessHandle.current())));
     }
 
     @Override

@@ -31,7 +31,7 @@ final class Load {
     private volatile boolean running;
 
     /** @param slotOperations one source of requests for each slot of the connection */
-    void connection(List<Operations> slotOperations) {
+    void connection(List<OperationSource> slotOperations) {
         SingleWriterRecorder recorder = new SingleWriterRecorder(1_000, LATENCY_NANOS_MAX, 3);
         recorders.add(recorder);
         slotOperations.forEach(operations -> slots.add(new Slot(operations, recorder)));
@@ -97,11 +97,11 @@ final class Load {
 
     /** Keeps one request in flight. The first is sent on the starting thread; all callbacks run on one event loop. */
     private final class Slot implements CoreSubscriber<Object> {
-        private final Operations operations;
+        private final OperationSource operations;
         private final SingleWriterRecorder recorder;
         private long sentNanos;
 
-        Slot(Operations operations, SingleWriterRecorder recorder) {
+        Slot(OperationSource operations, SingleWriterRecorder recorder) {
             this.operations = operations;
             this.recorder = recorder;
         }

@@ -91,7 +91,7 @@ public final class Reconnect {
                 Build.own().jvmOptions("-Xmx" + serverHeap),
                 List.of("--config", configuration.toString()))) {
             List<String> addresses = ensemble.zooKeeperAddresses();
-            int leader = Modes.awaitLeader(addresses, BACK_TIME);
+            int leader = ServerModes.awaitLeader(addresses, BACK_TIME);
             try (Herd herd = new Herd(addresses, leader, clients)) {
                 long begin = System.nanoTime();
                 herd.awaitAll(OPEN_TIME);

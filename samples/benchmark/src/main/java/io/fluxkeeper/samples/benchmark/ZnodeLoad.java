@@ -80,7 +80,7 @@ final class ZnodeLoad implements ZnodeSource {
         Load load = new Load();
         SplittableRandom random = new SplittableRandom(Keys.SEED);
         for (int i = 0; i < clients.size(); i++) {
-            List<Operations> operations = new ArrayList<>();
+            List<OperationSource> operations = new ArrayList<>();
             for (int j = 0; j < options.slotsOf(i); j++) {
                 operations.add(operations(clients.get(i), Keys.ROOT + "/slot-" + i + "-" + j, random.split()));
             }
@@ -89,7 +89,7 @@ final class ZnodeLoad implements ZnodeSource {
         return load;
     }
 
-    private Operations operations(FluxkeeperClient client, String own, SplittableRandom random) {
+    private OperationSource operations(FluxkeeperClient client, String own, SplittableRandom random) {
         return switch (options.workload) {
             case GET -> () -> client.get(keys.any(random));
             case SET -> () -> client.set(keys.any(random), value, Operation.ANY_VERSION);
@@ -107,7 +107,7 @@ final class ZnodeLoad implements ZnodeSource {
     }
 
     /** Alternates between creating and deleting one znode. */
-    private static final class CreateAndDelete implements Operations {
+    private static final class CreateAndDelete implements OperationSource {
         private final FluxkeeperClient client;
         private final String path;
         private final byte[] value;

@@ -94,7 +94,7 @@ final class ZooKeeperLoad implements ZnodeSource {
         Load load = new Load();
         SplittableRandom random = new SplittableRandom(Keys.SEED);
         for (int i = 0; i < clients.size(); i++) {
-            List<Operations> operations = new ArrayList<>();
+            List<OperationSource> operations = new ArrayList<>();
             for (int j = 0; j < options.slotsOf(i); j++) {
                 operations.add(operations(clients.get(i), Keys.ROOT + "/slot-" + i + "-" + j, random.split()));
             }
@@ -103,7 +103,7 @@ final class ZooKeeperLoad implements ZnodeSource {
         return load;
     }
 
-    private Operations operations(ZooKeeper client, String own, SplittableRandom random) {
+    private OperationSource operations(ZooKeeper client, String own, SplittableRandom random) {
         return switch (options.workload) {
             case GET -> () -> get(client, keys.any(random));
             case SET -> () -> set(client, keys.any(random));
@@ -130,7 +130,7 @@ final class ZooKeeperLoad implements ZnodeSource {
         }
     }
 
-    private final class CreateAndDelete implements Operations {
+    private final class CreateAndDelete implements OperationSource {
         private final ZooKeeper client;
         private final String path;
         private boolean exists;

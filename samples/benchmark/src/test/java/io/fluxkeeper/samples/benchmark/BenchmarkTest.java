@@ -60,15 +60,15 @@ class BenchmarkTest {
 
     @Test
     void thePeakIsReadFromTheStatusOfAProcess() {
-        assertThat(Usage.peakMegabytes(List.of("VmPeak:\t 9999999 kB", "VmHWM:\t  204800 kB", "VmRSS:\t 1 kB")))
+        assertThat(ResourceUsage.peakMegabytes(List.of("VmPeak:\t 9999999 kB", "VmHWM:\t  204800 kB", "VmRSS:\t 1 kB")))
                 .isEqualTo(200);
-        assertThat(Usage.peakMegabytes(List.of("Name: java"))).isNegative();
+        assertThat(ResourceUsage.peakMegabytes(List.of("Name: java"))).isNegative();
     }
 
     @Test
     void cpuOfNoProcessIsNotKnown() {
-        assertThat(Usage.cpuMicros(List.of())).isNegative();
-        assertThat(Usage.cpuMicros(List.of(ProcessHandle.current()))).isPositive();
+        assertThat(ResourceUsage.cpuMicros(List.of())).isNegative();
+        assertThat(ResourceUsage.cpuMicros(List.of(ProcessHandle.current()))).isPositive();
     }
 
     private static Measurement measurement(double rate, long serverCpuMicros) {
@@ -107,7 +107,7 @@ class BenchmarkTest {
     @Test
     void eachSlotSendsItsNextRequestWhenTheOneBeforeIsAnswered() {
         List<Sinks.One<String>> requests = new ArrayList<>();
-        Operations operations = () -> {
+        OperationSource operations = () -> {
             Sinks.One<String> request = Sinks.one();
             requests.add(request);
             return request.asMono();

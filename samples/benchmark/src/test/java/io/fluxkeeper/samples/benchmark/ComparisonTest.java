@@ -3,7 +3,7 @@ package io.fluxkeeper.samples.benchmark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.fluxkeeper.samples.benchmark.Contender.Launch;
+import io.fluxkeeper.samples.benchmark.RunningService.Launch;
 import io.fluxkeeper.samples.benchmark.LoadProcess.Answer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

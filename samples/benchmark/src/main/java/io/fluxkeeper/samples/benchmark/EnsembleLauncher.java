@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param servesZooKeeper whether the servers accept ZooKeeper clients, which Fluxkeeper's first release cannot
  * @param shipped the JVM options that the product's launcher sets
  */
-record Ensembles(
+record EnsembleLauncher(
         String classPath, boolean isZooKeeper, boolean servesZooKeeper, Encryption encryption, List<String> shipped) {
     private static final int PEERS = 3;
     private static final Duration READY_TIME = Duration.ofSeconds(60);
@@ -30,7 +30,7 @@ record Ensembles(
      * A started ensemble.
      *
      * @param certificate the peers' certificate, which is also their CA; null without TLS
-     * @param startSeconds see {@link Contender.Launch}
+     * @param startSeconds see {@link RunningService.Launch}
      */
     record Running(
             List<ChildProcess> peers,
@@ -68,9 +68,9 @@ record Ensembles(
         }
         double startSeconds = -1;
         if (servesZooKeeper) {
-            Modes.awaitServing(zooKeeperAddresses, READY_TIME);
+            ServerModes.awaitServing(zooKeeperAddresses, READY_TIME);
             startSeconds =
-                    Usage.cpuMicros(peers.stream().map(ChildProcess::handle).toList()) / 1e6 / PEERS;
+                    ResourceUsage.cpuMicros(peers.stream().map(ChildProcess::handle).toList()) / 1e6 / PEERS;
         }
         return new Running(peers, pauses, addresses, zooKeeperAddresses, certificate, startSeconds);
     }

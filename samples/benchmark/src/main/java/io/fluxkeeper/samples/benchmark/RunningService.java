@@ -12,7 +12,7 @@ import java.util.List;
 import org.HdrHistogram.Histogram;
 
 /** A running service in a comparison: its ensemble, and a process that generates load on command. */
-final class Contender implements AutoCloseable {
+final class RunningService implements AutoCloseable {
     private final ProcessGroup group;
     private final List<ProcessHandle> servers;
     private final List<GcLog> pauses;
@@ -52,7 +52,7 @@ final class Contender implements AutoCloseable {
             List<Long> peakMegabytes,
             double startSeconds) {}
 
-    private Contender(ProcessGroup group, Ensembles.Running ensemble, Process load) {
+    private RunningService(ProcessGroup group, EnsembleLauncher.Running ensemble, Process load) {
         this.group = group;
         this.servers = ensemble.peers().stream().map(ChildProcess::handle).toList();
         this.pauses = ensemble.pauses();
@@ -61,10 +61,10 @@ final class Contender implements AutoCloseable {
         this.answers = load.inputReader(StandardCharsets.UTF_8);
     }
 
-    static Contender start(Competitor competitor, Options options) throws IOException, InterruptedException {
+    static RunningService start(ServiceSpec competitor, Options options) throws IOException, InterruptedException {
         ProcessGroup group = new ProcessGroup("fluxkeeper-comparison");
         try {
-            Ensembles.Running ensemble = competitor.ensemble().start(group, options);
+            EnsembleLauncher.Running ensemble = competitor.ensemble().start(group, options);
             List<String> args = new ArrayList<>(List.of(competitor.client().name()));
             args.addAll(options.ofLoad(ensemble.addresses(competitor.client()), ensemble.certificate()));
             Process load = new JavaProgram(
@@ -74,7 +74,7 @@ final class Contender implements AutoCloseable {
                             args)
                     .start();
             Runtime.getRuntime().addShutdownHook(new Thread(load::destroyForcibly, "load-shutdown"));
-            Contender contender = new Contender(group, ensemble, load);
+            RunningService contender = new RunningService(group, ensemble, load);
             contender.awaitReady();
             return contender;
         } catch (IOException | InterruptedException | RuntimeException failed) {
@@ -119,18 +119,18 @@ final class Contender implements AutoCloseable {
 
     /** Starts measuring the servers. The time between rounds counts too, because servers may defer work for seconds. */
     void beginCounting() {
-        serverCpuBefore = Usage.cpuMicros(servers);
-        compilerBefore = Usage.compilerMicros(servers);
+        serverCpuBefore = ResourceUsage.cpuMicros(servers);
+        compilerBefore = ResourceUsage.compilerMicros(servers);
     }
 
     void round(long millis) throws IOException, InterruptedException {
-        long client = Usage.cpuMicros(List.of(load.toHandle()));
+        long client = ResourceUsage.cpuMicros(List.of(load.toHandle()));
         long written = DiskCounter.writtenBytes(group.directory());
         paused();
         Answer answer = run(millis);
         Thread.sleep(Trial.SETTLE_MILLIS); // let deferred work finish before the next service's round
 
-        clientCpuMicros += Usage.cpuMicros(List.of(load.toHandle())) - client;
+        clientCpuMicros += ResourceUsage.cpuMicros(List.of(load.toHandle())) - client;
         writtenBytes += written < 0 ? -1 : DiskCounter.writtenBytes(group.directory()) - written;
         pausedMillis += paused();
         nanos += answer.nanos();
@@ -149,8 +149,8 @@ final class Contender implements AutoCloseable {
 
     Launch measured() {
         double operations = Math.max(1, latencies.getTotalCount());
-        long serverCpuMicros = Usage.cpuMicros(servers) - serverCpuBefore;
-        long compilerMicros = Usage.compilerMicros(servers) - compilerBefore;
+        long serverCpuMicros = ResourceUsage.cpuMicros(servers) - serverCpuBefore;
+        long compilerMicros = ResourceUsage.compilerMicros(servers) - compilerBefore;
         return new Launch(
                 List.copyOf(rates),
                 latencies,
@@ -160,7 +160,7 @@ final class Contender implements AutoCloseable {
                 pausedMillis * 1e6 * 100 / (nanos * (double) servers.size()),
                 writtenBytes / operations,
                 servers.stream()
-                        .map(server -> Usage.peakMegabytes(server.pid()))
+                        .map(server -> ResourceUsage.peakMegabytes(server.pid()))
                         .toList(),
                 startSeconds);
     }

@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Reads the CPU and memory usage of processes, where the operating system reports it. */
-final class Usage {
+final class ResourceUsage {
     private static final String PEAK = "VmHWM:";
 
-    private Usage() {}
+    private ResourceUsage() {}
 
     /** The total CPU time of the processes since they started, in microseconds; negative if unknown. */
     static long cpuMicros(List<ProcessHandle> processes) {

@@ -8,4 +8,4 @@ import io.fluxkeeper.samples.benchmark.LoadProcess.Client;
  * @param name the label in the result table
  * @param loadClassPath the class path of the load generator, including the client library
  */
-record Competitor(String name, Ensembles ensemble, Client client, String loadClassPath) {}
+record ServiceSpec(String name, EnsembleLauncher ensemble, Client client, String loadClassPath) {}

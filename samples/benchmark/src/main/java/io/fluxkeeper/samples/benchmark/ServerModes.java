@@ -7,11 +7,11 @@ import java.time.Duration;
 import java.util.List;
 
 /** Queries the mode of servers, such as leader or follower, on their ZooKeeper port. */
-final class Modes {
+final class ServerModes {
     private static final int ANSWER_MILLIS_MAX = 5_000;
     private static final long LOOK_MILLIS = 100;
 
-    private Modes() {}
+    private ServerModes() {}
 
     /** @return the leader's index in {@code addresses} */
     static int awaitLeader(List<String> addresses, Duration patience) throws IOException, InterruptedException {
