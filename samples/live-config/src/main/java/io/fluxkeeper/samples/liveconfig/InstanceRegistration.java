@@ -12,14 +12,14 @@ import reactor.core.publisher.Mono;
 
 /** Registers this instance as a member for the life of its session, and publishes its number of open pages. */
 @Component
-class Presence {
-    private static final Logger LOG = LoggerFactory.getLogger(Presence.class);
+class InstanceRegistration {
+    private static final Logger LOG = LoggerFactory.getLogger(InstanceRegistration.class);
 
     private final Options options;
     private final Ensemble ensemble;
     private final Pages pages;
 
-    Presence(Options options, Ensemble ensemble, Pages pages) {
+    InstanceRegistration(Options options, Ensemble ensemble, Pages pages) {
         this.options = options;
         this.ensemble = ensemble;
         this.pages = pages;

@@ -8,7 +8,7 @@ import org.springframework.stereotype.Component;
 
 /** Limits the resources that a browser can hold by not reading from its connection. */
 @Component
-class Sockets implements WebServerFactoryCustomizer<NettyReactiveWebServerFactory> {
+class SocketLimits implements WebServerFactoryCustomizer<NettyReactiveWebServerFactory> {
     /** Without a limit, the kernel grows the send buffer to megabytes, which fill up with stale states. */
     private static final int SEND_BUFFER_BYTES = 64 * 1024;
 
