@@ -45,12 +45,12 @@ public final class WordCount {
 
     private final PrintStream out = System.out;
     private final Random random;
-    private final Picture picture;
+    private final ProgressDisplay picture;
     private final Map<String, ChildProcess> workers = new HashMap<>();
 
     private WordCount(Random random) {
         this.random = random;
-        this.picture = new Picture(out, isTerminal(), WORKERS, FILES);
+        this.picture = new ProgressDisplay(out, isTerminal(), WORKERS, FILES);
     }
 
     /** @param args an optional random seed, which determines the generated files and the processes to kill */

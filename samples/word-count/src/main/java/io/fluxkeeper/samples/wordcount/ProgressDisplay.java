@@ -12,7 +12,7 @@ import java.util.TreeSet;
  * Shows progress as one line per worker, with a mark for each piece of the corpus that the worker holds. On a terminal
  * the display is redrawn in place. To a file or a pipe, lines are appended only when something happens.
  */
-final class Picture {
+final class ProgressDisplay {
     private static final int COLUMNS = 50;
 
     private final PrintStream out;
@@ -23,7 +23,7 @@ final class Picture {
     private Progress progress;
     private int drawn;
 
-    Picture(PrintStream out, boolean inPlace, List<String> names, int files) {
+    ProgressDisplay(PrintStream out, boolean inPlace, List<String> names, int files) {
         this.out = out;
         this.inPlace = inPlace;
         this.names = names;
