@@ -58,11 +58,11 @@ final class AdminPort {
                 listener.start(Listening.address(config, address, "administration")));
     }
 
-    PeerParts.Admin asPart(String host) {
+    PeerComponents.Admin asPart(String host) {
         Mono<Void> close = Listening.stopAccepting(server)
                 .then(loops.disposeLater(Duration.ZERO, Duration.ofSeconds(1)))
                 .doFinally(ended -> tls.close());
-        return new PeerParts.Admin(Listening.at(host, server.address()), close);
+        return new PeerComponents.Admin(Listening.at(host, server.address()), close);
     }
 
     /**
@@ -71,7 +71,7 @@ final class AdminPort {
      * @param clients this peer's client address
      * @param commands null if the ZooKeeper port is disabled
      */
-    void open(PeerParts.Host host, FrontServices front, HostPort clients, @Nullable HttpCommands commands) {
+    void open(PeerComponents.Host host, FrontServices front, HostPort clients, @Nullable HttpCommands commands) {
         Map<String, Page> pages = pages(front, clients, commands);
         AtomicLong last = new AtomicLong();
         host.meters()

@@ -20,7 +20,7 @@ final class AuditFile {
      *
      * @param data the peer's data directory
      */
-    static void announce(AuditTarget target, Path data) {
+    static void configure(AuditTarget target, Path data) {
         if (!target.on()) {
             return;
         }

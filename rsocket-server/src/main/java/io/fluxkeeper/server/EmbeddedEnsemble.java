@@ -45,9 +45,9 @@ public final class EmbeddedEnsemble {
     private static final int START_TRIES = 5;
 
     /** The poll interval during a membership change. */
-    private static final Duration LOOK = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    private static final int CHANGE_LOOKS_MAX = 3_000;
+    private static final int CHANGE_POLLS_MAX = 3_000;
 
     private final ConcurrentSkipListMap<PeerId, PeerAddress> members = new ConcurrentSkipListMap<>();
     private final Queue<Integer> ports = new ConcurrentLinkedQueue<>();
@@ -60,12 +60,12 @@ public final class EmbeddedEnsemble {
         this.settings = settings;
         directory = TemporaryDirectory.create();
         for (int id = 1; id <= count; id++) {
-            enter(new PeerId(id));
+            allocateAddress(new PeerId(id));
         }
     }
 
-    private PeerAddress enter(PeerId peer) throws IOException {
-        List<Integer> two = FreePorts.take(2);
+    private PeerAddress allocateAddress(PeerId peer) throws IOException {
+        List<Integer> two = FreePorts.allocate(2);
         ports.addAll(two);
         PeerAddress address = new PeerAddress("127.0.0.1", two.get(0), two.get(1));
         members.put(peer, address);
@@ -78,7 +78,7 @@ public final class EmbeddedEnsemble {
             PeerId peer = new PeerId(members.lastKey().value() + 1);
             PeerAddress address;
             try {
-                address = enter(peer);
+                address = allocateAddress(peer);
             } catch (IOException cannot) {
                 return Mono.error(new StartException("no free port for another peer: " + cannot.getMessage(), cannot));
             }
@@ -106,7 +106,7 @@ public final class EmbeddedEnsemble {
                         .then(client.members()
                                 .list()
                                 .filter(list -> votes(list, peer) == votes)
-                                .repeatWhenEmpty(CHANGE_LOOKS_MAX, looks -> looks.delayElements(LOOK)))
+                                .repeatWhenEmpty(CHANGE_POLLS_MAX, looks -> looks.delayElements(POLL_INTERVAL)))
                         .then(),
                 FluxkeeperClient::close);
     }
@@ -212,7 +212,7 @@ public final class EmbeddedEnsemble {
     /** Stops all peers and deletes their data. */
     public Mono<Void> close() {
         return Flux.fromIterable(members.keySet()).flatMap(this::kill).then(Mono.fromRunnable(() -> {
-            FreePorts.giveBack(List.copyOf(ports));
+            FreePorts.release(List.copyOf(ports));
             directory.delete();
         }));
     }

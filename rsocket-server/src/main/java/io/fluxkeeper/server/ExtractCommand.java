@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
 final class ExtractCommand extends Tool {
     static final String NAME = "extract";
 
-    private static final ZnodePath OF_THE_SERVICE = ZnodePath.of("/zookeeper");
+    private static final ZnodePath RESERVED = ZnodePath.of("/zookeeper");
     private static final ObjectMapper JSON = new ObjectMapper();
 
     @Parameters(index = "0", paramLabel = "FILE", description = "The backup.")
@@ -50,12 +50,12 @@ final class ExtractCommand extends Tool {
     public void run(TerminalOutput out) throws IOException {
         ZnodePath subtree = ZnodePath.of(top);
         BackupFile backup = new BackupFile(file);
-        try (BackupValues values = new BackupValues()) {
+        try (BackupBlobs values = new BackupBlobs()) {
             backup.read(
                     chunk -> { // the first pass verifies the whole file before any output
-                        znodesOf(chunk, subtree).values().forEach(values::want);
+                        znodesOf(chunk, subtree).values().forEach(values::select);
                         if (chunk.table() == StateTable.VALUES) {
-                            values.take(chunk);
+                            values.accept(chunk);
                         }
                     });
             backup.read(chunk -> print(znodesOf(chunk, subtree), values, out));
@@ -72,7 +72,7 @@ final class ExtractCommand extends Tool {
         Map<ZnodePath, Znode> znodes = new LinkedHashMap<>();
         for (int row = 0; row < chunk.keys().size(); row++) {
             ZnodePath path = ZnodePath.of(StateTable.ZNODES.keyOf(chunk.keys().get(row)));
-            if (subtree.contains(path) && !OF_THE_SERVICE.contains(path)) {
+            if (subtree.contains(path) && !RESERVED.contains(path)) {
                 znodes.put(path, Znode.decode(chunk.values().get(row)));
             }
         }
@@ -80,7 +80,7 @@ final class ExtractCommand extends Tool {
         return Collections.unmodifiableMap(znodes);
     }
 
-    private void print(Map<ZnodePath, Znode> znodes, BackupValues values, TerminalOutput out) throws IOException {
+    private void print(Map<ZnodePath, Znode> znodes, BackupBlobs values, TerminalOutput out) throws IOException {
         for (Map.Entry<ZnodePath, Znode> each : znodes.entrySet()) {
             byte[] data = values.dataOf(each.getKey(), each.getValue());
             out.writeVerbatim((line(each.getKey(), data, each.getValue().acl()) + "\n").getBytes(UTF_8));

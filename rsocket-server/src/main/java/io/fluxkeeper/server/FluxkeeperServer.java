@@ -127,7 +127,7 @@ public final class FluxkeeperServer {
         private @Nullable ServerConfig config;
         private @Nullable MeterRegistry meters;
         private @Nullable ObservationRegistry observations;
-        private Supplier<PeerParts> parts = PeerAssembly::new;
+        private Supplier<PeerComponents> parts = PeerAssembly::new;
         private Runnable onHeapExhausted = () -> {};
 
         private Builder() {}
@@ -166,7 +166,7 @@ public final class FluxkeeperServer {
             return this;
         }
 
-        Builder parts(Supplier<PeerParts> others) {
+        Builder parts(Supplier<PeerComponents> others) {
             parts = others;
             return this;
         }
@@ -217,13 +217,13 @@ public final class FluxkeeperServer {
                 } catch (RuntimeException left) {
                     cannot.addSuppressed(left);
                 }
-                started.completeExceptionally(cannot instanceof LinkageError misfit ? misfitting(misfit) : cannot);
+                started.completeExceptionally(cannot instanceof LinkageError misfit ? classPathMismatch(misfit) : cannot);
             }
         }
 
         /** Copies the settings, so that later changes to this builder do not affect a restart. */
         private Supplier<RunningPeer> peersOf(ServerConfig whole) {
-            Supplier<PeerParts> partsNow = parts;
+            Supplier<PeerComponents> partsNow = parts;
             MeterRegistry metersNow = meters;
             ObservationRegistry observationsNow = observations;
             Runnable onHeapExhaustedNow = onHeapExhausted;
@@ -233,7 +233,7 @@ public final class FluxkeeperServer {
         /**
          * Wraps the error, because Reactor rethrows a LinkageError instead of signalling it, and the caller would hang.
          */
-        private static StartException misfitting(LinkageError misfit) {
+        private static StartException classPathMismatch(LinkageError misfit) {
             return new StartException("the libraries on the class path do not match: " + misfit, misfit);
         }
 

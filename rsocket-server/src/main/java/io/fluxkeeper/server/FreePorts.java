@@ -33,13 +33,13 @@ final class FreePorts {
     private FreePorts() {}
 
     /** @throws IOException if there are not enough free ports */
-    static List<Integer> take(int count) throws IOException {
+    static List<Integer> allocate(int count) throws IOException {
         List<Integer> ports = new ArrayList<>();
         RandomGenerator random = RandomGenerator.getDefault();
         int block = ownBlock();
         for (int tries = 0; ports.size() < count; tries++) {
             if (tries == TRIES) {
-                giveBack(ports);
+                release(ports);
                 throw new IOException("no free ports between " + LOWEST + " and " + HIGHEST);
             }
             int port = block < 0 ? random.nextInt(LOWEST, HIGHEST) : random.nextInt(block + 1, block + BLOCK);
@@ -50,7 +50,7 @@ final class FreePorts {
         return ports;
     }
 
-    static void giveBack(List<Integer> ports) {
+    static void release(List<Integer> ports) {
         synchronized (IN_USE) {
             ports.forEach(IN_USE::remove);
         }

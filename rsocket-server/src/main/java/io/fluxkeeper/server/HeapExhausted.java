@@ -21,11 +21,11 @@ final class HeapExhausted {
     private HeapExhausted() {}
 
     /** Installs a handler that halts the process when any thread dies of an OutOfMemoryError. */
-    static void endsTheProcess() {
+    static void installHandler() {
         Thread.UncaughtExceptionHandler others = Thread.getDefaultUncaughtExceptionHandler();
         Thread.setDefaultUncaughtExceptionHandler((thread, error) -> {
             if (isCauseOf(error)) {
-                endProcess();
+                halt();
             } else if (others != null) {
                 others.uncaughtException(thread, error);
             } else {
@@ -46,7 +46,7 @@ final class HeapExhausted {
         return false;
     }
 
-    static void endProcess() {
+    static void halt() {
         try {
             STANDARD_ERROR.write(LINE);
         } catch (IOException | OutOfMemoryError nobodyReadsIt) {

@@ -138,10 +138,10 @@ final class InspectCommand extends StoppedPeerTool {
                                 .map(operation -> operation.getClass().getSimpleName() + " "
                                         + LogSanitizer.sanitize(operation.target(), TEXT_MAX))
                                 .collect(Collectors.joining(", ")))
-                + " => " + inWords(outcome);
+                + " => " + describe(outcome);
     }
 
-    private String inWords(@Nullable Outcome outcome) {
+    private String describe(@Nullable Outcome outcome) {
         if (outcome == null) {
             return "outcome unknown";
         }

@@ -43,28 +43,28 @@ public final class Main {
 
     private final PrintStream out;
     private final PrintStream err;
-    private final Supplier<PeerParts> parts;
+    private final Supplier<PeerComponents> parts;
     private final HostProcess process;
-    private final Consumer<ServerConfig> rehearsal;
+    private final Consumer<ServerConfig> warmup;
 
-    /** @param rehearsal the failover warm-up, run once the peer listens */
+    /** @param warmup the failover warm-up, run once the peer listens */
     Main(
             PrintStream out,
             PrintStream err,
-            Supplier<PeerParts> parts,
+            Supplier<PeerComponents> parts,
             HostProcess process,
-            Consumer<ServerConfig> rehearsal) {
+            Consumer<ServerConfig> warmup) {
         this.out = out;
         this.err = err;
         this.parts = parts;
         this.process = process;
-        this.rehearsal = rehearsal;
+        this.warmup = warmup;
     }
 
     public static void main(String[] args) {
         setUnlessGiven(ProcessLogging.CONFIGURATION_FILE, "fluxkeeper-logback.xml");
         setUnlessGiven(LEAK_DETECTION, "disabled");
-        HeapExhausted.endsTheProcess();
+        HeapExhausted.installHandler();
         System.exit(execute(args));
     }
 
@@ -74,7 +74,7 @@ public final class Main {
      * @return the exit code
      */
     public static int execute(String... args) {
-        return new Main(System.out, System.err, PeerAssembly::new, new ThisProcess(), PeerAssembly::rehearse).run(args);
+        return new Main(System.out, System.err, PeerAssembly::new, new ThisProcess(), PeerAssembly::warmUp).run(args);
     }
 
     private static void setUnlessGiven(String property, String value) {
@@ -94,12 +94,12 @@ public final class Main {
                 new Tools(out).run(args[0], Arrays.copyOfRange(args, 1, args.length));
                 return OK;
             } catch (Tools.FailedException failed) {
-                return say(oneLine(failed), failed.code);
+                return printError(oneLine(failed), failed.code);
             }
         }
         boolean restores = args.length > 0 && args[0].equals(RestoreCommand.NAME);
         if (restores && (args.length == 1 || args[1].startsWith("-"))) {
-            return say(
+            return printError(
                     "restore needs a file: fluxkeeper server restore FILE, followed by the peer's usual flags",
                     WRONG_CONFIGURATION);
         }
@@ -124,7 +124,7 @@ public final class Main {
             setUnlessGiven(LOG_FORMAT, text.get(ConfigKey.LOG_FORMAT)); // config warnings use it too
             ServerConfig config = ServerConfig.of(text);
             if (backup == null) {
-                AuditFile.announce(text.get(ConfigKey.AUDIT), config.data());
+                AuditFile.configure(text.get(ConfigKey.AUDIT), config.data());
             }
             ProcessLogging.reload();
             if (backup != null) {
@@ -137,11 +137,11 @@ public final class Main {
             }
             return run(config, flags.isBare());
         } catch (ParameterException wrong) {
-            return say(oneLine(wrong) + " (--help lists all flags)", WRONG_CONFIGURATION);
+            return printError(oneLine(wrong) + " (--help lists all flags)", WRONG_CONFIGURATION);
         } catch (ConfigException wrong) {
-            return say(oneLine(wrong), WRONG_CONFIGURATION);
+            return printError(oneLine(wrong), WRONG_CONFIGURATION);
         } catch (StartException cannot) {
-            return say(oneLine(cannot), CANNOT_START);
+            return printError(oneLine(cannot), CANNOT_START);
         }
     }
 
@@ -155,11 +155,11 @@ public final class Main {
                     .start()
                     .block();
         } catch (ConfigException wrong) {
-            return say(oneLine(wrong), WRONG_CONFIGURATION);
+            return printError(oneLine(wrong), WRONG_CONFIGURATION);
         } catch (StartException cannot) {
-            return say(oneLine(cannot), CANNOT_START);
+            return printError(oneLine(cannot), CANNOT_START);
         } catch (RuntimeException unexpected) {
-            return say("cannot start: " + oneLine(unexpected), CANNOT_START);
+            return printError("cannot start: " + oneLine(unexpected), CANNOT_START);
         }
         if (server == null) {
             throw new IllegalStateException("start() completed without a server");
@@ -168,7 +168,7 @@ public final class Main {
         process.onStopRequest(server, config.shutdownTimeout().plus(CLOSING_TIME), code);
         out.println(readyLine(server, bare));
         out.flush();
-        rehearsal.accept(config);
+        warmup.accept(config);
         int how = awaitEnd(server);
         code.complete(how);
         return how;
@@ -179,9 +179,9 @@ public final class Main {
             server.terminated().block();
             return OK;
         } catch (StartException misplaced) {
-            return say(oneLine(misplaced), CANNOT_START);
+            return printError(oneLine(misplaced), CANNOT_START);
         } catch (PeerFailedException failed) {
-            return say("peer " + server.id() + " has stopped: " + oneLine(failed), FAILED);
+            return printError("peer " + server.id() + " has stopped: " + oneLine(failed), FAILED);
         }
     }
 
@@ -206,7 +206,7 @@ public final class Main {
         return line.toString();
     }
 
-    private int say(String line, int code) {
+    private int printError(String line, int code) {
         new TerminalOutput(err).println("fluxkeeper: " + line);
         err.flush();
         return code;
@@ -242,7 +242,7 @@ public final class Main {
 
         @Override
         public void onHeapExhausted() {
-            HeapExhausted.endProcess();
+            HeapExhausted.halt();
         }
 
         private static void stop(FluxkeeperServer server, Duration timeout, CompletableFuture<Integer> code) {

@@ -97,10 +97,10 @@ import reactor.netty.DisposableServer;
 import reactor.netty.resources.LoopResources;
 
 /** Creates the production components of a peer; the only class that depends on their implementations. */
-final class PeerAssembly implements PeerParts {
+final class PeerAssembly implements PeerComponents {
     private static final Logger LOG = LoggerFactory.getLogger(PeerAssembly.class);
 
-    private static final int INCARNATION_CHANCE_BITS = 20;
+    private static final int INCARNATION_RANDOM_BITS = 20;
     /** With this many processors or fewer, a dedicated replica thread costs more in context switches than it gains. */
     private static final int FEW_PROCESSORS = 2;
 
@@ -232,8 +232,8 @@ final class PeerAssembly implements PeerParts {
 
     /** Uses the clock and a random number instead of the disk, so that a wiped peer never reuses an incarnation. */
     private static long incarnation() {
-        return System.currentTimeMillis() << INCARNATION_CHANCE_BITS
-                | new SecureRandom().nextInt(1 << INCARNATION_CHANCE_BITS);
+        return System.currentTimeMillis() << INCARNATION_RANDOM_BITS
+                | new SecureRandom().nextInt(1 << INCARNATION_RANDOM_BITS);
     }
 
     private PeerRecovery.Recovered recover(ServerConfig config) throws IOException {
@@ -297,7 +297,7 @@ final class PeerAssembly implements PeerParts {
      * Runs an in-memory failover of the configured algorithm ({@link Rehearsal}), so that its code is loaded and
      * compiled before a real failover. Skipped for a single peer. Blocks for about a second.
      */
-    static void rehearse(ServerConfig config) {
+    static void warmUp(ServerConfig config) {
         if (config.isAlone()) {
             return;
         }

@@ -46,16 +46,16 @@ public record PeerStatus(
     }
 
     /** Whether the peer is blocked until an operator accepts data loss. Every such note mentions the flag. */
-    boolean asksTheOperator() {
+    boolean needsOperator() {
         return note != null && note.contains("--accept-loss");
     }
 
     /**
      * Formats the status for the log: {@code LEADING, epoch 3}; {@code FOLLOWING peer 2, epoch 3, not serving yet}.
      *
-     * @param saidBefore the previously logged note, which is not repeated
+     * @param previousNote the previously logged note, which is not repeated
      */
-    String inWords(@Nullable String saidBefore) {
+    String describe(@Nullable String previousNote) {
         StringBuilder words = new StringBuilder(role.name());
         if (role == Role.FOLLOWING && leader != null) {
             words.append(" peer ").append(leader);
@@ -67,7 +67,7 @@ public record PeerStatus(
         if (!serving && role != Role.LOOKING) {
             words.append(", not serving yet");
         }
-        if (note != null && !note.equals(saidBefore)) {
+        if (note != null && !note.equals(previousNote)) {
             words.append(": ").append(note);
         }
         return words.toString();

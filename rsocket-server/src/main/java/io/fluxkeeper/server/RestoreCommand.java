@@ -45,7 +45,7 @@ final class RestoreCommand {
         } catch (DataDirectoryException refused) {
             throw new StartException(String.valueOf(refused.getMessage()), refused);
         } catch (IOException cannot) {
-            throw new StartException(file + " cannot be restored: " + Tools.inWords(cannot), cannot);
+            throw new StartException(file + " cannot be restored: " + Tools.describe(cannot), cannot);
         }
     }
 }

@@ -60,7 +60,7 @@ final class RunningPeer implements ReplicaListener {
     private static final long FIRST_TRANSACTION_MILLIS_MAX = 3_000;
 
     private final ServerConfig config;
-    private final PeerParts parts;
+    private final PeerComponents parts;
     private final PeerMeters meters;
     private final Vitals vitals;
     private final @Nullable ObservationRegistry observations;
@@ -72,7 +72,7 @@ final class RunningPeer implements ReplicaListener {
     private final Runnable onHeapExhausted;
 
     /** The close actions of the open components, newest first. Guarded by itself. */
-    private final Deque<Closing> closings = new ArrayDeque<>();
+    private final Deque<CloseAction> closeActions = new ArrayDeque<>();
     /** Set by the first stop, kill or failure. */
     private final AtomicBoolean ending = new AtomicBoolean();
     /** The failure that stopped the peer, if any. Written before {@link #ending}, by the thread that detects it. */
@@ -103,7 +103,7 @@ final class RunningPeer implements ReplicaListener {
      */
     RunningPeer(
             ServerConfig config,
-            PeerParts parts,
+            PeerComponents parts,
             @Nullable MeterRegistry registry,
             @Nullable ObservationRegistry observations,
             Runnable onHeapExhausted) {
@@ -142,12 +142,12 @@ final class RunningPeer implements ReplicaListener {
         HostPort adminAddress = null;
         if (metrics != null) {
             closeLater(crash -> run(metrics));
-            PeerParts.Admin admin = parts.admin(config, vitals, metrics);
+            PeerComponents.Admin admin = parts.admin(config, vitals, metrics);
             closeLater(crash -> admin.close().toFuture());
             adminAddress = admin.address();
         }
         closeLater(crash -> run(meters));
-        PeerParts.Opened opened = parts.open(config);
+        PeerComponents.Opened opened = parts.open(config);
         closeLater(crash -> run(opened.lock()));
         closeLater(crash -> run(opened.values()));
         status = status.with(opened.applied());
@@ -202,7 +202,7 @@ final class RunningPeer implements ReplicaListener {
                 Oversight.of(config.audit(), new Delays(loop.longTurns(), journal.longAppends()), meters, observations);
         closeLater(crash -> told.stop());
         oversight = told;
-        PeerParts.Host host = new PeerParts.Host(
+        PeerComponents.Host host = new PeerComponents.Host(
                 config,
                 opened,
                 inputs,
@@ -214,9 +214,9 @@ final class RunningPeer implements ReplicaListener {
                 this::failed,
                 new Repairs(scrubber),
                 this::failed);
-        PeerParts.Peers peers = parts.peers(host);
+        PeerComponents.Peers peers = parts.peers(host);
         closeLater(crash -> peers.close().toFuture());
-        PeerParts.Clients clients = parts.clients(host);
+        PeerComponents.Clients clients = parts.clients(host);
         closeLater(crash -> clients.close().toFuture());
         addresses = new Addresses(
                 clients.address(),
@@ -354,14 +354,14 @@ final class RunningPeer implements ReplicaListener {
     /** Closes the components sequentially, newest first. A failure to close one does not prevent closing the rest. */
     private CompletableFuture<Void> closeAll(boolean crash) {
         CompletableFuture<Void> closed = CompletableFuture.completedFuture(null);
-        for (Closing next = nextToClose(); next != null; next = nextToClose()) {
-            Closing closing = next;
+        for (CloseAction next = nextToClose(); next != null; next = nextToClose()) {
+            CloseAction closing = next;
             closed = closed.thenCompose(before -> closeOne(closing, crash));
         }
         return closed;
     }
 
-    private CompletableFuture<Void> closeOne(Closing closing, boolean crash) {
+    private CompletableFuture<Void> closeOne(CloseAction closing, boolean crash) {
         CompletableFuture<Void> closed;
         try {
             closed = closing.close(crash);
@@ -374,15 +374,15 @@ final class RunningPeer implements ReplicaListener {
         });
     }
 
-    private void closeLater(Closing closing) {
-        synchronized (closings) {
-            closings.push(closing);
+    private void closeLater(CloseAction closing) {
+        synchronized (closeActions) {
+            closeActions.push(closing);
         }
     }
 
-    private @Nullable Closing nextToClose() {
-        synchronized (closings) {
-            return closings.poll();
+    private @Nullable CloseAction nextToClose() {
+        synchronized (closeActions) {
+            return closeActions.poll();
         }
     }
 
@@ -399,12 +399,12 @@ final class RunningPeer implements ReplicaListener {
     public void statusChanged(Effect.Status changed) {
         String noteBefore = status.note();
         status = status.with(changed);
-        String words = status.inWords(noteBefore);
-        vitals.changed(changed.serving(), status.inWords(null));
+        String words = status.describe(noteBefore);
+        vitals.changed(changed.serving(), status.describe(null));
         if (changed.stalled()) {
-            vitals.stalled(status.inWords(null));
+            vitals.stalled(status.describe(null));
         }
-        if (status.asksTheOperator() || changed.stalled()) {
+        if (status.needsOperator() || changed.stalled()) {
             LOG.warn("peer {}: {}", config.id(), words);
         } else {
             LOG.info("peer {}: {}", config.id(), words);
@@ -547,7 +547,7 @@ final class RunningPeer implements ReplicaListener {
             @Nullable HostPort peers,
             @Nullable HostPort admin) {}
 
-    private interface Closing {
+    private interface CloseAction {
         CompletableFuture<Void> close(boolean crash);
     }
 

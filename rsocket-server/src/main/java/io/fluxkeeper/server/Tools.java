@@ -38,7 +38,7 @@ final class Tools {
     }
 
     /** Describes a failure. For the most common file errors, Java's message is only the file name. */
-    static String inWords(Exception failure) {
+    static String describe(Exception failure) {
         if (failure instanceof NoSuchFileException) {
             return failure.getMessage() + ": no such file or directory";
         }
@@ -79,7 +79,7 @@ final class Tools {
         } catch (BackupCommand.NotReachedException notThere) {
             throw new FailedException(String.valueOf(notThere.getMessage()), Main.NOT_REACHED);
         } catch (IOException | IllegalArgumentException cannot) {
-            throw new FailedException(inWords(cannot), Main.CANNOT_START);
+            throw new FailedException(describe(cannot), Main.CANNOT_START);
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
             throw new FailedException("interrupted", Main.CANNOT_START);

@@ -46,7 +46,7 @@ class AuditFileTest {
     void theyGoToAFileThatTheOwnerAloneCanReach() throws Exception {
         Path data = directory.resolve("data");
 
-        AuditFile.announce(new AuditTarget(true, null), data);
+        AuditFile.configure(new AuditTarget(true, null), data);
         log("operation=znode.set");
 
         assertThat(data.resolve("audit.log")).hasContent("operation=znode.set\n");
@@ -59,7 +59,7 @@ class AuditFileTest {
      */
     @Test
     void theirEncodingIsUtf8WhateverTheLocale() throws Exception {
-        AuditFile.announce(new AuditTarget(true, null), directory);
+        AuditFile.configure(new AuditTarget(true, null), directory);
         log("path=\"/zürich\"");
 
         assertThat(context.getLogger("io.fluxkeeper.audit").getAppender("audit"))
@@ -70,7 +70,7 @@ class AuditFileTest {
 
     @Test
     void withoutAnAuditLogThereIsNoFile() throws Exception {
-        AuditFile.announce(new AuditTarget(false, null), directory);
+        AuditFile.configure(new AuditTarget(false, null), directory);
         log("operation=znode.set");
 
         assertThat(directory).isEmptyDirectory();
@@ -83,7 +83,7 @@ class AuditFileTest {
         Logger peer = (Logger) LoggerFactory.getLogger(LogTrouble.class);
         peer.addAppender(said);
         try {
-            AuditFile.announce(new AuditTarget(true, directory), directory);
+            AuditFile.configure(new AuditTarget(true, directory), directory);
             log("operation=znode.set");
 
             assertThat(said.list.toString()).contains("the audit log: ", directory + " (Is a directory)");
@@ -94,7 +94,7 @@ class AuditFileTest {
 
     @Test
     void whatTheLogWouldTakeForAPatternIsRefused() {
-        assertThatThrownBy(() -> AuditFile.announce(new AuditTarget(true, null), directory.resolve("50%")))
+        assertThatThrownBy(() -> AuditFile.configure(new AuditTarget(true, null), directory.resolve("50%")))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("audit: ")
                 .hasMessageContaining("choose another file");

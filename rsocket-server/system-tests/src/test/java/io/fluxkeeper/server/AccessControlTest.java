@@ -1,7 +1,7 @@
 package io.fluxkeeper.server;
 
-import static io.fluxkeeper.server.LonePeer.SOON;
-import static io.fluxkeeper.server.LonePeer.assertDenied;
+import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.server.SinglePeerEnsemble.assertDenied;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -48,11 +48,11 @@ class AccessControlTest {
     private Path data;
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-    private LonePeer peer;
+    private SinglePeerEnsemble peer;
 
     @BeforeEach
     void start() {
-        peer = new LonePeer(data, server -> server.meterRegistry(meters), client -> client);
+        peer = new SinglePeerEnsemble(data, server -> server.meterRegistry(meters), client -> client);
     }
 
     @AfterEach
@@ -189,7 +189,7 @@ class AccessControlTest {
         peer.operator().setAcl("/zk", null).block(SOON);
         other.sync("/", (code, path, context) -> {}, null);
         assertThat(other.getData("/zk", false, null)).containsExactly(2);
-        LonePeer.awaitEvents(other);
+        SinglePeerEnsemble.awaitEvents(other);
         assertThat(events).isEmpty();
     }
 

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server;
 
-import static io.fluxkeeper.server.LonePeer.SOON;
+import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -29,12 +29,12 @@ class AdminPortLimitsTest {
     private Path data;
 
     private final List<Socket> sockets = new ArrayList<>();
-    private LonePeer peer;
+    private SinglePeerEnsemble peer;
     private String authorization;
 
     @BeforeEach
     void start() throws IOException {
-        peer = new LonePeer(data, server -> server.set(ConfigKey.ADMIN, "127.0.0.1:0"), client -> client);
+        peer = new SinglePeerEnsemble(data, server -> server.set(ConfigKey.ADMIN, "127.0.0.1:0"), client -> client);
         authorization = "Host: peer\r\nAuthorization: Bearer "
                 + Files.readString(data.resolve("operator.token")).strip() + "\r\n";
     }

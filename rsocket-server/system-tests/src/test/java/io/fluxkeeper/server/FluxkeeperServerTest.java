@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class FluxkeeperServerTest {
     private static final Duration SOON = Duration.ofSeconds(10);
 
-    private final FakeParts parts = new FakeParts();
+    private final FakeComponents parts = new FakeComponents();
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
     @Test
@@ -147,7 +147,7 @@ class FluxkeeperServerTest {
 
     @Test
     void startsAnewForEachSubscriber() {
-        var start = FluxkeeperServer.builder().parts(FakeParts::new).start();
+        var start = FluxkeeperServer.builder().parts(FakeComponents::new).start();
         FluxkeeperServer first = start.block(SOON);
         FluxkeeperServer second = start.block(SOON);
 

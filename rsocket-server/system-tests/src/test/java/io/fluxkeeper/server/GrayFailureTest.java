@@ -46,7 +46,7 @@ class GrayFailureTest {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
     /** One element per peer start. The first three are in id order. */
-    private final List<HinderedParts> parts = new CopyOnWriteArrayList<>();
+    private final List<StallingComponents> parts = new CopyOnWriteArrayList<>();
 
     private final CompletableFuture<Void> diskRecovers = new CompletableFuture<>();
     private final List<FluxkeeperClient> clients = new ArrayList<>();
@@ -57,7 +57,7 @@ class GrayFailureTest {
     private void start(String consensus, boolean hinderStores) {
         AtomicInteger started = new AtomicInteger();
         ensemble = EmbeddedEnsemble.start(3, builder -> {
-                    HinderedParts own = new HinderedParts(new Vitals());
+                    StallingComponents own = new StallingComponents(new Vitals());
                     own.beforeFold = hinderStores ? () -> {} : null;
                     parts.add(started.getAndIncrement() % 3, own);
                     builder.parts(() -> own)
@@ -79,7 +79,7 @@ class GrayFailureTest {
         ensemble.close().block(SOON);
     }
 
-    private HinderedParts partsOf(PeerId peer) {
+    private StallingComponents partsOf(PeerId peer) {
         return parts.get(peer.value() - 1);
     }
 

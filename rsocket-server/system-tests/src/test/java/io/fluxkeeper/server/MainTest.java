@@ -29,7 +29,7 @@ class MainTest {
     private final List<ServerConfig> played = new ArrayList<>();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-    private final FakeParts parts = new FakeParts();
+    private final FakeComponents parts = new FakeComponents();
 
     @Test
     void stopsWithCodeZeroWhenItIsAskedTo() {
@@ -201,7 +201,7 @@ class MainTest {
         }
     }
 
-    private int run(Supplier<PeerParts> peerParts, Main.HostProcess process, String... arguments) {
+    private int run(Supplier<PeerComponents> peerParts, Main.HostProcess process, String... arguments) {
         return new Main(print(out), print(err), peerParts, process, played::add).run(arguments);
     }
 

@@ -1,7 +1,7 @@
 package io.fluxkeeper.server;
 
-import static io.fluxkeeper.server.LonePeer.SOON;
-import static io.fluxkeeper.server.LonePeer.assertDenied;
+import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.server.SinglePeerEnsemble.assertDenied;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -48,7 +48,7 @@ class OperatorPolicyTest {
     @TempDir
     private Path data;
 
-    private LonePeer peer;
+    private SinglePeerEnsemble peer;
 
     @AfterEach
     void stop() throws InterruptedException {
@@ -56,7 +56,7 @@ class OperatorPolicyTest {
     }
 
     private void start(UnaryOperator<FluxkeeperServer.Builder> settings) {
-        peer = new LonePeer(data, settings, UnaryOperator.identity());
+        peer = new SinglePeerEnsemble(data, settings, UnaryOperator.identity());
     }
 
     private void start(ClosedBy closedBy) throws IOException {

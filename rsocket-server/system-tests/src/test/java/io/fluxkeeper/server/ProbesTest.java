@@ -155,7 +155,7 @@ class ProbesTest {
 
     @Test
     void aStuckReplicaIsFoundInItsTime() throws Exception {
-        HinderedParts parts = new HinderedParts(new Vitals(Duration.ofSeconds(2)));
+        StallingComponents parts = new StallingComponents(new Vitals(Duration.ofSeconds(2)));
         FluxkeeperServer server = FluxkeeperServer.builder()
                 .parts(() -> parts)
                 .set(ConfigKey.ADMIN, "127.0.0.1:0")

@@ -1,7 +1,7 @@
 package io.fluxkeeper.server;
 
-import static io.fluxkeeper.server.LonePeer.SOON;
-import static io.fluxkeeper.server.LonePeer.assertDenied;
+import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.server.SinglePeerEnsemble.assertDenied;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -39,12 +39,12 @@ class QuotaTest {
     private Path data;
 
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-    private LonePeer peer;
+    private SinglePeerEnsemble peer;
     private FluxkeeperClient client;
 
     @BeforeEach
     void start() {
-        peer = new LonePeer(data, server -> server.meterRegistry(meters), client -> client);
+        peer = new SinglePeerEnsemble(data, server -> server.meterRegistry(meters), client -> client);
         client = peer.client();
         client.create("/app", new byte[3]).block(SOON);
     }

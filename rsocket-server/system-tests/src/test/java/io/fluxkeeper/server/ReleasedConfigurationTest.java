@@ -132,7 +132,7 @@ class ReleasedConfigurationTest {
         return new Main(
                         new PrintStream(out, true, StandardCharsets.UTF_8),
                         new PrintStream(err, true, StandardCharsets.UTF_8),
-                        FakeParts::new,
+                        FakeComponents::new,
                         (server, timeout, ended) -> server.kill().subscribe(),
                         played::add)
                 .run(arguments);

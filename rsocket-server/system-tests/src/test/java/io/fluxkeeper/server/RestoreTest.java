@@ -133,7 +133,7 @@ class RestoreTest {
     void aSinglePeerNeedsNoneOfTheOldMembers() throws Exception {
         assertThat(Main.execute("restore", backups.resolve("zab").toString(), "--data", directory.toString()))
                 .isZero();
-        try (LonePeer peer = new LonePeer(directory, server -> server, client -> client)) {
+        try (SinglePeerEnsemble peer = new SinglePeerEnsemble(directory, server -> server, client -> client)) {
             assertThat(peer.client(client -> client)
                             .children("/zookeeper")
                             .block(SOON)

@@ -29,7 +29,7 @@ class SlowRequestsTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger(SlowRequests.class);
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-    private final HinderedParts parts = new HinderedParts(new Vitals());
+    private final StallingComponents parts = new StallingComponents(new Vitals());
     private FluxkeeperServer server;
 
     @BeforeEach

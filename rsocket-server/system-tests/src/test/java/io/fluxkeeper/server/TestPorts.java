@@ -13,13 +13,13 @@ public final class TestPorts {
      */
     public static List<Integer> take(int count) {
         try {
-            return FreePorts.take(count);
+            return FreePorts.allocate(count);
         } catch (IOException none) {
             throw new UncheckedIOException(none);
         }
     }
 
     public static void giveBack(List<Integer> ports) {
-        FreePorts.giveBack(ports);
+        FreePorts.release(ports);
     }
 }

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server;
 
-import static io.fluxkeeper.server.LonePeer.SOON;
+import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -64,9 +64,9 @@ class TlsTest {
 
     private static List<Integer> forPeers;
     /** Requires TLS and client certificates. */
-    private static LonePeer strict;
+    private static SinglePeerEnsemble strict;
     /** TLS and client certificates are optional. */
-    private static LonePeer lenient;
+    private static SinglePeerEnsemble lenient;
 
     @BeforeAll
     static void start() throws Exception {
@@ -90,8 +90,8 @@ class TlsTest {
         TestPorts.giveBack(forPeers);
     }
 
-    private static LonePeer peer(String use, String theirs, int peerPort, MeterRegistry meters) {
-        return new LonePeer(
+    private static SinglePeerEnsemble peer(String use, String theirs, int peerPort, MeterRegistry meters) {
+        return new SinglePeerEnsemble(
                 directory.resolve(use),
                 server -> server.meterRegistry(meters)
                         .set(ConfigKey.TLS_CERTIFICATE, ofPeer.toString())
@@ -198,7 +198,7 @@ class TlsTest {
                 .isEqualTo("cons is not executed because it is not one of [ruok, srvr].\n");
     }
 
-    private static String plainAnswer(LonePeer peer, byte[] request) throws IOException {
+    private static String plainAnswer(SinglePeerEnsemble peer, byte[] request) throws IOException {
         HostPort port = peer.server().zooKeeperAddress().orElseThrow();
         try (Socket socket = new Socket(port.host(), port.port())) {
             socket.setSoTimeout((int) SOON.toMillis());
@@ -231,7 +231,7 @@ class TlsTest {
         assertThat(opened.count()).isEqualTo(before + 1);
     }
 
-    private static List<Identity> who(LonePeer peer, UnaryOperator<FluxkeeperClientBuilder> options) {
+    private static List<Identity> who(SinglePeerEnsemble peer, UnaryOperator<FluxkeeperClientBuilder> options) {
         FluxkeeperClient client =
                 peer.client(plain -> options.apply(plain.withoutSession().requestTimeout(SOON)));
         List<Identity> known = client.whoAmI().block(SOON);

@@ -1,7 +1,7 @@
 package io.fluxkeeper.server;
 
-import static io.fluxkeeper.server.LonePeer.SOON;
-import static io.fluxkeeper.server.LonePeer.assertDenied;
+import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
+import static io.fluxkeeper.server.SinglePeerEnsemble.assertDenied;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -47,12 +47,12 @@ class UsersTest {
     @TempDir
     private Path data;
 
-    private LonePeer peer;
+    private SinglePeerEnsemble peer;
     private FluxkeeperClient operator;
 
     @BeforeEach
     void start() throws Exception {
-        peer = new LonePeer(data);
+        peer = new SinglePeerEnsemble(data);
         operator = peer.operator();
     }
 
@@ -154,7 +154,7 @@ class UsersTest {
         awaitState(ended, Watcher.Event.KeeperState.AuthFailed);
         assertThatThrownBy(() -> first.getData("/mine", false, null)).isInstanceOf(KeeperException.class);
         second.getData("/mine", false, null);
-        LonePeer.awaitEvents(second);
+        SinglePeerEnsemble.awaitEvents(second);
         assertThat(goesOn).extracting(WatchedEvent::getState).containsOnly(Watcher.Event.KeeperState.SyncConnected);
     }
 
@@ -209,7 +209,7 @@ class UsersTest {
             other.create("/done" + enforced, null).block(SOON);
             await().atMost(SOON).until(() -> observed.contains("/ /done" + enforced));
             assertThat(observed).noneMatch(event -> event.contains(" /zookeeper/users"));
-            LonePeer.awaitEvents(watcher);
+            SinglePeerEnsemble.awaitEvents(watcher);
             assertThat(events).isEmpty();
         }
     }

@@ -21,18 +21,18 @@ import org.jspecify.annotations.Nullable;
  * Spools the blobs of selected znodes to a temporary file, because a backup stores blobs after all znodes and in a
  * different order.
  */
-final class BackupValues implements Closeable {
+final class BackupBlobs implements Closeable {
     private final Set<BlobRef> wanted = new HashSet<>();
     private final Map<BlobRef, Long> positions = new HashMap<>();
     private final FileChannel file;
 
-    BackupValues() throws IOException {
+    BackupBlobs() throws IOException {
         file = FileChannel.open(
                 Files.createTempFile("fluxkeeper-extract", null),
                 EnumSet.of(StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE));
     }
 
-    void want(Znode znode) {
+    void select(Znode znode) {
         BlobRef name = znode.blobRef();
         if (name != null) {
             wanted.add(name);
@@ -40,7 +40,7 @@ final class BackupValues implements Closeable {
     }
 
     /** Stores the selected blobs of a chunk. */
-    void take(StateChunk chunk) throws IOException {
+    void accept(StateChunk chunk) throws IOException {
         for (int row = 0; row < chunk.keys().size(); row++) {
             BlobRef name = BlobRef.ofKey(chunk.keys().get(row));
             byte[] value = chunk.values().get(row);

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server;
 
-import static io.fluxkeeper.server.LonePeer.SOON;
+import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -33,17 +33,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the native client's compound writes, which a ZooKeeper client sees as ordinary changes. */
-class RichWritesTest {
+class CompoundWritesTest {
     @TempDir
     private Path data;
 
     private final BlockingQueue<WatchedEvent> events = new LinkedTransferQueue<>();
-    private LonePeer peer;
+    private SinglePeerEnsemble peer;
     private FluxkeeperClient client;
 
     @BeforeEach
     void start() throws Exception {
-        peer = new LonePeer(data);
+        peer = new SinglePeerEnsemble(data);
         client = peer.client();
         peer.zooKeeper(event -> {}).addWatch("/", events::add, AddWatchMode.PERSISTENT_RECURSIVE);
     }

@@ -21,8 +21,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Components of a real peer whose replica and journal a test can stall. */
-final class HinderedParts implements PeerParts {
-    private final PeerParts real = new PeerAssembly();
+final class StallingComponents implements PeerComponents {
+    private final PeerComponents real = new PeerAssembly();
     private final Vitals vitals;
 
     /** Runs on the replica thread before each client request. */
@@ -34,7 +34,7 @@ final class HinderedParts implements PeerParts {
     /** Runs on the store thread. It has an effect only if set before the peer starts. */
     volatile @Nullable Runnable beforeFold;
 
-    HinderedParts(Vitals vitals) {
+    StallingComponents(Vitals vitals) {
         this.vitals = vitals;
     }
 

@@ -35,7 +35,7 @@ import reactor.core.publisher.Mono;
 /**
  * Peer components without disk, network or consensus. The replica is scripted, and becomes leader at its first tick.
  */
-final class FakeParts implements PeerParts {
+final class FakeComponents implements PeerComponents {
     final List<String> story = new CopyOnWriteArrayList<>();
     final FakeJournal journal = new FakeJournal();
     final FakeStore store = new FakeStore();

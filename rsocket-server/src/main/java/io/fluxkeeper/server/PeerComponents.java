@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** Creates the components of a running peer: real ones in {@link PeerAssembly}, fakes in tests. */
-interface PeerParts {
+interface PeerComponents {
     /** Creates the health state that probes read. */
     default Vitals vitals() {
         return new Vitals();

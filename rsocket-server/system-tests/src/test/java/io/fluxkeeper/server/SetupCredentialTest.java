@@ -1,6 +1,6 @@
 package io.fluxkeeper.server;
 
-import static io.fluxkeeper.server.LonePeer.SOON;
+import static io.fluxkeeper.server.SinglePeerEnsemble.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -34,18 +34,18 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Tests authentication in the SETUP frame, as used by clients in other languages. */
-class SetupProofTest {
+class SetupCredentialTest {
     private static final ByteBufAllocator ALLOCATOR = ByteBufAllocator.DEFAULT;
 
     @TempDir
     private Path data;
 
-    private LonePeer peer;
+    private SinglePeerEnsemble peer;
     private String token;
 
     @BeforeEach
     void start() throws Exception {
-        peer = new LonePeer(data, settings -> settings.set(ConfigKey.AUDIT, "on"), UnaryOperator.identity());
+        peer = new SinglePeerEnsemble(data, settings -> settings.set(ConfigKey.AUDIT, "on"), UnaryOperator.identity());
         FluxkeeperClient operator = peer.operator();
         operator.users().add("anna", "secret").block(SOON);
         token = operator.users().addToken("anna", "backup").block(SOON);

@@ -23,7 +23,7 @@ import org.apache.zookeeper.ZooKeeper;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 /** A single-peer ensemble with both client ports. Closing it also closes the test's clients. */
-final class LonePeer implements AutoCloseable {
+final class SinglePeerEnsemble implements AutoCloseable {
     static final Duration SOON = Duration.ofSeconds(30);
 
     /** Long enough that no session expires on a busy machine. */
@@ -34,7 +34,7 @@ final class LonePeer implements AutoCloseable {
     private final List<FluxkeeperClient> clients = new ArrayList<>();
     private final List<ZooKeeper> zooKeepers = new ArrayList<>();
 
-    LonePeer(Path data) {
+    SinglePeerEnsemble(Path data) {
         this(data, UnaryOperator.identity(), UnaryOperator.identity());
     }
 
@@ -44,7 +44,7 @@ final class LonePeer implements AutoCloseable {
      * @param more additional server settings
      * @param first options of the client that waits for the version
      */
-    LonePeer(Path data, UnaryOperator<FluxkeeperServer.Builder> more, UnaryOperator<FluxkeeperClientBuilder> first) {
+    SinglePeerEnsemble(Path data, UnaryOperator<FluxkeeperServer.Builder> more, UnaryOperator<FluxkeeperClientBuilder> first) {
         this.data = data;
         server = more.apply(FluxkeeperServer.builder().dataDirectory(data).set(ConfigKey.ZOOKEEPER_PORT, "0"))
                 .start()
