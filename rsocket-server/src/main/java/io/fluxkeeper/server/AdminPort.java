@@ -10,15 +10,15 @@ import io.fluxkeeper.server.admin.ConnectionsPage;
 import io.fluxkeeper.server.admin.ConsolePage;
 import io.fluxkeeper.server.admin.DisksPage;
 import io.fluxkeeper.server.admin.EnsemblePage;
-import io.fluxkeeper.server.admin.Exposition;
+import io.fluxkeeper.server.admin.PrometheusExporter;
 import io.fluxkeeper.server.admin.FindPage;
 import io.fluxkeeper.server.admin.HoldersPage;
-import io.fluxkeeper.server.admin.Inquiry;
-import io.fluxkeeper.server.admin.Page;
+import io.fluxkeeper.server.admin.AdminQuery;
+import io.fluxkeeper.server.admin.AdminEndpoint;
 import io.fluxkeeper.server.admin.PeersByClient;
 import io.fluxkeeper.server.admin.SettingsPage;
 import io.fluxkeeper.server.admin.StatusPage;
-import io.fluxkeeper.server.admin.Vitals;
+import io.fluxkeeper.server.admin.HealthState;
 import io.fluxkeeper.server.admin.ZnodePage;
 import io.fluxkeeper.server.admin.ZnodesPage;
 import io.fluxkeeper.server.config.HostPort;
@@ -49,7 +49,7 @@ final class AdminPort {
     private final DisposableServer server;
 
     /** Blocks until the port is bound. */
-    AdminPort(ServerConfig config, HostPort address, Vitals vitals, Exposition metrics) {
+    AdminPort(ServerConfig config, HostPort address, HealthState vitals, PrometheusExporter metrics) {
         this.config = config;
         this.tls = TlsPorts.ofClients(config, true);
         this.listener = new AdminListener(vitals, metrics, loops, tls);
@@ -72,7 +72,7 @@ final class AdminPort {
      * @param commands null if the ZooKeeper port is disabled
      */
     void open(PeerComponents.Host host, FrontServices front, HostPort clients, @Nullable HttpCommands commands) {
-        Map<String, Page> pages = pages(front, clients, commands);
+        Map<String, AdminEndpoint> pages = pages(front, clients, commands);
         AtomicLong last = new AtomicLong();
         host.meters()
                 .gauge(
@@ -88,16 +88,16 @@ final class AdminPort {
         listener.open(front, pages);
     }
 
-    private Inquiry inquiry(FrontServices front) {
-        return new Inquiry(front, Schedulers.fromExecutor(loops.onServer(true).next()));
+    private AdminQuery inquiry(FrontServices front) {
+        return new AdminQuery(front, Schedulers.fromExecutor(loops.onServer(true).next()));
     }
 
-    private Map<String, Page> pages(FrontServices front, HostPort clients, @Nullable HttpCommands commands) {
-        Inquiry inquiry = inquiry(front);
+    private Map<String, AdminEndpoint> pages(FrontServices front, HostPort clients, @Nullable HttpCommands commands) {
+        AdminQuery inquiry = inquiry(front);
         TlsSettings settings = config.tls();
         TlsFiles files = settings == null || settings.clients() == TlsUse.OFF ? null : settings.files();
         boolean tlsRequired = settings != null && settings.clients() == TlsUse.REQUIRED;
-        Map<String, Page> pages = new HashMap<>();
+        Map<String, AdminEndpoint> pages = new HashMap<>();
         pages.put("/status", new StatusPage(inquiry, front.port(), clients.toString()));
         PeersByClient all = new PeersByClient(
                 clientAddresses(clients),

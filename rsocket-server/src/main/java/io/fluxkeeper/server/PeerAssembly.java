@@ -35,8 +35,8 @@ import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.MvStateStores;
 import io.fluxkeeper.link.HostsFile;
 import io.fluxkeeper.link.Loops;
-import io.fluxkeeper.server.admin.Exposition;
-import io.fluxkeeper.server.admin.Vitals;
+import io.fluxkeeper.server.admin.PrometheusExporter;
+import io.fluxkeeper.server.admin.HealthState;
 import io.fluxkeeper.server.client.AllowedOrigins;
 import io.fluxkeeper.server.client.ClientListener;
 import io.fluxkeeper.server.config.EnsembleTiming;
@@ -141,7 +141,7 @@ final class PeerAssembly implements PeerComponents {
     }
 
     @Override
-    public Admin admin(ServerConfig config, Vitals vitals, Exposition metrics) {
+    public Admin admin(ServerConfig config, HealthState vitals, PrometheusExporter metrics) {
         HostPort address = Objects.requireNonNull(config.admin(), "an address of the admin port");
         AdminPort port = new AdminPort(config, address, vitals, metrics);
         admin = port;

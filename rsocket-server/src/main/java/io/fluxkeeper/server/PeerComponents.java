@@ -5,8 +5,8 @@ import io.fluxkeeper.core.journal.Journal;
 import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
-import io.fluxkeeper.server.admin.Exposition;
-import io.fluxkeeper.server.admin.Vitals;
+import io.fluxkeeper.server.admin.PrometheusExporter;
+import io.fluxkeeper.server.admin.HealthState;
 import io.fluxkeeper.server.audit.Oversight;
 import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.config.ServerConfig;
@@ -29,8 +29,8 @@ import reactor.core.publisher.Mono;
 /** Creates the components of a running peer: real ones in {@link PeerAssembly}, fakes in tests. */
 interface PeerComponents {
     /** Creates the health state that probes read. */
-    default Vitals vitals() {
-        return new Vitals();
+    default HealthState vitals() {
+        return new HealthState();
     }
 
     /** Opens the data directory and recovers. Blocks; called on a plain thread that is never interrupted. */
@@ -42,7 +42,7 @@ interface PeerComponents {
     }
 
     /** Opens the admin port, if {@link ServerConfig#admin} is set. Called first; blocks until the port is bound. */
-    Admin admin(ServerConfig config, Vitals vitals, Exposition metrics) throws Exception;
+    Admin admin(ServerConfig config, HealthState vitals, PrometheusExporter metrics) throws Exception;
 
     /** Creates the executor that runs the replica. */
     ReplicaExecutor replicaExecutor(ServerConfig config, PeerFailure failure);

@@ -9,8 +9,8 @@ import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.repair.RepairResult;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.store.DamagedStateException;
-import io.fluxkeeper.server.admin.Exposition;
-import io.fluxkeeper.server.admin.Vitals;
+import io.fluxkeeper.server.admin.PrometheusExporter;
+import io.fluxkeeper.server.admin.HealthState;
 import io.fluxkeeper.server.audit.Oversight;
 import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.config.ServerConfig;
@@ -62,12 +62,12 @@ final class RunningPeer implements ReplicaListener {
     private final ServerConfig config;
     private final PeerComponents parts;
     private final PeerMeters meters;
-    private final Vitals vitals;
+    private final HealthState vitals;
     private final @Nullable ObservationRegistry observations;
     /** Written by the starting thread before the replica runs. */
     private volatile Oversight oversight = Oversight.NONE;
     /** Null if the admin port is disabled. */
-    private final @Nullable Exposition metrics;
+    private final @Nullable PrometheusExporter metrics;
 
     private final Runnable onHeapExhausted;
 
@@ -112,7 +112,7 @@ final class RunningPeer implements ReplicaListener {
         this.parts = parts;
         this.vitals = parts.vitals();
         this.observations = observations;
-        this.metrics = config.admin() == null ? null : new Exposition(registry);
+        this.metrics = config.admin() == null ? null : new PrometheusExporter(registry);
         this.meters = new PeerMeters(
                 metrics != null ? metrics.registry() : registry != null ? registry : new SimpleMeterRegistry(),
                 config.id().value());

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.admin;
 
-import io.fluxkeeper.server.admin.Page.Answer;
+import io.fluxkeeper.server.admin.AdminEndpoint.AdminResponse;
 import io.fluxkeeper.server.front.FrontServices;
 import io.fluxkeeper.server.front.Identities;
 import io.fluxkeeper.server.tls.PortTls;
@@ -29,7 +29,7 @@ import reactor.netty.http.server.HttpServerRequest;
 import reactor.netty.http.server.HttpServerResponse;
 import reactor.netty.resources.LoopResources;
 
-/** The admin port's HTTP server: routes each request to a {@link Page}, authorizes it, and sends the response. */
+/** The admin port's HTTP server: routes each request to a {@link AdminEndpoint}, authorizes it, and sends the response. */
 public final class AdminListener {
     private static final Logger LOG = LoggerFactory.getLogger(AdminListener.class);
 
@@ -37,9 +37,9 @@ public final class AdminListener {
     private static final Duration IDLE_MAX = Duration.ofSeconds(60);
 
     /** The timeout for the replica's response. */
-    static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+    static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(5);
 
-    private final Map<String, Page> pages = new TreeMap<>();
+    private final Map<String, AdminEndpoint> pages = new TreeMap<>();
     private final AdminConnections connections = new AdminConnections();
     private final LoopResources loops;
     private final PortTls tls;
@@ -47,14 +47,14 @@ public final class AdminListener {
     /** The endpoints that need the peer's data, and their authorization check; null until the data is open. */
     private volatile @Nullable Opened opened;
 
-    private record Opened(OperatorCheck operators, Map<String, Page> pages) {}
+    private record Opened(OperatorAuthenticator operators, Map<String, AdminEndpoint> pages) {}
 
     /**
      * @param loops a dedicated single event loop, so that this port responds when others are stuck; the caller disposes
      *     of it
      * @param tls the TLS setup; probes and scrapers may use plain HTTP even if TLS is required
      */
-    public AdminListener(Vitals vitals, Exposition metrics, LoopResources loops, PortTls tls) {
+    public AdminListener(HealthState vitals, PrometheusExporter metrics, LoopResources loops, PortTls tls) {
         this.loops = loops;
         this.tls = tls;
         pages.put("/livez", new ProbePage(vitals::live, () -> null));
@@ -67,8 +67,8 @@ public final class AdminListener {
      *
      * @param front used to authenticate operators
      */
-    public void open(FrontServices front, Map<String, Page> more) {
-        opened = new Opened(new OperatorCheck(front), Map.copyOf(more));
+    public void open(FrontServices front, Map<String, AdminEndpoint> more) {
+        opened = new Opened(new OperatorAuthenticator(front), Map.copyOf(more));
     }
 
     /**
@@ -91,47 +91,47 @@ public final class AdminListener {
                 .cast(DisposableServer.class);
     }
 
-    private Mono<Answer> answer(HttpServerRequest request) {
-        Query query;
+    private Mono<AdminResponse> answer(HttpServerRequest request) {
+        AdminRequest query;
         try {
-            query = new Query(
+            query = new AdminRequest(
                     request.uri(),
                     request.requestHeaders().get(HttpHeaderNames.ACCEPT),
-                    OperatorCheck.tokenIn(request));
+                    OperatorAuthenticator.tokenIn(request));
         } catch (IllegalArgumentException noText) {
-            return Mono.just(Answer.error(HttpResponseStatus.BAD_REQUEST, "the URL is not valid UTF-8"));
+            return Mono.just(AdminResponse.error(HttpResponseStatus.BAD_REQUEST, "the URL is not valid UTF-8"));
         }
         if (request.method().equals(HttpMethod.HEAD) && query.path().equals(BackupPage.PATH)) {
-            return Mono.just(Answer.error(HttpResponseStatus.METHOD_NOT_ALLOWED, "/backup supports only GET"));
+            return Mono.just(AdminResponse.error(HttpResponseStatus.METHOD_NOT_ALLOWED, "/backup supports only GET"));
         }
-        Page page = page(query);
+        AdminEndpoint page = page(query);
         if (page == null) {
             return Mono.just(
                     opened == null
-                            ? Answer.error(HttpResponseStatus.SERVICE_UNAVAILABLE, "the peer is starting")
-                            : Answer.error(
+                            ? AdminResponse.error(HttpResponseStatus.SERVICE_UNAVAILABLE, "the peer is starting")
+                            : AdminResponse.error(
                                     HttpResponseStatus.NOT_FOUND, "unknown path; available paths: " + names()));
         }
         if (!isRead(request.method()) && !page.canChange()) {
-            return Mono.just(Answer.error(HttpResponseStatus.METHOD_NOT_ALLOWED, "this path supports only GET"));
+            return Mono.just(AdminResponse.error(HttpResponseStatus.METHOD_NOT_ALLOWED, "this path supports only GET"));
         }
-        if (page.isOpen(query)) {
+        if (page.isPublic(query)) {
             return answer(page, query);
         }
-        OperatorCheck operators = Objects.requireNonNull(opened).operators;
+        OperatorAuthenticator operators = Objects.requireNonNull(opened).operators;
         Identities who = operators.identities(request);
         operators.closeOnRevocation(request, who);
-        Mono<Answer> answer = operators
+        Mono<AdminResponse> answer = operators
                 .refusal(request, who)
-                .timeout(ANSWER_MAX)
+                .timeout(RESPONSE_TIMEOUT)
                 .onErrorResume(failed -> Mono.just(answerFor(failed)))
                 .switchIfEmpty(Mono.defer(() -> answerOperator(page, request, query, who)));
         return operators.audited(request, who, query, answer);
     }
 
-    private static Mono<Answer> answerOperator(Page page, HttpServerRequest request, Query query, Identities who) {
+    private static Mono<AdminResponse> answerOperator(AdminEndpoint page, HttpServerRequest request, AdminRequest query, Identities who) {
         if (!AdminConnections.of(channelOf(request)).beginOperatorRequest()) {
-            return Mono.just(Answer.error(
+            return Mono.just(AdminResponse.error(
                     HttpResponseStatus.SERVICE_UNAVAILABLE,
                     "this port already has " + AdminConnections.OPERATOR_REQUESTS_MAX
                             + " operator requests and streams in progress; try again later"));
@@ -143,54 +143,54 @@ public final class AdminListener {
         return method.equals(HttpMethod.GET) || method.equals(HttpMethod.HEAD);
     }
 
-    private @Nullable Page page(Query query) {
-        Page open = pages.get(query.path());
+    private @Nullable AdminEndpoint page(AdminRequest query) {
+        AdminEndpoint open = pages.get(query.path());
         Opened known = opened;
         if (open != null || known == null) {
             return open;
         }
-        Page page = known.pages.get(query.path());
+        AdminEndpoint page = known.pages.get(query.path());
         return page == null ? known.pages.get(parentOf(query.path())) : page;
     }
 
     /** Handles a write request. Its timeout starts once the whole body has been received. */
-    private static Mono<Answer> change(Page page, HttpServerRequest request, Query query, Identities who) {
-        return Change.read(request, query, who)
+    private static Mono<AdminResponse> change(AdminEndpoint page, HttpServerRequest request, AdminRequest query, Identities who) {
+        return AdminWrite.read(request, query, who)
                 .flatMap(change -> page.change(change)
                         .timeout(
-                                ANSWER_MAX,
-                                Mono.just(Answer.error(
+                                RESPONSE_TIMEOUT,
+                                Mono.just(AdminResponse.error(
                                         HttpResponseStatus.GATEWAY_TIMEOUT,
-                                        "no answer within " + ANSWER_MAX.toSeconds()
+                                        "no answer within " + RESPONSE_TIMEOUT.toSeconds()
                                                 + " s: the change may or may not have been applied"))))
                 .onErrorResume(failed -> Mono.just(answerFor(failed)));
     }
 
-    private static Mono<Answer> answer(Page page, Query query) {
+    private static Mono<AdminResponse> answer(AdminEndpoint page, AdminRequest query) {
         return Mono.defer(() -> page.answer(query))
-                .timeout(page.patience(), Mono.fromSupplier(() -> late(page.patience())))
+                .timeout(page.timeout(), Mono.fromSupplier(() -> timeoutResponse(page.timeout())))
                 .onErrorResume(failed -> Mono.just(answerFor(failed)));
     }
 
-    private static Answer late(Duration waited) {
-        return Answer.error(
+    private static AdminResponse timeoutResponse(Duration waited) {
+        return AdminResponse.error(
                 HttpResponseStatus.SERVICE_UNAVAILABLE,
                 "the replica did not answer within " + waited.toSeconds() + " s");
     }
 
-    private static Answer answerFor(Throwable failed) {
-        if (failed instanceof Page.BadQuery wrong) {
-            return Answer.error(wrong.status(), String.valueOf(wrong.getMessage()));
+    private static AdminResponse answerFor(Throwable failed) {
+        if (failed instanceof AdminEndpoint.AdminRequestException wrong) {
+            return AdminResponse.error(wrong.status(), String.valueOf(wrong.getMessage()));
         }
         if (failed instanceof java.util.concurrent.TimeoutException) {
-            return late(ANSWER_MAX);
+            return timeoutResponse(RESPONSE_TIMEOUT);
         }
         if (failed instanceof AbortedException) {
-            return Answer.error(
+            return AdminResponse.error(
                     HttpResponseStatus.BAD_REQUEST, "the connection was closed before the request was complete");
         }
         LOG.error("an admin request failed", failed);
-        return Answer.error(HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error; see the peer's log");
+        return AdminResponse.error(HttpResponseStatus.INTERNAL_SERVER_ERROR, "internal error; see the peer's log");
     }
 
     /** Returns the path prefix, for endpoints with a path parameter such as {@code /commands/ruok}. */
@@ -199,7 +199,7 @@ public final class AdminListener {
     }
 
     private String names() {
-        Map<String, Page> all = new TreeMap<>(pages);
+        Map<String, AdminEndpoint> all = new TreeMap<>(pages);
         Opened known = opened;
         if (known != null) {
             all.putAll(known.pages);
@@ -213,7 +213,7 @@ public final class AdminListener {
         return ((Connection) request).channel();
     }
 
-    private static Mono<Void> send(HttpServerResponse response, Mono<Answer> answer) {
+    private static Mono<Void> send(HttpServerResponse response, Mono<AdminResponse> answer) {
         return answer.flatMap(ready -> {
             response.status(ready.status())
                     .header(HttpHeaderNames.CONTENT_TYPE, ready.contentType())

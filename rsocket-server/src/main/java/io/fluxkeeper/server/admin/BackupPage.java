@@ -29,7 +29,7 @@ import reactor.core.scheduler.Schedulers;
  * {@code /backup}: streams a consistent snapshot of the whole state. The store pins that version during the transfer,
  * which makes the state file grow, so only one backup runs at a time, for at most {@link #TIME_MAX}.
  */
-public final class BackupPage implements Page {
+public final class BackupPage implements AdminEndpoint {
     static final String PATH = "/backup";
 
     static final Duration TIME_MAX = Duration.ofMinutes(30);
@@ -38,14 +38,14 @@ public final class BackupPage implements Page {
     private static final int CHUNK_BYTES = 256 << 10;
 
     /** The interval at which to poll the store, which receives applied changes twice a second. */
-    private static final Duration LOOK = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
-    private static final int LOOKS_MAX = 200;
+    private static final int POLLS_MAX = 200;
 
     /** A backup starts with a checkpoint, which takes seconds under load. */
     private static final Duration BEGIN_MAX = Duration.ofSeconds(45);
 
-    private final Inquiry inquiry;
+    private final AdminQuery inquiry;
     private final StoreTasks store;
     private final LongSupplier ensembleId;
     private final LongConsumer whenDone;
@@ -54,45 +54,45 @@ public final class BackupPage implements Page {
     /**
      * The current store; confined to the store thread. Installing a snapshot replaces it, which invalidates any pin.
      */
-    private @Nullable StateStore present;
+    private @Nullable StateStore currentStore;
 
     /** Runs reads on the store thread. Cancelling a read does not interrupt that thread. */
     private final Scheduler storeThread;
 
     /** @param whenDone called after a complete backup with the time of its state, in milliseconds since 1970 */
-    public BackupPage(Inquiry inquiry, StoreTasks store, LongSupplier ensembleId, LongConsumer whenDone) {
+    public BackupPage(AdminQuery inquiry, StoreTasks store, LongSupplier ensembleId, LongConsumer whenDone) {
         this.inquiry = inquiry;
         this.store = store;
         this.ensembleId = ensembleId;
         this.whenDone = whenDone;
         this.storeThread = Schedulers.fromExecutor(task -> store.execute((inUse, files) -> {
-            present = inUse;
+            currentStore = inUse;
             task.run();
         }));
     }
 
     @Override
-    public Duration patience() {
+    public Duration timeout() {
         return BEGIN_MAX;
     }
 
     @Override
-    public Mono<Answer> answer(Query query) {
+    public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of());
         if (ensembleId.getAsLong() == 0) {
             return Mono.just(
-                    Answer.error(HttpResponseStatus.SERVICE_UNAVAILABLE, "this peer has not joined an ensemble yet"));
+                    AdminResponse.error(HttpResponseStatus.SERVICE_UNAVAILABLE, "this peer has not joined an ensemble yet"));
         }
         if (!busy.compareAndSet(false, true)) {
-            return Mono.just(Answer.error(
+            return Mono.just(AdminResponse.error(
                     HttpResponseStatus.SERVICE_UNAVAILABLE,
                     "a backup of this peer is already in progress; try again later"));
         }
-        Version version = new Version();
-        return inquiry.ask(new ClientRequest.Sync(ReadStamp.NONE)) // include every write that any peer has acknowledged
+        PinnedState version = new PinnedState();
+        return inquiry.submit(new ClientRequest.Sync(ReadStamp.NONE)) // include every write that any peer has acknowledged
                 .flatMap(synced ->
-                        version.taken(synced.zxid()).repeatWhenEmpty(LOOKS_MAX, looks -> looks.delayElements(LOOK)))
-                .map(ready -> new Answer(
+                        version.tryPin(synced.zxid()).repeatWhenEmpty(POLLS_MAX, looks -> looks.delayElements(POLL_INTERVAL)))
+                .map(ready -> new AdminResponse(
                         HttpResponseStatus.OK,
                         "application/octet-stream",
                         version.writer.header(ensembleId.getAsLong()),
@@ -101,7 +101,7 @@ public final class BackupPage implements Page {
                 .doOnCancel(() -> version.release("cancelled by the client"))
                 .onErrorResume(
                         IllegalStateException.class, // polling limit reached
-                        behind -> Mono.just(Answer.error(
+                        behind -> Mono.just(AdminResponse.error(
                                 HttpResponseStatus.SERVICE_UNAVAILABLE,
                                 "this peer's store is lagging; try another peer, or try again later")));
     }
@@ -119,7 +119,7 @@ public final class BackupPage implements Page {
     }
 
     /** The pinned version of the state for one backup. Confined to the store thread. */
-    private final class Version {
+    private final class PinnedState {
         private final long sinceMillis = System.currentTimeMillis();
         private @Nullable StateStore of;
         private StateStore.@Nullable Pin pin;
@@ -128,7 +128,7 @@ public final class BackupPage implements Page {
         private boolean released;
 
         /** Pins the state; empty if the store has not yet applied {@code least}. */
-        Mono<Version> taken(Zxid least) {
+        Mono<PinnedState> tryPin(Zxid least) {
             return Mono.create(sink -> store.execute((inUse, files) -> {
                 inUse.commit(); // include the changes since the last checkpoint
                 if (least.isAfter(inUse.meta().applied())) {
@@ -153,7 +153,7 @@ public final class BackupPage implements Page {
         private void next(SynchronousSink<byte[]> sink) {
             StateStore.Pin from = pin;
             Iterator<StateChunk> left = chunks;
-            if (released || from == null || left == null || of != present) {
+            if (released || from == null || left == null || of != currentStore) {
                 sink.error(new UncheckedIOException(new IOException("the backup was aborted")));
             } else if (left.hasNext()) {
                 sink.next(writer.chunk(left.next()));

@@ -26,18 +26,18 @@ import reactor.core.scheduler.Schedulers;
  *
  * @param token this peer's operator token, used to connect to its client port
  */
-public record ChangesPage(Inquiry inquiry, PeersByClient peers, String token) implements Page {
+public record ChangesPage(AdminQuery inquiry, PeersByClient peers, String token) implements AdminEndpoint {
     /** The heartbeat interval. Heartbeats detect a client that has disconnected. */
-    private static final Duration SILENCE_MAX = Duration.ofSeconds(15);
+    private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(15);
 
-    private static final byte[] NOTHING_NEW = ":\n\n".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] HEARTBEAT = ":\n\n".getBytes(StandardCharsets.UTF_8);
 
     @Override
-    public Mono<Answer> answer(Query query) {
+    public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of("path"));
         ZnodePath path = query.znode("path");
-        return inquiry.ask(new ClientRequest.Sync(ReadStamp.NONE))
-                .map(synced -> new Answer(
+        return inquiry.submit(new ClientRequest.Sync(ReadStamp.NONE))
+                .map(synced -> new AdminResponse(
                         HttpResponseStatus.OK,
                         "text/event-stream",
                         event(synced.zxid(), "BEGIN", null, null),
@@ -46,7 +46,7 @@ public record ChangesPage(Inquiry inquiry, PeersByClient peers, String token) im
 
     private Flux<byte[]> changes(ZnodePath path, Zxid after) {
         Flux<byte[]> events = Flux.usingWhen(
-                Mono.defer(() -> peers.toItself()
+                Mono.defer(() -> peers.localClient()
                                 .authenticate("super", token)
                                 .withoutSession()
                                 .connect())
@@ -55,9 +55,9 @@ public record ChangesPage(Inquiry inquiry, PeersByClient peers, String token) im
                                 WatchSpec.subtree(path.value()).after(after).conflate())
                         .map(ChangesPage::event),
                 FluxkeeperClient::close);
-        Flux<byte[]> signsOfLife =
-                Flux.interval(SILENCE_MAX).onBackpressureDrop().map(passed -> NOTHING_NEW);
-        return events.publish(shared -> shared.mergeWith(signsOfLife.takeUntilOther(shared.ignoreElements())));
+        Flux<byte[]> heartbeats =
+                Flux.interval(HEARTBEAT_INTERVAL).onBackpressureDrop().map(passed -> HEARTBEAT);
+        return events.publish(shared -> shared.mergeWith(heartbeats.takeUntilOther(shared.ignoreElements())));
     }
 
     private static byte[] event(TreeEvent event) {
@@ -77,7 +77,7 @@ public record ChangesPage(Inquiry inquiry, PeersByClient peers, String token) im
             json.put("path", path.value());
             json.put("stat", stat == null ? null : PeerJson.stat(stat));
         }
-        return ("data: " + new String(Json.bytes(json), StandardCharsets.UTF_8) + "\n")
+        return ("data: " + new String(JsonBody.bytes(json), StandardCharsets.UTF_8) + "\n")
                 .getBytes(StandardCharsets.UTF_8);
     }
 }

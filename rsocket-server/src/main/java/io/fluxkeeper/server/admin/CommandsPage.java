@@ -9,24 +9,24 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** {@code /commands/NAME}: compatible with ZooKeeper's AdminServer. */
-public record CommandsPage(Inquiry inquiry, HttpCommands commands) implements Page {
+public record CommandsPage(AdminQuery inquiry, HttpCommands commands) implements AdminEndpoint {
     /** The path prefix of all commands. */
     public static final String PATH = "/commands/";
 
     private static final String NOT_SERVING = "This ZooKeeper instance is not currently serving requests";
 
     @Override
-    public Mono<Answer> answer(Query query) {
+    public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of());
         String name = query.path().substring(PATH.length());
         String command = HttpCommands.known(name);
         if (command == null) {
-            return Mono.just(Answer.error(HttpResponseStatus.NOT_FOUND, "unknown command " + name));
+            return Mono.just(AdminResponse.error(HttpResponseStatus.NOT_FOUND, "unknown command " + name));
         }
         return inquiry.overview()
                 .map(overview -> overview.status().serving() || command.equals("ruok")
-                        ? Answer.json(commands.answer(command, overview))
-                        : Answer.json(HttpResponseStatus.SERVICE_UNAVAILABLE, notServing(command)));
+                        ? AdminResponse.json(commands.answer(command, overview))
+                        : AdminResponse.json(HttpResponseStatus.SERVICE_UNAVAILABLE, notServing(command)));
     }
 
     private static Map<String, @Nullable Object> notServing(String command) {
@@ -38,7 +38,7 @@ public record CommandsPage(Inquiry inquiry, HttpCommands commands) implements Pa
 
     /** {@code ruok} needs no authentication: probes use it, and it reveals only that the peer is running. */
     @Override
-    public boolean isOpen(Query query) {
+    public boolean isPublic(AdminRequest query) {
         return query.path().equals(PATH + "ruok");
     }
 }

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** {@code /connections}: the clients of this peer, oldest first, in pages. */
-public record ConnectionsPage(FrontPort port) implements Page {
+public record ConnectionsPage(FrontPort port) implements AdminEndpoint {
     private static final int ITEMS_MAX = 1_000;
 
     /** Limits the total length of the identities in one page, since a connection may have a hundred long ones. */
     private static final int CHARACTERS_MAX = 256 << 10;
 
     @Override
-    public Mono<Answer> answer(Query query) {
+    public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of("after", "limit"));
         long after = query.number("after", 0, Long.MAX_VALUE, 0);
         int limit = (int) query.number("limit", 1, ITEMS_MAX, ITEMS_MAX);
@@ -36,7 +36,7 @@ public record ConnectionsPage(FrontPort port) implements Page {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("items", items);
         json.put("next", open.size() > items.size() ? open.get(items.size() - 1).number() : null);
-        return Mono.just(Answer.json(json));
+        return Mono.just(AdminResponse.json(json));
     }
 
     private static Map<String, @Nullable Object> json(FrontConnection connection) {

@@ -13,7 +13,7 @@ import reactor.core.publisher.Mono;
  * {@code /console}: the web console's static files. They contain no data and need no authentication; the console
  * fetches its data from the other endpoints, with the token that the user enters.
  */
-public record ConsolePage(String type, byte[] file) implements Page {
+public record ConsolePage(String type, byte[] file) implements AdminEndpoint {
     /** The path prefix of the console's scripts and styles. */
     static final String FILES = "/console/";
 
@@ -34,8 +34,8 @@ public record ConsolePage(String type, byte[] file) implements Page {
             "znode.js", SCRIPT);
 
     /** Loads the console's files from the class path, indexed by URL path. */
-    public static Map<String, Page> all() {
-        Map<String, Page> pages = new TreeMap<>();
+    public static Map<String, AdminEndpoint> all() {
+        Map<String, AdminEndpoint> pages = new TreeMap<>();
         pages.put("/console", new ConsolePage("text/html; charset=utf-8", read("console.html")));
         TYPES.forEach((name, type) -> pages.put(FILES + name, new ConsolePage(type, read(name))));
         return pages;
@@ -53,13 +53,13 @@ public record ConsolePage(String type, byte[] file) implements Page {
     }
 
     @Override
-    public boolean isOpen(Query query) {
+    public boolean isPublic(AdminRequest query) {
         return true;
     }
 
     @Override
-    public Mono<Answer> answer(Query query) {
+    public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of());
-        return Mono.just(new Answer(HttpResponseStatus.OK, type, file));
+        return Mono.just(new AdminResponse(HttpResponseStatus.OK, type, file));
     }
 }

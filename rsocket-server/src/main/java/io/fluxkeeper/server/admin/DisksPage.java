@@ -11,20 +11,20 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** {@code /disks}: the free space and latency of each peer's journal disk, queried through its client port. */
-public record DisksPage(PeersByClient peers) implements Page {
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+public record DisksPage(PeersByClient peers) implements AdminEndpoint {
+    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
 
     @Override
-    public Mono<Answer> answer(Query query) {
+    public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of());
         return Flux.fromIterable(peers.addresses())
                 .flatMapSequential(address -> disk(address, query.token()))
                 .collectList()
-                .map(Answer::json);
+                .map(AdminResponse::json);
     }
 
     private Mono<Map<String, @Nullable Object>> disk(String address, @Nullable String token) {
-        return peers.ask(
+        return peers.query(
                         address,
                         token,
                         client -> Mono.usingWhen(
@@ -32,7 +32,7 @@ public record DisksPage(PeersByClient peers) implements Page {
                                 connected -> connected.peer().measure(),
                                 FluxkeeperClient::close))
                 .map(measured -> json(address, measured))
-                .timeout(PATIENCE, Mono.fromSupplier(() -> failure(address, "no answer")))
+                .timeout(PEER_TIMEOUT, Mono.fromSupplier(() -> failure(address, "no answer")))
                 .onErrorResume(failed -> Mono.just(failure(address, failed.getMessage())));
     }
 

@@ -15,34 +15,34 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** {@code /ensemble}: the status of each peer, queried through its client port. */
-public record EnsemblePage(PeersByClient peers) implements Page {
+public record EnsemblePage(PeersByClient peers) implements AdminEndpoint {
     /** Shorter than the request timeout, so that one unresponsive peer does not fail the whole request. */
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
 
     @Override
-    public Mono<Answer> answer(Query query) {
+    public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of());
         return Flux.fromIterable(peers.addresses())
                 .flatMapSequential(address -> status(address, query.token()))
                 .collectList()
                 .map(peers -> {
-                    Zxid foremost = peers.stream()
+                    Zxid newest = peers.stream()
                             .map(PeerStatus::status)
                             .filter(Objects::nonNull)
                             .map(ServerReply.Status::zxid)
                             .reduce(Zxid.ZERO, Zxid::max);
-                    return Answer.json(
-                            peers.stream().map(peer -> json(peer, foremost)).toList());
+                    return AdminResponse.json(
+                            peers.stream().map(peer -> json(peer, newest)).toList());
                 });
     }
 
     private Mono<PeerStatus> status(String address, @Nullable String token) {
-        return peers.ask(
+        return peers.query(
                         address,
                         token,
-                        client -> client.statusOfAllPeers(PATIENCE).next().flatMap(EnsemblePage::orFailure))
+                        client -> client.statusOfAllPeers(PEER_TIMEOUT).next().flatMap(EnsemblePage::orFailure))
                 .timeout(
-                        PATIENCE,
+                        PEER_TIMEOUT,
                         Mono.error(() -> new NotReachableException(address + " did not answer in time", null)))
                 .onErrorResume(FluxkeeperException.class, failure -> Mono.just(new PeerStatus(address, null, failure)));
     }
@@ -52,10 +52,10 @@ public record EnsemblePage(PeersByClient peers) implements Page {
         return failure == null ? Mono.just(peer) : Mono.error(failure);
     }
 
-    private static Map<String, @Nullable Object> json(PeerStatus peer, Zxid foremost) {
+    private static Map<String, @Nullable Object> json(PeerStatus peer, Zxid newest) {
         ServerReply.Status status = peer.status();
         if (status != null) {
-            return PeerJson.status(peer.address(), status, status.connections(), foremost);
+            return PeerJson.status(peer.address(), status, status.connections(), newest);
         }
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("address", peer.address());

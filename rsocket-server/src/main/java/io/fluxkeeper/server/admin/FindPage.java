@@ -18,7 +18,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** {@code /find?name=lock&path=/a}: finds the znodes below a path whose names contain a text, ignoring case. */
-public record FindPage(Inquiry inquiry) implements Page {
+public record FindPage(AdminQuery inquiry) implements AdminEndpoint {
     private static final int ITEMS_MAX = 100;
     private static final int ZNODES_MAX = 200_000;
 
@@ -31,14 +31,14 @@ public record FindPage(Inquiry inquiry) implements Page {
     private static final Duration TIME_MAX = Duration.ofSeconds(3);
 
     @Override
-    public Mono<Answer> answer(Query query) {
+    public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of("name", "path"));
         String name = query.text("name");
         if (name == null || name.isEmpty()) {
-            throw new BadQuery("the name parameter is required, as in /find?name=lock");
+            throw new AdminRequestException("the name parameter is required, as in /find?name=lock");
         }
         Search search = new Search(name.toLowerCase(Locale.ROOT));
-        return Flux.just(new Place(query.znode("path"), null))
+        return Flux.just(new PendingListing(query.znode("path"), null))
                 .expand(search::follow)
                 .then(Mono.fromSupplier(search::result));
     }
@@ -48,14 +48,14 @@ public record FindPage(Inquiry inquiry) implements Page {
      *
      * @param after the last child already searched; null for the first page
      */
-    private record Place(ZnodePath parent, @Nullable String after) {}
+    private record PendingListing(ZnodePath parent, @Nullable String after) {}
 
     /** A breadth-first search with one listing in flight at a time. */
     private final class Search {
         private final String part;
         private final long until = System.nanoTime() + TIME_MAX.toNanos();
         private final List<String> found = new ArrayList<>();
-        private int looked;
+        private int scanned;
         private long characters;
         private int listings = 1;
 
@@ -63,33 +63,33 @@ public record FindPage(Inquiry inquiry) implements Page {
             this.part = part;
         }
 
-        Flux<Place> follow(Place place) {
+        Flux<PendingListing> follow(PendingListing place) {
             if (isFull()) {
                 return Flux.empty();
             }
-            return inquiry.ask(new ClientRequest.ListChildren(
+            return inquiry.submit(new ClientRequest.ListChildren(
                             place.parent, place.after, LISTED_AT_ONCE, false, ReadStamp.NONE))
                     .cast(ServerReply.Listed.class)
-                    .onErrorResume(BadQuery.class, gone -> looked == 0 ? Mono.error(gone) : Mono.empty())
-                    .flatMapIterable(listed -> look(place, listed))
+                    .onErrorResume(AdminRequestException.class, gone -> scanned == 0 ? Mono.error(gone) : Mono.empty())
+                    .flatMapIterable(listed -> scan(place, listed))
                     .doOnTerminate(() -> listings--);
         }
 
         private boolean isFull() {
             return found.size() >= ITEMS_MAX
-                    || looked >= ZNODES_MAX
+                    || scanned >= ZNODES_MAX
                     || characters > CHARACTERS_MAX
                     || System.nanoTime() - until > 0;
         }
 
-        private List<Place> look(Place place, ServerReply.Listed listed) {
-            List<Place> next = new ArrayList<>();
+        private List<PendingListing> scan(PendingListing place, ServerReply.Listed listed) {
+            List<PendingListing> next = new ArrayList<>();
             for (ListedChild child : listed.children()) {
                 if (characters > CHARACTERS_MAX) {
                     listings++; // marks the result as incomplete
                     return List.of();
                 }
-                looked++;
+                scanned++;
                 ZnodePath path = place.parent.child(child.name());
                 if (found.size() < ITEMS_MAX
                         && child.name().toLowerCase(Locale.ROOT).contains(part)) {
@@ -98,12 +98,12 @@ public record FindPage(Inquiry inquiry) implements Page {
                 }
                 Stat stat = child.stat();
                 if (stat != null && stat.numChildren() > 0) {
-                    next.add(new Place(path, null));
+                    next.add(new PendingListing(path, null));
                     characters += path.value().length();
                 }
             }
             if (listed.more()) {
-                next.add(new Place(
+                next.add(new PendingListing(
                         place.parent,
                         listed.children().get(listed.children().size() - 1).name()));
             }
@@ -112,11 +112,11 @@ public record FindPage(Inquiry inquiry) implements Page {
             return next;
         }
 
-        Answer result() {
+        AdminResponse result() {
             Map<String, Object> json = new LinkedHashMap<>();
             json.put("items", found);
             json.put("complete", listings == 0);
-            return Answer.json(json);
+            return AdminResponse.json(json);
         }
     }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** {@code /holders?path=/a}: the holders and waiters of a lock, like {@code fluxkeeper holders}. */
-public record HoldersPage(Inquiry inquiry) implements Page {
+public record HoldersPage(AdminQuery inquiry) implements AdminEndpoint {
     private static final int ITEMS_MAX = 100;
     private static final int PAGE_CHILDREN_MAX = 1_000;
 
@@ -24,14 +24,14 @@ public record HoldersPage(Inquiry inquiry) implements Page {
     private static final int CHILDREN_MAX = 20_000;
 
     @Override
-    public Mono<Answer> answer(Query query) {
+    public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of("path"));
         ZnodePath path = query.znode("path");
         return line(path).flatMap(line -> line.size() > 0 ? Mono.just(json(line.participants(), line.size())) : leases(path));
     }
 
     /** Curator's semaphore has its znodes one level deeper. */
-    private Mono<Answer> leases(ZnodePath path) {
+    private Mono<AdminResponse> leases(ZnodePath path) {
         return Mono.zip(
                 lineIfAny(path.child(LockQueueView.LEASES)), lineIfAny(path.child(LockQueueView.LOCKS)), (given, wanting) -> {
                     List<LockQueueView.Participant> places = given.size() == 0 ? List.of() : given.leases(wanting);
@@ -40,7 +40,7 @@ public record HoldersPage(Inquiry inquiry) implements Page {
     }
 
     private Mono<LockQueueView> lineIfAny(ZnodePath path) {
-        return line(path).onErrorReturn(BadQuery.having(HttpResponseStatus.NOT_FOUND), new LockQueueView(ITEMS_MAX));
+        return line(path).onErrorReturn(AdminRequestException.having(HttpResponseStatus.NOT_FOUND), new LockQueueView(ITEMS_MAX));
     }
 
     private Mono<LockQueueView> line(ZnodePath path) {
@@ -58,7 +58,7 @@ public record HoldersPage(Inquiry inquiry) implements Page {
     private Mono<ServerReply.Listed> page(ZnodePath path, @Nullable String after) {
         return list(path, after, false).flatMap(page -> {
             if (page.stat().numChildren() > CHILDREN_MAX) {
-                return Mono.error(new BadQuery(path + " has more than " + CHILDREN_MAX
+                return Mono.error(new AdminRequestException(path + " has more than " + CHILDREN_MAX
                         + " children; if it is a lock, use fluxkeeper holders"));
             }
             return page.children().stream().anyMatch(HoldersPage::isEphemeral)
@@ -68,7 +68,7 @@ public record HoldersPage(Inquiry inquiry) implements Page {
     }
 
     private Mono<ServerReply.Listed> list(ZnodePath path, @Nullable String after, boolean data) {
-        return inquiry.ask(new ClientRequest.ListChildren(path, after, PAGE_CHILDREN_MAX, data, ReadStamp.NONE))
+        return inquiry.submit(new ClientRequest.ListChildren(path, after, PAGE_CHILDREN_MAX, data, ReadStamp.NONE))
                 .cast(ServerReply.Listed.class);
     }
 
@@ -77,11 +77,11 @@ public record HoldersPage(Inquiry inquiry) implements Page {
         return stat != null && stat.ephemeralOwner().value() != 0;
     }
 
-    private static Answer json(List<LockQueueView.Participant> places, long count) {
+    private static AdminResponse json(List<LockQueueView.Participant> places, long count) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("items", places.stream().map(HoldersPage::item).toList());
         json.put("more", count - places.size());
-        return Answer.json(json);
+        return AdminResponse.json(json);
     }
 
     private static Map<String, Object> item(LockQueueView.Participant place) {

@@ -5,16 +5,16 @@ import java.nio.charset.StandardCharsets;
 import reactor.core.publisher.Mono;
 
 /** {@code /metrics}: the metrics in Prometheus format. */
-record MetricsPage(Exposition metrics) implements Page {
+record MetricsPage(PrometheusExporter metrics) implements AdminEndpoint {
     @Override
-    public Mono<Answer> answer(Query query) {
-        Exposition.Text text = metrics.text(query.accept());
-        return Mono.just(new Answer(
+    public Mono<AdminResponse> answer(AdminRequest query) {
+        PrometheusExporter.Text text = metrics.text(query.accept());
+        return Mono.just(new AdminResponse(
                 HttpResponseStatus.OK, text.contentType(), text.lines().getBytes(StandardCharsets.UTF_8)));
     }
 
     @Override
-    public boolean isOpen(Query query) {
+    public boolean isPublic(AdminRequest query) {
         return true;
     }
 }

@@ -13,17 +13,17 @@ import org.jspecify.annotations.Nullable;
 final class PeerJson {
     private PeerJson() {}
 
-    /** @param foremost the highest zxid among all peers */
+    /** @param newest the highest zxid among all peers */
     static Map<String, @Nullable Object> status(
-            String address, ServerReply.Status status, int connections, Zxid foremost) {
+            String address, ServerReply.Status status, int connections, Zxid newest) {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("address", address);
         json.put("peer", status.peer().value());
         json.put("role", status.role());
         json.put("epoch", status.epoch());
         json.put("zxid", status.zxid().toString());
-        boolean sameEpoch = status.zxid().epoch() == foremost.epoch();
-        json.put("lag", sameEpoch ? foremost.counter() - status.zxid().counter() : null);
+        boolean sameEpoch = status.zxid().epoch() == newest.epoch();
+        json.put("lag", sameEpoch ? newest.counter() - status.zxid().counter() : null);
         json.put("lastLogged", status.lastLogged().toString());
         json.put("leader", status.leader() == null ? null : status.leader().toString());
         json.put("serving", status.serving());

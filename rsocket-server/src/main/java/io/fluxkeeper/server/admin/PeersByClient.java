@@ -29,7 +29,7 @@ public record PeersByClient(
      *
      * @param request must fail if the peer rejects it
      */
-    <T> Mono<T> ask(String address, @Nullable String token, Function<FluxkeeperClientBuilder, Mono<T>> request) {
+    <T> Mono<T> query(String address, @Nullable String token, Function<FluxkeeperClientBuilder, Mono<T>> request) {
         return Mono.defer(() -> request.apply(builder(address, tlsRequired)))
                 .subscribeOn(Schedulers.boundedElastic()) // connecting reads certificates
                 .onErrorResume(refused -> Mono.defer(() -> {
@@ -43,7 +43,7 @@ public record PeersByClient(
     private @Nullable FluxkeeperClientBuilder authenticated(String address, String token) {
         boolean ofUser = token.indexOf(':') >= 0;
         if (address.equals(own)) {
-            return toItself().authenticate(ofUser ? "user" : "super", token);
+            return localClient().authenticate(ofUser ? "user" : "super", token);
         }
         boolean safe = tls != null || plain || isLoopback(address);
         return ofUser && safe ? builder(address, true).authenticate("user", token) : null;
@@ -58,7 +58,7 @@ public record PeersByClient(
     /**
      * Returns a builder for a client of this peer. Connecting reads certificates, so do not connect on an event loop.
      */
-    FluxkeeperClientBuilder toItself() {
+    FluxkeeperClientBuilder localClient() {
         return builder(own, tlsRequired);
     }
 

@@ -7,16 +7,16 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** {@code /livez} and {@code /readyz}: 200, perhaps with a warning, or 503 with the reason. */
-record ProbePage(Supplier<Vitals.Verdict> verdict, Supplier<@Nullable String> warnings) implements Page {
+record ProbePage(Supplier<HealthState.ProbeResult> verdict, Supplier<@Nullable String> warnings) implements AdminEndpoint {
     @Override
-    public Mono<Answer> answer(Query query) {
+    public Mono<AdminResponse> answer(AdminRequest query) {
         String why = verdict.get().why();
         String warning = warnings.get();
         if (why != null) {
             String reason = warning == null ? why : why + "; " + warning;
-            return Mono.just(Answer.json(HttpResponseStatus.SERVICE_UNAVAILABLE, new Unwell(false, reason)));
+            return Mono.just(AdminResponse.json(HttpResponseStatus.SERVICE_UNAVAILABLE, new Unwell(false, reason)));
         }
-        return Mono.just(Answer.json(warning == null ? Map.of("ok", true) : new Warned(true, warning)));
+        return Mono.just(AdminResponse.json(warning == null ? Map.of("ok", true) : new Warned(true, warning)));
     }
 
     private record Warned(boolean ok, String warning) {}
@@ -24,7 +24,7 @@ record ProbePage(Supplier<Vitals.Verdict> verdict, Supplier<@Nullable String> wa
     private record Unwell(boolean ok, String why) {}
 
     @Override
-    public boolean isOpen(Query query) {
+    public boolean isPublic(AdminRequest query) {
         return true;
     }
 }

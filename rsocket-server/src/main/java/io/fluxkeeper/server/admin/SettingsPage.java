@@ -8,16 +8,16 @@ import java.util.Set;
 import reactor.core.publisher.Mono;
 
 /** {@code /settings}: the settings of the ensemble, by name. */
-public record SettingsPage(Inquiry inquiry) implements Page {
+public record SettingsPage(AdminQuery inquiry) implements AdminEndpoint {
     @Override
-    public Mono<Answer> answer(Query query) {
+    public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of());
-        return inquiry.ask(new ClientRequest.ListSettings())
+        return inquiry.submit(new ClientRequest.ListSettings())
                 .cast(ServerReply.Settings.class)
                 .map(all -> {
                     Map<String, Long> json = new LinkedHashMap<>();
                     all.settings().forEach(setting -> json.put(setting.name(), setting.value()));
-                    return Answer.json(json);
+                    return AdminResponse.json(json);
                 });
     }
 }

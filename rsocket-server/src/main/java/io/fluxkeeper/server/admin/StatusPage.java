@@ -11,12 +11,12 @@ import reactor.core.publisher.Mono;
  *
  * @param address this peer's client address
  */
-public record StatusPage(Inquiry inquiry, FrontPort port, String address) implements Page {
+public record StatusPage(AdminQuery inquiry, FrontPort port, String address) implements AdminEndpoint {
     @Override
-    public Mono<Answer> answer(Query query) {
+    public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of());
-        return inquiry.ask(new ClientRequest.EnsembleStatus())
+        return inquiry.submit(new ClientRequest.EnsembleStatus())
                 .cast(ServerReply.Status.class)
-                .map(status -> Answer.json(PeerJson.status(address, status, port.connections(), status.zxid())));
+                .map(status -> AdminResponse.json(PeerJson.status(address, status, port.connections(), status.zxid())));
     }
 }

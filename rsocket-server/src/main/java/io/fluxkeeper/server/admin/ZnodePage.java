@@ -29,22 +29,22 @@ import reactor.core.publisher.Mono;
  * {@code /znode?path=/a}: one znode with its data and ACL. POST creates it, PUT sets its data, and DELETE deletes it.
  * PUT and DELETE accept an expected version and an expected czxid, since versions restart when a znode is recreated.
  */
-public record ZnodePage(Inquiry inquiry) implements Page {
+public record ZnodePage(AdminQuery inquiry) implements AdminEndpoint {
     /** Longer data is truncated in the response. */
     private static final int DATA_BYTES_MAX = 256 << 10;
 
     private static final int ANY_VERSION = -1;
 
     @Override
-    public Mono<Answer> answer(Query query) {
+    public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of("path"));
         ZnodePath path = query.znode("path");
-        Mono<ServerReply.Data> data = inquiry.ask(
+        Mono<ServerReply.Data> data = inquiry.submit(
                         new ClientRequest.GetData(path, 0, DATA_BYTES_MAX, null, ReadStamp.NONE))
                 .cast(ServerReply.Data.class);
         Mono<ServerReply.Access> access =
-                inquiry.ask(new ClientRequest.GetAcl(path, ReadStamp.NONE)).cast(ServerReply.Access.class);
-        return Mono.zip(data, access, (held, allowed) -> Answer.json(json(path, held, allowed.acl())));
+                inquiry.submit(new ClientRequest.GetAcl(path, ReadStamp.NONE)).cast(ServerReply.Access.class);
+        return Mono.zip(data, access, (held, allowed) -> AdminResponse.json(json(path, held, allowed.acl())));
     }
 
     private static Map<String, @Nullable Object> json(
@@ -79,7 +79,7 @@ public record ZnodePage(Inquiry inquiry) implements Page {
     }
 
     @Override
-    public Mono<Answer> change(Change change) {
+    public Mono<AdminResponse> change(AdminWrite change) {
         ZnodePath path = change.query().znode("path");
         if (change.method().equals(HttpMethod.POST)) {
             return create(path, change);
@@ -90,14 +90,14 @@ public record ZnodePage(Inquiry inquiry) implements Page {
         }
         if (change.method().equals(HttpMethod.DELETE)) {
             return write(path, new Operation.Delete(path, version(change)), change)
-                    .map(result -> Answer.json(Map.of("path", path.value())));
+                    .map(result -> AdminResponse.json(Map.of("path", path.value())));
         }
         return Mono.just(
-                Answer.error(HttpResponseStatus.METHOD_NOT_ALLOWED, "/znode supports only GET, POST, PUT and DELETE"));
+                AdminResponse.error(HttpResponseStatus.METHOD_NOT_ALLOWED, "/znode supports only GET, POST, PUT and DELETE"));
     }
 
-    private Mono<OperationResult> write(ZnodePath path, Operation operation, Change change) {
-        Mono<OperationResult> plain = inquiry.ask(new ClientRequest.Multi(List.of(operation), null), change.who())
+    private Mono<OperationResult> write(ZnodePath path, Operation operation, AdminWrite change) {
+        Mono<OperationResult> plain = inquiry.submit(new ClientRequest.Multi(List.of(operation), null), change.who())
                 .map(reply -> ((ServerReply.MultiDone) reply).results().get(0));
         Zxid created = change.query().zxid("czxid");
         if (created == null) {
@@ -105,44 +105,44 @@ public record ZnodePage(Inquiry inquiry) implements Page {
         }
         List<Condition> same = List.of(new Condition.Czxid(path, created));
         List<Operation> orGone = List.of(new Operation.Check(path, ANY_VERSION));
-        return inquiry.ask(new ClientRequest.When(same, List.of(operation), orGone, null), change.who())
+        return inquiry.submit(new ClientRequest.When(same, List.of(operation), orGone, null), change.who())
                 .cast(ServerReply.Chosen.class)
                 .filter(ServerReply.Chosen::held)
                 .map(chosen -> chosen.results().get(0))
                 .onErrorResume(
-                        BadQuery.having(HttpResponseStatus.NOT_IMPLEMENTED),
-                        noConditions -> isStill(path, created).flatMap(still -> still ? plain : Mono.empty()))
-                .switchIfEmpty(Mono.error(() -> new BadQuery(
+                        AdminRequestException.having(HttpResponseStatus.NOT_IMPLEMENTED),
+                        noConditions -> hasCzxid(path, created).flatMap(still -> still ? plain : Mono.empty()))
+                .switchIfEmpty(Mono.error(() -> new AdminRequestException(
                         HttpResponseStatus.CONFLICT, path + " has been deleted and created again since " + created)));
     }
 
     /** A non-atomic czxid check, for an ensemble whose semantics version does not support conditions yet. */
-    private Mono<Boolean> isStill(ZnodePath path, Zxid created) {
-        return inquiry.ask(new ClientRequest.Sync(ReadStamp.NONE))
-                .then(inquiry.ask(new ClientRequest.GetAcl(path, ReadStamp.NONE)))
+    private Mono<Boolean> hasCzxid(ZnodePath path, Zxid created) {
+        return inquiry.submit(new ClientRequest.Sync(ReadStamp.NONE))
+                .then(inquiry.submit(new ClientRequest.GetAcl(path, ReadStamp.NONE)))
                 .map(reply -> ((ServerReply.Access) reply).stat().czxid().equals(created));
     }
 
-    private Mono<Answer> create(ZnodePath path, Change change) {
+    private Mono<AdminResponse> create(ZnodePath path, AdminWrite change) {
         change.query().allowOnly(Set.of("path", "parents"));
         Set<CreateOption> options =
                 change.query().number("parents", 0, 1, 0) == 1 ? Set.of(CreateOption.PARENTS) : Set.of();
-        return inquiry.ask(
+        return inquiry.submit(
                         new ClientRequest.Create(
                                 path.value(), change.body(), CreateMode.PERSISTENT, null, null, options, null),
                         change.who())
                 .map(reply -> stat(path, ((ServerReply.Created) reply).stat()));
     }
 
-    private static int version(Change change) {
+    private static int version(AdminWrite change) {
         change.query().allowOnly(Set.of("path", "version", "czxid"));
         return (int) change.query().number("version", ANY_VERSION, Integer.MAX_VALUE, ANY_VERSION);
     }
 
-    private static Answer stat(ZnodePath path, Stat stat) {
+    private static AdminResponse stat(ZnodePath path, Stat stat) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("path", path.value());
         json.put("stat", PeerJson.stat(stat));
-        return Answer.json(json);
+        return AdminResponse.json(json);
     }
 }

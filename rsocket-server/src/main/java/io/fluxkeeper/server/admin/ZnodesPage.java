@@ -14,27 +14,27 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** {@code /znodes?path=/a}: a znode's stat, and its children with their stats, paged in name order. */
-public record ZnodesPage(Inquiry inquiry) implements Page {
+public record ZnodesPage(AdminQuery inquiry) implements AdminEndpoint {
     private static final int ITEMS_MAX = 100;
 
     @Override
-    public Mono<Answer> answer(Query query) {
+    public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of("path", "after", "limit"));
         ZnodePath path = query.znode("path");
         int limit = (int) query.number("limit", 1, ITEMS_MAX, ITEMS_MAX);
-        return inquiry.ask(new ClientRequest.ListChildren(path, query.text("after"), limit, false, ReadStamp.NONE))
+        return inquiry.submit(new ClientRequest.ListChildren(path, query.text("after"), limit, false, ReadStamp.NONE))
                 .cast(ServerReply.Listed.class)
                 .map(listed -> page(path, listed));
     }
 
-    private static Answer page(ZnodePath path, ServerReply.Listed listed) {
+    private static AdminResponse page(ZnodePath path, ServerReply.Listed listed) {
         List<ListedChild> children = listed.children();
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("path", path.value());
         json.put("stat", PeerJson.stat(listed.stat()));
         json.put("items", children.stream().map(ZnodesPage::item).toList());
         json.put("next", listed.more() ? children.get(children.size() - 1).name() : null);
-        return Answer.json(json);
+        return AdminResponse.json(json);
     }
 
     private static Map<String, Object> item(ListedChild child) {

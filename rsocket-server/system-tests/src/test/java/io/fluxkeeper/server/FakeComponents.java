@@ -14,8 +14,8 @@ import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.watch.EventBatch;
-import io.fluxkeeper.server.admin.Exposition;
-import io.fluxkeeper.server.admin.Vitals;
+import io.fluxkeeper.server.admin.PrometheusExporter;
+import io.fluxkeeper.server.admin.HealthState;
 import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.config.ServerConfig;
 import io.fluxkeeper.server.loop.ClientPort;
@@ -46,7 +46,7 @@ final class FakeComponents implements PeerComponents {
     volatile Mailbox mailbox;
 
     @Override
-    public Admin admin(ServerConfig config, Vitals vitals, Exposition metrics) {
+    public Admin admin(ServerConfig config, HealthState vitals, PrometheusExporter metrics) {
         story.add("admin");
         return new Admin(new HostPort("127.0.0.1", 7601), Mono.fromRunnable(() -> story.add("admin closed")));
     }

@@ -12,7 +12,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.WatchScope;
 import io.fluxkeeper.core.znode.ZnodePath;
-import io.fluxkeeper.server.admin.Vitals;
+import io.fluxkeeper.server.admin.HealthState;
 import io.fluxkeeper.server.config.ConfigKey;
 import java.io.IOException;
 import java.net.URI;
@@ -57,7 +57,7 @@ class GrayFailureTest {
     private void start(String consensus, boolean hinderStores) {
         AtomicInteger started = new AtomicInteger();
         ensemble = EmbeddedEnsemble.start(3, builder -> {
-                    StallingComponents own = new StallingComponents(new Vitals());
+                    StallingComponents own = new StallingComponents(new HealthState());
                     own.beforeFold = hinderStores ? () -> {} : null;
                     parts.add(started.getAndIncrement() % 3, own);
                     builder.parts(() -> own)

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.server.admin.Vitals;
+import io.fluxkeeper.server.admin.HealthState;
 import io.fluxkeeper.server.config.ConfigKey;
 import java.io.IOException;
 import java.net.URI;
@@ -155,7 +155,7 @@ class ProbesTest {
 
     @Test
     void aStuckReplicaIsFoundInItsTime() throws Exception {
-        StallingComponents parts = new StallingComponents(new Vitals(Duration.ofSeconds(2)));
+        StallingComponents parts = new StallingComponents(new HealthState(Duration.ofSeconds(2)));
         FluxkeeperServer server = FluxkeeperServer.builder()
                 .parts(() -> parts)
                 .set(ConfigKey.ADMIN, "127.0.0.1:0")

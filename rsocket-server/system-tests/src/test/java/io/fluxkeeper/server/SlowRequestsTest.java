@@ -7,7 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.server.admin.Vitals;
+import io.fluxkeeper.server.admin.HealthState;
 import io.fluxkeeper.server.audit.SlowRequests;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -29,7 +29,7 @@ class SlowRequestsTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger(SlowRequests.class);
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
     private final SimpleMeterRegistry meters = new SimpleMeterRegistry();
-    private final StallingComponents parts = new StallingComponents(new Vitals());
+    private final StallingComponents parts = new StallingComponents(new HealthState());
     private FluxkeeperServer server;
 
     @BeforeEach

@@ -6,8 +6,8 @@ import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.store.StateStore;
-import io.fluxkeeper.server.admin.Exposition;
-import io.fluxkeeper.server.admin.Vitals;
+import io.fluxkeeper.server.admin.PrometheusExporter;
+import io.fluxkeeper.server.admin.HealthState;
 import io.fluxkeeper.server.config.ServerConfig;
 import io.fluxkeeper.server.loop.PeerFailure;
 import io.fluxkeeper.server.loop.ReplicaExecutor;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** Components of a real peer whose replica and journal a test can stall. */
 final class StallingComponents implements PeerComponents {
     private final PeerComponents real = new PeerAssembly();
-    private final Vitals vitals;
+    private final HealthState vitals;
 
     /** Runs on the replica thread before each client request. */
     volatile Runnable beforeRequest = () -> {};
@@ -34,12 +34,12 @@ final class StallingComponents implements PeerComponents {
     /** Runs on the store thread. It has an effect only if set before the peer starts. */
     volatile @Nullable Runnable beforeFold;
 
-    StallingComponents(Vitals vitals) {
+    StallingComponents(HealthState vitals) {
         this.vitals = vitals;
     }
 
     @Override
-    public Vitals vitals() {
+    public HealthState vitals() {
         return vitals;
     }
 
@@ -77,7 +77,7 @@ final class StallingComponents implements PeerComponents {
     }
 
     @Override
-    public Admin admin(ServerConfig config, Vitals known, Exposition metrics) throws Exception {
+    public Admin admin(ServerConfig config, HealthState known, PrometheusExporter metrics) throws Exception {
         return real.admin(config, known, metrics);
     }
 

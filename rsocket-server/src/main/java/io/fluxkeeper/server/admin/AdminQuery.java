@@ -17,7 +17,7 @@ import reactor.core.publisher.MonoSink;
 import reactor.core.scheduler.Scheduler;
 
 /** Sends requests to the local replica on behalf of an operator, bypassing ACLs. */
-public final class Inquiry {
+public final class AdminQuery {
     private static final byte[] NO_PASSWORD = {};
     private static final List<Identity> OPERATOR = List.of(Identity.SUPER);
 
@@ -25,32 +25,32 @@ public final class Inquiry {
     private final Scheduler scheduler;
 
     /** @param scheduler processes the responses, to keep that work off the replica thread */
-    public Inquiry(FrontServices front, Scheduler scheduler) {
+    public AdminQuery(FrontServices front, Scheduler scheduler) {
         this.front = front;
         this.scheduler = scheduler;
     }
 
-    /** Returns the reply. A rejection is signalled as a {@link Page.BadQuery} error. */
-    Mono<ServerReply> ask(ClientRequest request) {
-        return ask(request, OPERATOR);
+    /** Returns the reply. A rejection is signalled as a {@link AdminEndpoint.AdminRequestException} error. */
+    Mono<ServerReply> submit(ClientRequest request) {
+        return submit(request, OPERATOR);
     }
 
     /** @param who the caller's identities, which the ACL of a new znode may refer to */
-    Mono<ServerReply> ask(ClientRequest request, List<Identity> who) {
-        return ask((number, handle) -> new ReplicaInput.Requested(number, handle, request, NO_PASSWORD, who));
+    Mono<ServerReply> submit(ClientRequest request, List<Identity> who) {
+        return submit((number, handle) -> new ReplicaInput.Requested(number, handle, request, NO_PASSWORD, who));
     }
 
     /** Returns the statistics for ZooKeeper-compatible monitoring. */
     public Mono<ServerReply.Overview> overview() {
-        return ask((number, handle) -> new ReplicaInput.FifoRequested(number, handle, new FifoRequest.Status(), OPERATOR))
+        return submit((number, handle) -> new ReplicaInput.FifoRequested(number, handle, new FifoRequest.Status(), OPERATOR))
                 .cast(ServerReply.Overview.class);
     }
 
-    private Mono<ServerReply> ask(BiFunction<Long, ReplyHandle, ReplicaInput> input) {
+    private Mono<ServerReply> submit(BiFunction<Long, ReplyHandle, ReplicaInput> input) {
         return Mono.<ServerReply>create(sink -> send(input, sink))
                 .publishOn(scheduler)
                 .flatMap(reply -> reply instanceof ServerReply.Refused refused
-                        ? Mono.error(new Page.BadQuery(statusOf(refused.code()), refused.message()))
+                        ? Mono.error(new AdminEndpoint.AdminRequestException(statusOf(refused.code()), refused.message()))
                         : Mono.just(reply));
     }
 
@@ -75,7 +75,7 @@ public final class Inquiry {
         if (front.mailbox().client(input.apply(number, handle))) {
             sink.onDispose(() -> front.mailbox().internal(new ReplicaInput.ConnectionClosed(number)));
         } else {
-            sink.error(new Page.BadQuery(
+            sink.error(new AdminEndpoint.AdminRequestException(
                     HttpResponseStatus.SERVICE_UNAVAILABLE,
                     ErrorCode.TOO_BUSY + ": this peer has too many requests waiting; try again"));
         }

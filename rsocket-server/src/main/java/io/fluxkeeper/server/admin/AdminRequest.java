@@ -9,7 +9,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The path, query parameters and relevant headers of a request. */
-public final class Query {
+public final class AdminRequest {
     private final String path;
     private final Map<String, List<String>> parameters;
     private final @Nullable String accept;
@@ -19,7 +19,7 @@ public final class Query {
      * @param uri the raw URI; an {@link IllegalArgumentException} is thrown if it cannot be decoded
      * @param token the caller's bearer token, or null
      */
-    Query(String uri, @Nullable String accept, @Nullable String token) {
+    AdminRequest(String uri, @Nullable String accept, @Nullable String token) {
         QueryStringDecoder decoder = new QueryStringDecoder(uri);
         this.path = decoder.path();
         this.parameters = decoder.parameters();
@@ -32,7 +32,7 @@ public final class Query {
     }
 
     /** Formats the request for the audit log. Only the path parameter is kept, since others might hold a secret. */
-    String inShort() {
+    String forAudit() {
         List<String> znodes = parameters.getOrDefault("path", List.of());
         return znodes.isEmpty() ? path : path + "?path=" + znodes.get(0);
     }
@@ -51,7 +51,7 @@ public final class Query {
     void allowOnly(Set<String> names) {
         for (String name : parameters.keySet()) {
             if (!names.contains(name)) {
-                throw new Page.BadQuery("unknown parameter " + name + "; "
+                throw new AdminEndpoint.AdminRequestException("unknown parameter " + name + "; "
                         + (names.isEmpty() ? "none is" : names + " are") + " allowed");
             }
         }
@@ -60,7 +60,7 @@ public final class Query {
     @Nullable String text(String name) {
         List<String> values = parameters.getOrDefault(name, List.of());
         if (values.size() > 1) {
-            throw new Page.BadQuery(name + " is given " + values.size() + " times; use it once");
+            throw new AdminEndpoint.AdminRequestException(name + " is given " + values.size() + " times; use it once");
         }
         return values.isEmpty() ? null : values.get(0);
     }
@@ -71,7 +71,7 @@ public final class Query {
         try {
             return new ZnodePath(text == null ? "/" : text);
         } catch (IllegalArgumentException wrong) {
-            throw new Page.BadQuery(String.valueOf(wrong.getMessage()));
+            throw new AdminEndpoint.AdminRequestException(String.valueOf(wrong.getMessage()));
         }
     }
 
@@ -86,7 +86,7 @@ public final class Query {
             return Zxid.of(
                     Long.parseLong(text.substring(0, Math.max(0, colon))), Long.parseLong(text.substring(colon + 1)));
         } catch (IllegalArgumentException wrong) {
-            throw new Page.BadQuery(name + " must be a zxid like 4:17, not \"" + text + "\"");
+            throw new AdminEndpoint.AdminRequestException(name + " must be a zxid like 4:17, not \"" + text + "\"");
         }
     }
 
@@ -103,6 +103,6 @@ public final class Query {
         } catch (NumberFormatException refusedBelow) {
             // reported below, like a number out of range
         }
-        throw new Page.BadQuery(name + " must be a whole number from " + min + " to " + max + ", not \"" + text + "\"");
+        throw new AdminEndpoint.AdminRequestException(name + " must be a whole number from " + min + " to " + max + ", not \"" + text + "\"");
     }
 }

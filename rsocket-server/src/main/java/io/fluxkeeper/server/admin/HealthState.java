@@ -12,16 +12,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe.
  */
-public final class Vitals {
+public final class HealthState {
     /** How long a peer stays ready after it stops serving; long enough for a leader election. */
     static final Duration ELECTION_MAX = Duration.ofSeconds(10);
 
     /** How long one iteration of the replica loop may take before the liveness probe fails. */
     static final Duration TURN_MAX = Duration.ofSeconds(60);
 
-    private static final Condition STARTING = new Condition(Stage.STARTING, false, 0, "the peer is starting");
+    private static final HealthSnapshot STARTING = new HealthSnapshot(LifecycleStage.STARTING, false, 0, "the peer is starting");
 
-    private enum Stage {
+    private enum LifecycleStage {
         STARTING,
         RUNNING,
         STOPPING
@@ -32,15 +32,15 @@ public final class Vitals {
      * @param servedUntilNanos when the peer last stopped serving; 0 if it never has
      * @param words a description of the peer's status
      */
-    private record Condition(Stage stage, boolean serving, long servedUntilNanos, String words) {}
+    private record HealthSnapshot(LifecycleStage stage, boolean serving, long servedUntilNanos, String words) {}
 
     /**
      * The result of a probe.
      *
      * @param why the reason for a failure; null if the probe passes
      */
-    public record Verdict(@Nullable String why) {
-        static final Verdict WELL = new Verdict(null);
+    public record ProbeResult(@Nullable String why) {
+        static final ProbeResult HEALTHY = new ProbeResult(null);
 
         public boolean ok() {
             return why == null;
@@ -50,26 +50,26 @@ public final class Vitals {
     private final LongSupplier nanoTime;
     private final long turnMaxNanos;
     /** Written only while holding this object's lock. */
-    private volatile Condition now = STARTING;
+    private volatile HealthSnapshot now = STARTING;
 
     private volatile @Nullable LongSupplier lastTurnNanos;
 
     private volatile Supplier<@Nullable String> warnings = () -> null;
 
-    public Vitals() {
+    public HealthState() {
         this(TURN_MAX);
     }
 
     /** @param turnMax overrides {@link #TURN_MAX} */
-    public Vitals(Duration turnMax) {
+    public HealthState(Duration turnMax) {
         this(turnMax, System::nanoTime);
     }
 
-    Vitals(LongSupplier nanoTime) {
+    HealthState(LongSupplier nanoTime) {
         this(TURN_MAX, nanoTime);
     }
 
-    private Vitals(Duration turnMax, LongSupplier nanoTime) {
+    private HealthState(Duration turnMax, LongSupplier nanoTime) {
         this.turnMaxNanos = turnMax.toNanos();
         this.nanoTime = nanoTime;
     }
@@ -81,20 +81,20 @@ public final class Vitals {
      */
     public synchronized void running(LongSupplier turnNanos) {
         lastTurnNanos = turnNanos;
-        if (now.stage == Stage.STARTING) {
-            now = new Condition(Stage.RUNNING, now.serving, now.servedUntilNanos, now.words);
+        if (now.stage == LifecycleStage.STARTING) {
+            now = new HealthSnapshot(LifecycleStage.RUNNING, now.serving, now.servedUntilNanos, now.words);
         }
     }
 
     /** @param words the peer's status, as it is logged */
     public synchronized void changed(boolean serving, String words) {
         long until = now.serving && !serving ? notZero(nanoTime.getAsLong()) : now.servedUntilNanos;
-        now = new Condition(now.stage, serving, until, words);
+        now = new HealthSnapshot(now.stage, serving, until, words);
     }
 
     /** Records a stall of the local disk. An election cannot fix that, so the peer becomes unready immediately. */
     public synchronized void stalled(String words) {
-        now = new Condition(now.stage, false, 0, words);
+        now = new HealthSnapshot(now.stage, false, 0, words);
     }
 
     /** Sets the source of {@link #warning}, which may be called on any thread. */
@@ -108,30 +108,30 @@ public final class Vitals {
     }
 
     public synchronized void stopping() {
-        now = new Condition(Stage.STOPPING, false, 0, "the peer is stopping");
+        now = new HealthSnapshot(LifecycleStage.STOPPING, false, 0, "the peer is stopping");
     }
 
     /** The liveness probe; fails only if a restart would help. */
-    public Verdict live() {
+    public ProbeResult live() {
         LongSupplier turns = lastTurnNanos;
         long idle = turns == null ? 0 : nanoTime.getAsLong() - turns.getAsLong();
-        return now.stage != Stage.RUNNING || idle <= turnMaxNanos
-                ? Verdict.WELL
-                : new Verdict("the replica has made no progress for " + TimeUnit.NANOSECONDS.toSeconds(idle) + " s");
+        return now.stage != LifecycleStage.RUNNING || idle <= turnMaxNanos
+                ? ProbeResult.HEALTHY
+                : new ProbeResult("the replica has made no progress for " + TimeUnit.NANOSECONDS.toSeconds(idle) + " s");
     }
 
     /** The readiness probe: whether clients should be sent to this peer. */
-    public Verdict ready() {
-        Condition condition = now;
+    public ProbeResult ready() {
+        HealthSnapshot condition = now;
         boolean elects = condition.servedUntilNanos != 0
                 && nanoTime.getAsLong() - condition.servedUntilNanos <= ELECTION_MAX.toNanos();
-        Verdict live = live();
+        ProbeResult live = live();
         if (!live.ok()) {
             return live;
         }
-        return condition.stage == Stage.RUNNING && (condition.serving || elects)
-                ? Verdict.WELL
-                : new Verdict(condition.words);
+        return condition.stage == LifecycleStage.RUNNING && (condition.serving || elects)
+                ? ProbeResult.HEALTHY
+                : new ProbeResult(condition.words);
     }
 
     private static long notZero(long nanos) {

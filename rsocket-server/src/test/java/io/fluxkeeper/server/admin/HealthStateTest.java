@@ -6,10 +6,10 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-class VitalsTest {
+class HealthStateTest {
     private final AtomicLong nanos = new AtomicLong(17);
     private final AtomicLong lastTurn = new AtomicLong(17);
-    private final Vitals vitals = new Vitals(nanos::get);
+    private final HealthState vitals = new HealthState(nanos::get);
 
     private void pass(Duration time) {
         nanos.addAndGet(time.toNanos());
@@ -39,7 +39,7 @@ class VitalsTest {
         serves();
         vitals.changed(false, "LOOKING, epoch 1");
 
-        passMoving(Vitals.ELECTION_MAX);
+        passMoving(HealthState.ELECTION_MAX);
         assertThat(vitals.ready().ok()).isTrue();
         assertThat(vitals.live().ok()).isTrue();
 
@@ -70,7 +70,7 @@ class VitalsTest {
     @Test
     void aStuckReplicaIsFoundByBothProbes() {
         serves();
-        pass(Vitals.TURN_MAX);
+        pass(HealthState.TURN_MAX);
         assertThat(vitals.live().ok()).isTrue();
 
         pass(Duration.ofSeconds(1));

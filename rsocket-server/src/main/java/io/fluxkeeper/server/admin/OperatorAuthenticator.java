@@ -2,7 +2,7 @@ package io.fluxkeeper.server.admin;
 
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.znode.AccessRules;
-import io.fluxkeeper.server.admin.Page.Answer;
+import io.fluxkeeper.server.admin.AdminEndpoint.AdminResponse;
 import io.fluxkeeper.server.audit.AuditTrail;
 import io.fluxkeeper.server.front.FrontConnection;
 import io.fluxkeeper.server.front.FrontServices;
@@ -28,10 +28,10 @@ import reactor.netty.http.server.HttpServerRequest;
  * Authenticates operators. It accepts this peer's operator token, or the client certificate or user token of an
  * identity listed in {@code access.super}.
  */
-final class OperatorCheck {
+final class OperatorAuthenticator {
     private static final String BEARER = "Bearer ";
 
-    private static final String WHAT_IS_NEEDED = "authentication required: send the header" + " \"Authorization: Bearer TOKEN\", with the contents of "
+    private static final String AUTH_REQUIRED = "authentication required: send the header" + " \"Authorization: Bearer TOKEN\", with the contents of "
                     + Operators.TOKEN_FILE + " in the data directory, or NAME:TOKEN of a user listed in access.super";
 
     /** Back-pressure: delays each response while the audit log has a backlog, so that requests cannot outpace it. */
@@ -39,7 +39,7 @@ final class OperatorCheck {
 
     private final FrontServices front;
 
-    OperatorCheck(FrontServices front) {
+    OperatorAuthenticator(FrontServices front) {
         this.front = front;
     }
 
@@ -78,7 +78,7 @@ final class OperatorCheck {
      *
      * @param who read when the response is ready, so it includes identities authenticated in the meantime
      */
-    Mono<Answer> audited(HttpServerRequest request, Identities who, Query query, Mono<Answer> answer) {
+    Mono<AdminResponse> audited(HttpServerRequest request, Identities who, AdminRequest query, Mono<AdminResponse> answer) {
         InetSocketAddress address =
                 (InetSocketAddress) ((Connection) request).channel().remoteAddress();
         AuditTrail trail = front.oversight().audit().trail("http", address, who::known);
@@ -97,12 +97,12 @@ final class OperatorCheck {
     }
 
     /** Describes the request for the audit log. Writes are prefixed with their HTTP method. */
-    private static String what(HttpServerRequest request, Query query) {
+    private static String what(HttpServerRequest request, AdminRequest query) {
         HttpMethod method = request.method();
-        return AdminListener.isRead(method) ? query.inShort() : method + " " + query.inShort();
+        return AdminListener.isRead(method) ? query.forAudit() : method + " " + query.forAudit();
     }
 
-    private static String result(Answer given) {
+    private static String result(AdminResponse given) {
         return given.status().equals(HttpResponseStatus.OK)
                 ? "OK"
                 : given.status().codeAsText().toString();
@@ -113,23 +113,23 @@ final class OperatorCheck {
      *
      * @param who receives the identities that the request authenticates
      */
-    Mono<Answer> refusal(HttpServerRequest request, Identities who) {
+    Mono<AdminResponse> refusal(HttpServerRequest request, Identities who) {
         Channel channel = AdminListener.channelOf(request);
         if (PortTls.isMissing(channel)) {
-            return Mono.just(Answer.error(HttpResponseStatus.FORBIDDEN, "this path requires https"));
+            return Mono.just(AdminResponse.error(HttpResponseStatus.FORBIDDEN, "this path requires https"));
         }
         String text = tokenIn(request);
         if (text == null && PortTls.subject(channel) != null && isCrossSite(request)) {
-            return Mono.just(Answer.error(
+            return Mono.just(AdminResponse.error(
                     HttpResponseStatus.FORBIDDEN,
-                    "a client certificate does not authenticate a cross-site request; " + WHAT_IS_NEEDED));
+                    "a client certificate does not authenticate a cross-site request; " + AUTH_REQUIRED));
         }
         byte[] token = text == null ? null : text.getBytes(StandardCharsets.UTF_8);
         if (AccessRules.isSuper(who.known()) || token != null && who.prove("super", token)) {
             return Mono.empty();
         }
         if (text == null || token == null || text.indexOf(':') < 0) {
-            return Mono.just(Answer.error(HttpResponseStatus.UNAUTHORIZED, WHAT_IS_NEEDED));
+            return Mono.just(AdminResponse.error(HttpResponseStatus.UNAUTHORIZED, AUTH_REQUIRED));
         }
         return refusalOfUser(caller(request, who), token);
     }
@@ -142,17 +142,17 @@ final class OperatorCheck {
     }
 
     /** Reads the account linearizably, so that a removed token stops working immediately. */
-    private Mono<Answer> refusalOfUser(Caller caller, byte[] proof) {
+    private Mono<AdminResponse> refusalOfUser(Caller caller, byte[] proof) {
         return Mono.create(sink -> front.users().judgeToken(caller, proof, why -> {
             if (why != null) {
                 boolean wrong = why.code() == ErrorCode.NO_AUTH;
-                sink.success(Answer.error(
+                sink.success(AdminResponse.error(
                         wrong ? HttpResponseStatus.UNAUTHORIZED : HttpResponseStatus.SERVICE_UNAVAILABLE,
                         why.message()));
             } else if (AccessRules.isSuper(caller.who())) {
                 sink.success();
             } else {
-                sink.success(Answer.error(
+                sink.success(AdminResponse.error(
                         HttpResponseStatus.FORBIDDEN, "this user is not an operator; operators are listed in access.super"));
             }
         }));

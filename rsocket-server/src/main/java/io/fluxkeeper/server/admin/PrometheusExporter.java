@@ -18,7 +18,7 @@ import java.util.stream.DoubleStream;
 import org.jspecify.annotations.Nullable;
 
 /** Exports this process's metrics in the Prometheus text format. Thread-safe. */
-public final class Exposition implements AutoCloseable {
+public final class PrometheusExporter implements AutoCloseable {
     private static final String OPEN_METRICS = "application/openmetrics-text";
 
     /** Histogram buckets, which can be aggregated across peers, unlike percentiles. */
@@ -37,7 +37,7 @@ public final class Exposition implements AutoCloseable {
     record Text(String contentType, String lines) {}
 
     /** @param embedder the embedding application's registry, which also receives the peer's meters; may be null */
-    public Exposition(@Nullable MeterRegistry embedder) {
+    public PrometheusExporter(@Nullable MeterRegistry embedder) {
         prometheus = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         prometheus.config().meterFilter(new Buckets());
         pauses.bindTo(prometheus);

@@ -15,18 +15,18 @@ import reactor.netty.http.server.HttpServerRequest;
  * @param body the znode's new data
  * @param who the operator's identities
  */
-record Change(HttpMethod method, Query query, byte[] body, List<Identity> who) {
+record AdminWrite(HttpMethod method, AdminRequest query, byte[] body, List<Identity> who) {
     /** The same as ZooKeeper's default limit on znode data. */
     static final int BODY_BYTES_MAX = 1 << 20;
 
     /**
      * Reads the whole body. An oversized body is read to its end too, so that the client receives the error response.
      */
-    static Mono<Change> read(HttpServerRequest request, Query query, Identities who) {
+    static Mono<AdminWrite> read(HttpServerRequest request, AdminRequest query, Identities who) {
         return request.receive()
                 .asByteArray()
                 .collect(() -> new Body(AdminConnections.of(AdminListener.channelOf(request))), Body::add)
-                .map(body -> new Change(request.method(), query, body.whole(), who.known()));
+                .map(body -> new AdminWrite(request.method(), query, body.whole(), who.known()));
     }
 
     private static final class Body {
@@ -48,7 +48,7 @@ record Change(HttpMethod method, Query query, byte[] body, List<Identity> who) {
 
         byte[] whole() {
             if (length > BODY_BYTES_MAX) {
-                throw new Page.BadQuery(
+                throw new AdminEndpoint.AdminRequestException(
                         HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
                         "a value sent to this port must have at most " + BODY_BYTES_MAX + " bytes, not " + length);
             }

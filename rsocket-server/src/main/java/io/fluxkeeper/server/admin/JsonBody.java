@@ -6,10 +6,10 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import java.nio.charset.StandardCharsets;
 
 /** Serializes a value as one line of JSON, with a trailing newline for terminals. */
-final class Json {
+final class JsonBody {
     private static final ObjectWriter WRITER = new ObjectMapper().writer();
 
-    private Json() {}
+    private JsonBody() {}
 
     static byte[] bytes(Object value) {
         try {
