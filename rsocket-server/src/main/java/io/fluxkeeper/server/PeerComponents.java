@@ -7,7 +7,7 @@ import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
 import io.fluxkeeper.server.admin.PrometheusExporter;
 import io.fluxkeeper.server.admin.HealthState;
-import io.fluxkeeper.server.audit.Oversight;
+import io.fluxkeeper.server.audit.RequestObservers;
 import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.config.ServerConfig;
 import io.fluxkeeper.server.loop.ClientPort;
@@ -92,7 +92,7 @@ interface PeerComponents {
             ValueTasks values,
             LongSupplier ensembleId,
             PeerMeters meters,
-            Oversight oversight,
+            RequestObservers oversight,
             Consumer<StartException> misplaced,
             RepairThread.Peer repairs,
             PeerFailure failure) {}

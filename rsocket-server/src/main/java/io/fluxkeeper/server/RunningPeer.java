@@ -11,7 +11,7 @@ import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.server.admin.PrometheusExporter;
 import io.fluxkeeper.server.admin.HealthState;
-import io.fluxkeeper.server.audit.Oversight;
+import io.fluxkeeper.server.audit.RequestObservers;
 import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.config.ServerConfig;
 import io.fluxkeeper.server.loop.Delays;
@@ -65,7 +65,7 @@ final class RunningPeer implements ReplicaListener {
     private final HealthState vitals;
     private final @Nullable ObservationRegistry observations;
     /** Written by the starting thread before the replica runs. */
-    private volatile Oversight oversight = Oversight.NONE;
+    private volatile RequestObservers oversight = RequestObservers.NONE;
     /** Null if the admin port is disabled. */
     private final @Nullable PrometheusExporter metrics;
 
@@ -198,8 +198,8 @@ final class RunningPeer implements ReplicaListener {
             return replicaThread.stop();
         });
 
-        Oversight told =
-                Oversight.of(config.audit(), new Delays(loop.longTurns(), journal.longAppends()), meters, observations);
+        RequestObservers told =
+                RequestObservers.of(config.audit(), new Delays(loop.longTurns(), journal.longAppends()), meters, observations);
         closeLater(crash -> told.stop());
         oversight = told;
         PeerComponents.Host host = new PeerComponents.Host(

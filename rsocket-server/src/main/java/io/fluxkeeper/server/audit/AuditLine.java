@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One line of the audit log.
  *
- * @param protocol empty for an action of the peer itself, as are {@code address} and {@code who}
- * @param who the client's identities, already formatted by {@link AuditTrail}
+ * @param protocol empty for an action of the peer itself, as are {@code address} and {@code identities}
+ * @param identities the client's identities, already formatted by {@link AuditTrail}
  * @param session null if there is none
  * @param path the znode's path or another target of the operation; may be empty
  * @param zxid null if nothing was executed
@@ -21,7 +21,7 @@ record AuditLine(
         long millis,
         String protocol,
         String address,
-        String who,
+        String identities,
         @Nullable SessionId session,
         String operation,
         String path,
@@ -67,7 +67,7 @@ record AuditLine(
             field(out, json, "protocol", protocol);
             field(out, json, "address", address);
             name(out, json, "identities");
-            out.append(who);
+            out.append(identities);
         }
         return json ? out.append('}').toString() : out.toString();
     }

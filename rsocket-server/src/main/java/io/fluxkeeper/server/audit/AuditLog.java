@@ -36,7 +36,7 @@ public final class AuditLog {
 
     private final boolean on;
     private final boolean json;
-    private final LogThread thread = new LogThread(this::tellDropped);
+    private final LogThread thread = new LogThread(this::reportDropped);
 
     private AuditLog(AuditSettings settings) {
         this.on = settings.on();
@@ -71,7 +71,7 @@ public final class AuditLog {
         long backlog = thread.waitingBytes() + reservedBytes.get();
         return backlog < LogThread.BACKLOG_BYTES
                 || (held < SMALL_HOLDING_BYTES && backlog < BACKLOG_BYTES_MAX)
-                || thread.hangs();
+                || thread.isDiskHung();
     }
 
     /** Whether lines come faster than they are written. */
@@ -103,7 +103,7 @@ public final class AuditLog {
         }
     }
 
-    private void tellDropped(long count) {
+    private void reportDropped(long count) {
         LOG.warn("{} lines of the audit log were dropped because the disk did not respond", count);
         LINES.info(AuditLine.ofPeer(null, "audit.drop", count + " lines", null).text(json));
     }

@@ -29,7 +29,7 @@ public final class AuditTrail {
     /** The result of a multi's operations that were not applied because another operation failed. */
     private static final String NOT_APPLIED = "NOT_APPLIED";
 
-    private static final Operation.Handler<Operation, String> NAMES = new Names();
+    private static final Operation.Handler<Operation, String> NAMES = new OperationNames();
 
     private final AuditLog log;
     private final String protocol;
@@ -39,10 +39,10 @@ public final class AuditTrail {
     /** The bytes of this client's reserved and queued lines. Also written by the log thread. */
     private final AtomicLong held = new AtomicLong();
 
-    /** The number of identities in {@link #who}. */
-    private int named = -1;
+    /** The number of identities in {@link #identitiesText}. */
+    private int identityCount = -1;
 
-    private String who = "[]";
+    private String identitiesText = "[]";
     private @Nullable String trace;
 
     AuditTrail(AuditLog log, String protocol, InetSocketAddress address, Supplier<List<Identity>> identities) {
@@ -110,15 +110,15 @@ public final class AuditTrail {
             @Nullable Zxid zxid,
             boolean admitted) {
         // Lines share the text of the identities, so only the first line with a new text is charged for it.
-        long bytes = lineBytes(about) + (refreshWho() ? (long) Character.BYTES * who.length() : 0);
+        long bytes = lineBytes(about) + (refreshIdentities() ? (long) Character.BYTES * identitiesText.length() : 0);
         AuditLine line = new AuditLine(
                 System.currentTimeMillis(),
                 protocol,
                 address,
-                who,
+                identitiesText,
                 session,
                 operation,
-                LogText.cut(about),
+                LogText.truncate(about),
                 result,
                 zxid,
                 trace);
@@ -178,17 +178,17 @@ public final class AuditTrail {
      *
      * @return whether they have changed
      */
-    private boolean refreshWho() {
+    private boolean refreshIdentities() {
         List<Identity> known = identities.get();
-        if (known.size() == named) {
+        if (known.size() == identityCount) {
             return false;
         }
-        named = known.size();
-        who = LogText.identities(known);
+        identityCount = known.size();
+        identitiesText = LogText.identities(known);
         return true;
     }
 
-    private static final class Names implements Operation.Handler<Operation, String> {
+    private static final class OperationNames implements Operation.Handler<Operation, String> {
         @Override
         public String onCreate(Operation on, Operation.Create operation) {
             return Routes.ZNODE_CREATE.name();

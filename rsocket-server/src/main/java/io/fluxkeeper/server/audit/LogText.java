@@ -15,11 +15,11 @@ final class LogText {
     private LogText() {}
 
     /** Truncates the text before it is queued, to bound the memory of a line. */
-    static String cut(String text) {
-        return cut(text, CHARACTERS_MAX);
+    static String truncate(String text) {
+        return truncate(text, CHARACTERS_MAX);
     }
 
-    private static String cut(String text, int charactersMax) {
+    private static String truncate(String text, int charactersMax) {
         return text.length() <= charactersMax ? text : text.substring(0, charactersMax) + "...";
     }
 
@@ -38,7 +38,7 @@ final class LogText {
         for (Identity identity : known) {
             Identity shown = identity.withoutSecret();
             text.append(text.length() == 1 ? "" : ",");
-            quote(cut(shown.scheme() + ":" + shown.id(), isDigest(shown) ? digestCharacters : CHARACTERS_MAX), text);
+            quote(truncate(shown.scheme() + ":" + shown.id(), isDigest(shown) ? digestCharacters : CHARACTERS_MAX), text);
         }
         return text.append(']').toString();
     }

@@ -35,15 +35,15 @@ public final class LogThread implements PlainThread.Work {
     private static final int LINES_PER_TURN = 10_000;
     private static final long IDLE = Long.MIN_VALUE;
 
-    private record Line(Runnable write, long bytes) {}
+    private record QueuedLine(Runnable write, long bytes) {}
 
     /** The minimum interval between reports of dropped lines. */
-    private static final long TELLING_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long REPORT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** How long a stopping peer waits for queued lines to be written. */
     private static final Duration FLUSH_MAX = Duration.ofSeconds(3);
 
-    private final ConcurrentLinkedQueue<Line> lines = new ConcurrentLinkedQueue<>();
+    private final ConcurrentLinkedQueue<QueuedLine> lines = new ConcurrentLinkedQueue<>();
     private final AtomicLong waitingBytes = new AtomicLong();
     private final long hangsAfterNanos;
     private final AtomicLong dropped = new AtomicLong();
@@ -54,9 +54,9 @@ public final class LogThread implements PlainThread.Work {
     private volatile long lineStartNanos = IDLE;
 
     /** This field and the next are confined to the log thread. */
-    private long told;
+    private long reportedDrops;
 
-    private long toldAtNanos = System.nanoTime() - TELLING_NANOS;
+    private long reportedAtNanos = System.nanoTime() - REPORT_INTERVAL_NANOS;
 
     /** @param whenDropped called on the log thread with the number of lines dropped since the last call */
     LogThread(LongConsumer whenDropped) {
@@ -91,12 +91,12 @@ public final class LogThread implements PlainThread.Work {
      */
     boolean write(Runnable line, long bytes, boolean admitted) {
         long after = waitingBytes.addAndGet(bytes);
-        boolean drop = after > BACKLOG_BYTES && (hangs() || (!admitted && after > BACKLOG_BYTES_MAX));
+        boolean drop = after > BACKLOG_BYTES && (isDiskHung() || (!admitted && after > BACKLOG_BYTES_MAX));
         if (drop) {
             waitingBytes.addAndGet(-bytes);
             dropped.incrementAndGet();
         } else {
-            lines.add(new Line(line, bytes));
+            lines.add(new QueuedLine(line, bytes));
         }
         if (!started.get() && started.compareAndSet(false, true)) { // started lazily: many peers never write a line
             thread.start();
@@ -109,7 +109,7 @@ public final class LogThread implements PlainThread.Work {
         return waitingBytes.get();
     }
 
-    boolean hangs() {
+    boolean isDiskHung() {
         long start = lineStartNanos;
         return start != IDLE && System.nanoTime() - start > hangsAfterNanos;
     }
@@ -123,7 +123,7 @@ public final class LogThread implements PlainThread.Work {
     @Override
     public long turn() {
         for (int left = LINES_PER_TURN; left > 0; left--) {
-            Line line = lines.poll();
+            QueuedLine line = lines.poll();
             if (line == null) {
                 break;
             }
@@ -132,7 +132,7 @@ public final class LogThread implements PlainThread.Work {
             lineStartNanos = IDLE;
             waitingBytes.addAndGet(-line.bytes);
         }
-        long rest = tellDropped(false);
+        long rest = reportDropped(false);
         return lines.isEmpty() ? rest : 0;
     }
 
@@ -145,17 +145,17 @@ public final class LogThread implements PlainThread.Work {
     }
 
     /** @return the nanoseconds that the thread may park */
-    private long tellDropped(boolean last) {
-        long count = dropped.get() - told;
+    private long reportDropped(boolean last) {
+        long count = dropped.get() - reportedDrops;
         if (count == 0) {
             return PlainThread.UNTIL_WOKEN;
         }
-        long since = System.nanoTime() - toldAtNanos;
-        if (since < TELLING_NANOS && !last) {
-            return TELLING_NANOS - since;
+        long since = System.nanoTime() - reportedAtNanos;
+        if (since < REPORT_INTERVAL_NANOS && !last) {
+            return REPORT_INTERVAL_NANOS - since;
         }
-        told += count;
-        toldAtNanos = System.nanoTime();
+        reportedDrops += count;
+        reportedAtNanos = System.nanoTime();
         whenDropped.accept(count);
         return PlainThread.UNTIL_WOKEN;
     }
@@ -165,7 +165,7 @@ public final class LogThread implements PlainThread.Work {
         for (int left = lines.size(); left > 0; left -= LINES_PER_TURN) {
             long unused = turn();
         }
-        tellDropped(true);
+        reportDropped(true);
     }
 
     /** Stops the thread after it has written the queued lines, or gives up waiting after a timeout. */

@@ -35,7 +35,7 @@ public final class SlowRequests {
     private final AtomicLong count = new AtomicLong();
 
     /** The client that sent a request. */
-    public record Asker(String protocol, InetSocketAddress address, List<Identity> identities) {}
+    public record Requester(String protocol, InetSocketAddress address, List<Identity> identities) {}
 
     /**
      * A description of the request.
@@ -69,20 +69,20 @@ public final class SlowRequests {
     }
 
     /** @param startNanos when the request arrived, by {@link System#nanoTime} */
-    public void log(Asker asker, Request request, long startNanos, long tookNanos) {
+    public void log(Requester requester, Request request, long startNanos, long tookNanos) {
         count.incrementAndGet();
         long more = limit.admit();
         if (more != LogRateLimit.SUPPRESSED) {
-            thread.write(() -> LOG.warn("{}", line(asker, request, startNanos, tookNanos, more)));
+            thread.write(() -> LOG.warn("{}", line(requester, request, startNanos, tookNanos, more)));
         }
     }
 
-    private String line(Asker asker, Request request, long start, long took, long more) {
+    private String line(Requester requester, Request request, long start, long took, long more) {
         long mailbox = delays.turns().within(start, start + took);
         long fsync = request.writes ? Math.min(took - mailbox, delays.appends().within(start, start + took)) : 0;
         StringBuilder out = new StringBuilder("slow request: operation=").append(request.route);
         if (!request.path.isEmpty()) {
-            LogText.quote(LogText.cut(request.path), out.append(" path="));
+            LogText.quote(LogText.truncate(request.path), out.append(" path="));
         }
         out.append(" took=").append(millis(took)).append(" mailbox=").append(millis(mailbox));
         if (request.writes) {
@@ -93,8 +93,8 @@ public final class SlowRequests {
         if (request.traceParent != null) {
             out.append(" trace=").append(TraceParent.traceOf(request.traceParent));
         }
-        out.append(" protocol=").append(asker.protocol).append(" address=").append(LogText.address(asker.address));
-        out.append(" identities=").append(LogText.identities(asker.identities));
+        out.append(" protocol=").append(requester.protocol).append(" address=").append(LogText.address(requester.address));
+        out.append(" identities=").append(LogText.identities(requester.identities));
         return more == 0 ? out.toString() : out + "; " + more + " more since the last of these lines";
     }
 

@@ -7,7 +7,7 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.ResponseSize;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.znode.Users;
-import io.fluxkeeper.server.audit.Oversight;
+import io.fluxkeeper.server.audit.RequestObservers;
 import io.fluxkeeper.server.audit.SlowRequests;
 import io.fluxkeeper.server.front.FrontConnection;
 import io.fluxkeeper.server.front.RequestCost;
@@ -52,7 +52,7 @@ final class RequestDesk {
         this.connection = connection;
         this.listener = connection.listener;
         this.unansweredBytes = listener.unanswered().open(connection.channel, connection::close);
-        Oversight oversight = listener.front().oversight();
+        RequestObservers oversight = listener.front().oversight();
         this.slow = oversight.slow();
         this.observations = oversight.observations() == null ? null : new RequestObservations(oversight.observations());
         this.audit = connection.trail == null ? null : new RequestAudit(connection.trail);
@@ -230,7 +230,7 @@ final class RequestDesk {
     private void logSlow(PendingRequest pending, long took) {
         InetSocketAddress address = (InetSocketAddress) connection.channel.remoteAddress();
         slow.log(
-                new SlowRequests.Asker(client.protocol(), address, connection.identities.known()),
+                new SlowRequests.Requester(client.protocol(), address, connection.identities.known()),
                 new SlowRequests.Request(
                         pending.route.route().name(), pending.path(), pending.isWrite(), pending.traceParent),
                 pending.startNanos,

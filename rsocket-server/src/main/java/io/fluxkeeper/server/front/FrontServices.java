@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.front;
 
-import io.fluxkeeper.server.audit.Oversight;
+import io.fluxkeeper.server.audit.RequestObservers;
 import io.fluxkeeper.server.loop.Mailbox;
 import io.fluxkeeper.server.tls.PortTls;
 
@@ -23,10 +23,10 @@ public record FrontServices(
         PortTls tls,
         AccessSettings access,
         UserProofs users,
-        Oversight oversight) {
+        RequestObservers oversight) {
     /** Creates services without TLS and with the default access settings. */
     public static FrontServices of(Mailbox mailbox, FrontPort port, ClientLimits limits, Operators operators) {
-        return of(mailbox, port, limits, operators, AccessSettings.DEFAULT, PortTls.OFF, Oversight.NONE);
+        return of(mailbox, port, limits, operators, AccessSettings.DEFAULT, PortTls.OFF, RequestObservers.NONE);
     }
 
     public static FrontServices of(
@@ -36,7 +36,7 @@ public record FrontServices(
             Operators operators,
             AccessSettings access,
             PortTls tls,
-            Oversight oversight) {
+            RequestObservers oversight) {
         return new FrontServices(
                 mailbox,
                 port,

@@ -523,7 +523,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         SlowRequests slow = services.front().oversight().slow();
         if (slow.isSlow(took)) {
             slow.log(
-                    new SlowRequests.Asker(protocol(), (InetSocketAddress) channel.remoteAddress(), identities.known()),
+                    new SlowRequests.Requester(protocol(), (InetSocketAddress) channel.remoteAddress(), identities.known()),
                     new SlowRequests.Request(
                             RequestTimers.name(route),
                             asked.subject(),

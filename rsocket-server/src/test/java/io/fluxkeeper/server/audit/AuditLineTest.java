@@ -21,7 +21,7 @@ class AuditLineTest {
                 "[\"ip:10.0.0.7\"]",
                 new SessionId(Zxid.of(1, 2).value()),
                 "znode.set",
-                LogText.cut(path),
+                LogText.truncate(path),
                 "OK",
                 Zxid.of(3, 4),
                 null);

@@ -29,7 +29,7 @@ class SlowRequestsLimitTest {
     private void log(int times) {
         for (int i = 0; i < times; i++) {
             slow.log(
-                    new SlowRequests.Asker("fluxkeeper", new InetSocketAddress("127.0.0.1", 5), List.of()),
+                    new SlowRequests.Requester("fluxkeeper", new InetSocketAddress("127.0.0.1", 5), List.of()),
                     new SlowRequests.Request("znode.get", "/a", false, null),
                     0,
                     6);

@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param observations the registry of the embedding application, or null
  */
-public record Oversight(
+public record RequestObservers(
         AuditLog audit, SlowRequests slow, @Nullable ObservationRegistry observations) {
     /** No observers. */
-    public static final Oversight NONE = new Oversight(AuditLog.OFF, SlowRequests.OFF, null);
+    public static final RequestObservers NONE = new RequestObservers(AuditLog.OFF, SlowRequests.OFF, null);
 
     /** Creates the observers. The caller must stop them. */
-    public static Oversight of(
+    public static RequestObservers of(
             AuditSettings settings, Delays delays, PeerMeters meters, @Nullable ObservationRegistry observations) {
         AuditLog audit = AuditLog.of(settings, meters);
-        return new Oversight(
+        return new RequestObservers(
                 audit, SlowRequests.of(settings.slowAfter(), audit.thread(), delays, meters), observations);
     }
 
