@@ -34,11 +34,11 @@ public final class AllowedOrigins {
     private static final Pattern PORT = Pattern.compile(":\\d+$");
 
     /** The limit on rejected origins that are logged, once each. A page could invent any number of them. */
-    private static final int TOLD_MAX = 16;
+    private static final int LOGGED_MAX = 16;
 
     private final Set<String> allowed;
     /** Shared by event loops. */
-    private final Set<String> told = ConcurrentHashMap.newKeySet();
+    private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
     /**
      * @param allowed origins in the form that browsers send; {@code *} alone allows every page, and {@code *} as the
@@ -51,14 +51,14 @@ public final class AllowedOrigins {
     boolean isForeign(HttpServerRequest request) {
         HttpHeaders headers = request.requestHeaders();
         return headers.getAll(HttpHeaderNames.ORIGIN).stream()
-                .anyMatch(origin -> !isAllowed(origin) && !isOfAProgram(origin, headers));
+                .anyMatch(origin -> !isAllowed(origin) && !isFromNonBrowser(origin, headers));
     }
 
-    private static boolean isOfAProgram(String origin, HttpHeaders headers) {
+    private static boolean isFromNonBrowser(String origin, HttpHeaders headers) {
         String host = headers.get(HttpHeaderNames.HOST, "");
-        boolean isWhereItConnects =
+        boolean matchesHost =
                 origin.equalsIgnoreCase("http://" + host) || origin.equalsIgnoreCase("https://" + host);
-        return isWhereItConnects && !headers.get(HttpHeaderNames.USER_AGENT, "").startsWith(BROWSER);
+        return matchesHost && !headers.get(HttpHeaderNames.USER_AGENT, "").startsWith(BROWSER);
     }
 
     private boolean isAllowed(String origin) {
@@ -73,14 +73,14 @@ public final class AllowedOrigins {
      */
     Publisher<Void> refuse(HttpServerRequest request, HttpServerResponse response) {
         String origin = request.requestHeaders().get(HttpHeaderNames.ORIGIN);
-        String how =
+        String advice =
                 "start the peer with --websocket-origins=" + origin + " (or the key webSocketOrigins) to let it in";
-        if (told.size() < TOLD_MAX && told.add(origin)) {
-            LOG.warn("refused a WebSocket connection from a web page at {}: {}", origin, how);
+        if (logged.size() < LOGGED_MAX && logged.add(origin)) {
+            LOG.warn("refused a WebSocket connection from a web page at {}: {}", origin, advice);
         }
         return response.status(HttpResponseStatus.FORBIDDEN)
                 .header(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE)
                 .header(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.TEXT_PLAIN)
-                .sendString(Mono.just("Pages of " + origin + " may not use this service: " + how + ".\n"));
+                .sendString(Mono.just("Pages of " + origin + " may not use this service: " + advice + ".\n"));
     }
 }

@@ -23,25 +23,25 @@ import reactor.core.publisher.Mono;
 
 /**
  * A client's connection after its SETUP. Requests and watches arrive either on separate RSocket streams or multiplexed
- * on a {@link PipelineResponder}. In both cases they go to the {@link RequestDesk} and the {@link StreamDesk}. Confined
+ * on a {@link PipelineResponder}. In both cases they go to the {@link ClientRequestProcessor} and the {@link WatchStreamProcessor}. Confined
  * to the connection's event loop.
  */
 final class ClientConnection implements RSocket, FrontConnection {
     private final ConnectionServices connection;
-    private final RequestReader reader;
-    private final RequestDesk requests;
-    private final StreamDesk streams;
+    private final RSocketRequestReader reader;
+    private final ClientRequestProcessor requests;
+    private final WatchStreamProcessor streams;
     private final boolean compositeMetadata;
 
     ClientConnection(ConnectionServices connection, boolean compositeMetadata) {
         this.connection = connection;
         this.compositeMetadata = compositeMetadata;
-        this.reader = new RequestReader(
+        this.reader = new RSocketRequestReader(
                 connection.codec,
                 compositeMetadata,
                 connection.listener.limits().requestBytesMax());
-        this.requests = new RequestDesk(connection, this);
-        this.streams = new StreamDesk(connection);
+        this.requests = new ClientRequestProcessor(connection, this);
+        this.streams = new WatchStreamProcessor(connection);
     }
 
     @Override
@@ -85,10 +85,10 @@ final class ClientConnection implements RSocket, FrontConnection {
         SingleReply reply = new SingleReply(connection);
         String trace = compositeMetadata ? TraceMetadata.of(payload) : null;
         try {
-            RouteTable.Entry route = reader.route(payload);
-            requests.ask(reader, route, FrameGate.requestBytes(payload), payload.sliceData(), start, trace, reply, 0);
-        } catch (MalformedRequestException wrong) {
-            reply.answered(0, connection.listener.refuse(null, wrong, start));
+            RouteTable.RouteEntry route = reader.route(payload);
+            requests.handle(reader, route, FrameGate.requestBytes(payload), payload.sliceData(), start, trace, reply, 0);
+        } catch (MalformedRequestException malformed) {
+            reply.answered(0, connection.listener.refuse(null, malformed, start));
         } finally {
             payload.release();
         }
@@ -107,15 +107,15 @@ final class ClientConnection implements RSocket, FrontConnection {
     @Override
     public Flux<Payload> requestStream(Payload payload) {
         long start = System.nanoTime();
-        RouteTable.@Nullable Entry route = null;
+        RouteTable.@Nullable RouteEntry route = null;
         try {
             route = reader.route(payload);
             route.requireStream("request-stream");
             // FrameGate has already checked the size.
-            return new OwnStreamResponder(
+            return new DedicatedStreamResponder(
                     connection, streams, route, reader.readStream(route, 0, payload.sliceData()), start);
-        } catch (MalformedRequestException wrong) {
-            return Flux.error(Refusal.of(connection.listener.refuse(route, wrong, start)));
+        } catch (MalformedRequestException malformed) {
+            return Flux.error(RequestRejectedException.of(connection.listener.refuse(route, malformed, start)));
         } finally {
             payload.release();
         }
@@ -128,10 +128,10 @@ final class ClientConnection implements RSocket, FrontConnection {
 
     void congested(boolean congested) {
         if (!connection.isClosing()) {
-            connection.tellAtOnce(new ReplicaInput.ConnectionCongested(connection.number, congested));
+            connection.sendUrgent(new ReplicaInput.ConnectionCongested(connection.number, congested));
         }
         if (!congested) { // the end of congestion is always reported on the event loop
-            requests.tellTaken();
+            requests.returnResponseCredit();
         }
     }
 
@@ -149,7 +149,7 @@ final class ClientConnection implements RSocket, FrontConnection {
      *
      * @param why the error, or null on success
      */
-    void proved(ServerReply.@Nullable Refused why) {
+    void auditSetupAuthentication(ServerReply.@Nullable Refused why) {
         AuditTrail trail = connection.trail;
         if (trail != null) {
             trail.done(

@@ -50,7 +50,7 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
         this.channel = channel;
         this.services = services;
         this.deadline = channel.eventLoop()
-                .schedule(this::giveUp, services.limits().setupTimeout().toNanos(), TimeUnit.NANOSECONDS);
+                .schedule(this::onTimeout, services.limits().setupTimeout().toNanos(), TimeUnit.NANOSECONDS);
         channel.closeFuture().addListener(closed -> closed());
     }
 
@@ -80,9 +80,9 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
         netty.addHandlerLast("fluxkeeper.unsent", unsent);
         services.front().unread().monitor(channel, unsent::unsent);
         FrameGate gate = new FrameGate(transport, unsent, services.limits(), services.metrics());
-        LiveConnection living =
+        LiveConnection monitored =
                 LiveConnection.accepted(gate, channel, services.limits()::keepAlive, new LiveConnection.Listener() {});
-        return RSocketServer.create((setup, requester) -> accept(setup, living.requested(), gate, unsent))
+        return RSocketServer.create((setup, requester) -> accept(setup, monitored.requested(), gate, unsent))
                 .payloadDecoder(PayloadDecoder.ZERO_COPY)
                 // FrameGate already limits requests to far less and rejects fragments. RSocket requires this limit to
                 // fit a whole frame, and responses may use the largest frame size.
@@ -90,25 +90,25 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
                 // Longer than our own deadline, which logs the reason and also covers the WebSocket handshake.
                 .maxTimeToFirstFrame(services.limits().setupTimeout().plusSeconds(1))
                 .asConnectionAcceptor()
-                .apply(living);
+                .apply(monitored);
     }
 
     private Mono<RSocket> accept(
             ConnectionSetupPayload setup, KeepAlive keepAlive, FrameGate gate, UnsentBytes unsent) {
         endHandshake();
         ApiCodec.Format format = ApiCodec.Format.ofMimeType(setup.dataMimeType());
-        String wrong = whatIsWrongWith(setup, keepAlive, format);
-        if (wrong == null) {
-            wrong = ticket.enter(Admission.RSOCKET_CONNECTION_BYTES);
+        String problem = validate(setup, keepAlive, format);
+        if (problem == null) {
+            problem = ticket.enter(Admission.RSOCKET_CONNECTION_BYTES);
         }
-        if (wrong == null && channel.pipeline().get(SslHandler.class) != null) {
-            wrong = ticket.chargeTls();
+        if (problem == null && channel.pipeline().get(SslHandler.class) != null) {
+            problem = ticket.chargeTls();
         }
-        if (wrong != null || format == null) {
+        if (problem != null || format == null) {
             ticket.leave();
             services.metrics().rejectedSetup();
-            LOG.debug("SETUP of {} refused: {}", channel.remoteAddress(), wrong);
-            return Mono.error(new RejectedSetupException(String.valueOf(wrong)));
+            LOG.debug("SETUP of {} refused: {}", channel.remoteAddress(), problem);
+            return Mono.error(new RejectedSetupException(String.valueOf(problem)));
         }
         boolean composite = COMPOSITE.equalsIgnoreCase(setup.metadataMimeType());
         ClientConnection accepted = new ClientConnection(
@@ -118,14 +118,14 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
         if (!channel.isActive()) { // closed() has already run, before the connection was registered
             closed();
         }
-        byte[] proof = composite ? SetupProof.in(setup) : null;
-        return proof == null ? Mono.just(accepted) : proved(accepted, proof);
+        byte[] credential = composite ? SetupCredential.parse(setup) : null;
+        return credential == null ? Mono.just(accepted) : authenticate(accepted, credential);
     }
 
     /** RSocket resumes reading when this completes, so requests that follow the SETUP run as the authenticated user. */
-    private Mono<RSocket> proved(ClientConnection client, byte[] proof) {
-        return Mono.create(accepted -> services.front().users().judge(client, proof, why -> {
-            client.proved(why);
+    private Mono<RSocket> authenticate(ClientConnection client, byte[] credential) {
+        return Mono.create(accepted -> services.front().users().judge(client, credential, why -> {
+            client.auditSetupAuthentication(why);
             if (why == null) {
                 accepted.success(client);
             } else {
@@ -135,7 +135,7 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
         }));
     }
 
-    private @Nullable String whatIsWrongWith(
+    private @Nullable String validate(
             ConnectionSetupPayload setup, KeepAlive keepAlive, ApiCodec.@Nullable Format format) {
         if (PortTls.isMissing(channel)) {
             return "this port requires TLS: connect with --tls, or with --ca and the CA certificate file";
@@ -160,7 +160,7 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
         return '"' + head.replaceAll("[^\\x20-\\x7e]", "?") + '"';
     }
 
-    private void giveUp() {
+    private void onTimeout() {
         if (handshaking) {
             LOG.debug("{} sent no SETUP in time", channel.remoteAddress());
             closeBeforeSetup(channel, services);

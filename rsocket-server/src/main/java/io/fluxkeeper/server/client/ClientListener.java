@@ -57,7 +57,7 @@ public final class ClientListener {
     /** @param watchBudget shared with the replica, which charges the watches of ZooKeeper's port */
     public ClientListener(FrontServices front, WatchBudget watchBudget, PeerMeters meters, LoopResources loops) {
         this.services = new ClientServices(
-                front, watchBudget, new LoopEncoders(), new ClientMetrics(meters, front, watchBudget));
+                front, watchBudget, new LoopEncoders(), new ClientPortMetrics(meters, front, watchBudget));
         this.loops = loops;
     }
 
@@ -96,7 +96,7 @@ public final class ClientListener {
     }
 
     private Mono<DisposableServer> tcpServer(InetSocketAddress address) {
-        return bounded(TcpServer.create())
+        return withBufferLimits(TcpServer.create())
                 .bindAddress(() -> address)
                 .runOn(loops)
                 .doOnChannelInit((observer, channel, remote) -> begin(channel))
@@ -115,12 +115,12 @@ public final class ClientListener {
         WebsocketServerSpec spec = WebsocketServerSpec.builder()
                 .maxFramePayloadLength(FrameGate.FRAME_BYTES_MAX)
                 .build();
-        return bounded(HttpServer.create())
+        return withBufferLimits(HttpServer.create())
                 .bindAddress(() -> address)
                 .runOn(loops)
                 .doOnChannelInit((observer, channel, remote) -> begin(channel))
                 .handle((request, response) -> {
-                    if (!WebSocketUpgrade.isAskedFor(request)) {
+                    if (!WebSocketUpgrade.isRequested(request)) {
                         return WebSocketUpgrade.require(response);
                     }
                     return origins.isForeign(request)
@@ -144,7 +144,7 @@ public final class ClientListener {
         return serve(transport, connection, 0);
     }
 
-    private static <T extends ServerTransport<T, ?>> T bounded(T server) {
+    private static <T extends ServerTransport<T, ?>> T withBufferLimits(T server) {
         T sliced = server.childOption(TimeSlicedReads.OPTION, new TimeSlicedReads());
         return LoopResources.hasNativeSupport() && Epoll.isAvailable()
                 ? sliced.childOption(EpollChannelOption.TCP_NOTSENT_LOWAT, NOT_SENT_BYTES_MAX)

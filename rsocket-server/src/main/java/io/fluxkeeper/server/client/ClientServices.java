@@ -11,7 +11,7 @@ import io.fluxkeeper.server.front.UnfinishedBytes;
 import org.jspecify.annotations.Nullable;
 
 /** The services that the connections of a listener share. */
-record ClientServices(FrontServices front, WatchBudget watchBudget, LoopEncoders encoders, ClientMetrics metrics) {
+record ClientServices(FrontServices front, WatchBudget watchBudget, LoopEncoders encoders, ClientPortMetrics metrics) {
     FrontPort port() {
         return front.port();
     }
@@ -34,8 +34,8 @@ record ClientServices(FrontServices front, WatchBudget watchBudget, LoopEncoders
      * @param route null if the request names no valid route
      * @return the error for the client
      */
-    ServerReply.Refused refuse(RouteTable.@Nullable Entry route, MalformedRequestException wrong, long startNanos) {
-        metrics.request(route == null ? -1 : route.index(), wrong.code(), System.nanoTime() - startNanos);
-        return Refusal.because(wrong.code(), wrong.getMessage());
+    ServerReply.Refused refuse(RouteTable.@Nullable RouteEntry route, MalformedRequestException malformed, long startNanos) {
+        metrics.request(route == null ? -1 : route.index(), malformed.code(), System.nanoTime() - startNanos);
+        return RequestRejectedException.reply(malformed.code(), malformed.getMessage());
     }
 }

@@ -77,7 +77,7 @@ final class ConnectionServices {
         this.unsent = unsent;
         this.outbox = listener.port().outboxOf(channel.eventLoop());
         this.sentItems = new SentItemsReporter(
-                channel, unsent, outbox, bytes -> tellAtOnce(new ReplicaInput.ItemsSent(number, bytes)));
+                channel, unsent, outbox, bytes -> sendUrgent(new ReplicaInput.ItemsSent(number, bytes)));
         unsent.reportTo(sentItems);
         this.lane = new ReplicaLane(channel.eventLoop(), listener.front().mailbox(), () -> {});
         this.encoder = listener.encoders().of(channel.eventLoop());
@@ -89,14 +89,14 @@ final class ConnectionServices {
      * Returns an error, and schedules the connection's close, if the client does not meet {@code access.required}.
      * Otherwise returns null.
      */
-    ServerReply.@Nullable Refused whyTurnedAway() {
+    ServerReply.@Nullable Refused checkRequiredAuthentication() {
         if (listener.front().access().letsIn(identities.known())) {
             return null;
         }
         String why = "clients must authenticate with one of these schemes (access.required): "
                 + new TreeSet<>(listener.front().access().required());
         channel.eventLoop().execute(() -> close(why));
-        return Refusal.because(ErrorCode.NO_AUTH, why);
+        return RequestRejectedException.reply(ErrorCode.NO_AUTH, why);
     }
 
     /** @return false if the replica has no room for it, or the connection is closing */
@@ -108,7 +108,7 @@ final class ConnectionServices {
      * Sends an input through the internal lane, because it must arrive even when the clients' lane is full and may
      * safely overtake requests. Thread-safe.
      */
-    void tellAtOnce(ReplicaInput input) {
+    void sendUrgent(ReplicaInput input) {
         listener.front().mailbox().internal(input);
     }
 
@@ -128,9 +128,9 @@ final class ConnectionServices {
         flushPipeline = flush; // FrameGate admits one pipeline at a time
     }
 
-    void pipelineOver() {
+    void pipelineClosed() {
         flushPipeline = () -> {};
-        gate.channelOver();
+        gate.channelClosed();
     }
 
     /** Flushes the pipeline's buffered responses, so that they precede the next message sent outside the pipeline. */

@@ -42,8 +42,8 @@ final class FrameGate extends ForwardingConnection {
 
     private final UnsentBytes unsent;
     private final ClientLimits limits;
-    private final ClientMetrics metrics;
-    private boolean setUp;
+    private final ClientPortMetrics metrics;
+    private boolean firstFrameSeen;
 
     /**
      * The stream id of the request-channel that RSocket has opened, or 0. This field and the next two are confined to
@@ -55,9 +55,9 @@ final class FrameGate extends ForwardingConnection {
     private int admittedChannel;
 
     /** Whether the client has ended its side of the request-channel. */
-    private boolean requestsOver;
+    private boolean requestsEnded;
 
-    FrameGate(DuplexConnection source, UnsentBytes unsent, ClientLimits limits, ClientMetrics metrics) {
+    FrameGate(DuplexConnection source, UnsentBytes unsent, ClientLimits limits, ClientPortMetrics metrics) {
         super(source);
         this.unsent = unsent;
         this.limits = limits;
@@ -86,8 +86,8 @@ final class FrameGate extends ForwardingConnection {
         if (type == null) {
             return close("unknown frame type " + (typeAndFlags >>> FLAG_BITS));
         }
-        if (!setUp) {
-            setUp = true; // RSocket itself rejects a first frame that is not a SETUP
+        if (!firstFrameSeen) {
+            firstFrameSeen = true; // RSocket itself rejects a first frame that is not a SETUP
             return fits(size, HEADER_BYTES, limits.requestBytesMax(), "SETUP");
         }
         int streamId = frame.getInt(frame.readerIndex());
@@ -117,7 +117,7 @@ final class FrameGate extends ForwardingConnection {
                 return fits(size, HEADER_BYTES + ERROR_CODE_BYTES, limits.requestBytesMax(), "ERROR")
                         && admitsError(streamId);
             case PAYLOAD: // outside the open channel, this is the rest of a rejected fragmented request
-                return isChannel(streamId) && !requestsOver && admitsPayload(frame, typeAndFlags);
+                return isChannel(streamId) && !requestsEnded && admitsPayload(frame, typeAndFlags);
             case EXT:
                 return false; // extension frames may be ignored
             default:
@@ -131,8 +131,8 @@ final class FrameGate extends ForwardingConnection {
         if (size > bytesMax) {
             return refuse(streamId, ErrorCode.TOO_LARGE, tooLarge(bytesMax, size));
         }
-        String wrong = whatIsWrongWith(frame, flags, before);
-        return wrong == null || refuse(streamId, ErrorCode.MALFORMED, "the request " + wrong);
+        String problem = validate(frame, flags, before);
+        return problem == null || refuse(streamId, ErrorCode.MALFORMED, "the request " + problem);
     }
 
     /** Rejects a non-positive initial demand, for which RSocket would silently ignore the request. */
@@ -158,7 +158,7 @@ final class FrameGate extends ForwardingConnection {
             return refuse(streamId, ErrorCode.LIMIT_REACHED, "this connection already has a request-channel");
         }
         admittedChannel = streamId;
-        requestsOver = (flags & FrameHeaderCodec.FLAGS_C) != 0;
+        requestsEnded = (flags & FrameHeaderCodec.FLAGS_C) != 0;
         return true;
     }
 
@@ -167,19 +167,19 @@ final class FrameGate extends ForwardingConnection {
      * the connection instead.
      */
     private boolean admitsPayload(ByteBuf frame, int flags) {
-        String wrong = (flags & (FrameHeaderCodec.FLAGS_N | FrameHeaderCodec.FLAGS_C)) == 0
+        String problem = (flags & (FrameHeaderCodec.FLAGS_N | FrameHeaderCodec.FLAGS_C)) == 0
                 ? "must have the NEXT or the COMPLETE flag"
-                : whatIsWrongWith(frame, flags, HEADER_BYTES);
-        requestsOver = (flags & FrameHeaderCodec.FLAGS_C) != 0;
-        return wrong == null
+                : validate(frame, flags, HEADER_BYTES);
+        requestsEnded = (flags & FrameHeaderCodec.FLAGS_C) != 0;
+        return problem == null
                 ? fits(frame.readableBytes(), HEADER_BYTES, channelBytesMax(), "PAYLOAD")
-                : close("a PAYLOAD frame " + wrong);
+                : close("a PAYLOAD frame " + problem);
     }
 
     /** Drops an ERROR that arrives after the end of the requests, because RSocket would log it. */
     private boolean admitsError(int streamId) {
-        boolean admitted = !(isChannel(streamId) && requestsOver);
-        requestsOver |= isChannel(streamId);
+        boolean admitted = !(isChannel(streamId) && requestsEnded);
+        requestsEnded |= isChannel(streamId);
         return admitted;
     }
 
@@ -197,11 +197,11 @@ final class FrameGate extends ForwardingConnection {
     }
 
     /** Called when the channel has ended, so that the client may open another. */
-    void channelOver() {
+    void channelClosed() {
         channel = 0;
     }
 
-    private static @Nullable String whatIsWrongWith(ByteBuf frame, int flags, int before) {
+    private static @Nullable String validate(ByteBuf frame, int flags, int before) {
         int size = frame.readableBytes();
         if ((flags & FrameHeaderCodec.FLAGS_F) != 0) {
             return "is fragmented: send it without fragmentation";
@@ -232,7 +232,7 @@ final class FrameGate extends ForwardingConnection {
 
     private boolean refuse(int streamId, ErrorCode code, String message) {
         metrics.request(-1, code, 0);
-        sendFrame(streamId, ErrorFrameCodec.encode(alloc(), streamId, Refusal.of(Refusal.because(code, message))));
+        sendFrame(streamId, ErrorFrameCodec.encode(alloc(), streamId, RequestRejectedException.of(RequestRejectedException.reply(code, message))));
         return false;
     }
 

@@ -26,7 +26,7 @@ final class MessageDecoder extends WebSocket13FrameDecoder {
     private final List<Object> decoded = new ArrayList<>(1);
 
     /** The received part of a fragmented message, or null. */
-    private @Nullable ByteBuf begun;
+    private @Nullable ByteBuf partial;
 
     MessageDecoder(UnfinishedBytes.OfConnection unfinished) {
         super(true, true, FrameGate.FRAME_BYTES_MAX);
@@ -37,9 +37,9 @@ final class MessageDecoder extends WebSocket13FrameDecoder {
     public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
         super.channelRead(context, message);
         if (unfinished.isOver()) {
-            dropBegun();
+            dropPartial();
         }
-        unfinished.holds(internalBuffer().capacity() + (begun == null ? 0L : begun.capacity()));
+        unfinished.holds(internalBuffer().capacity() + (partial == null ? 0L : partial.capacity()));
     }
 
     @Override
@@ -50,9 +50,9 @@ final class MessageDecoder extends WebSocket13FrameDecoder {
         }
         super.decode(context, in, decoded);
         if (!decoded.isEmpty()) {
-            WebSocketFrame whole = whole(context, (WebSocketFrame) decoded.remove(0));
+            WebSocketFrame whole = assemble(context, (WebSocketFrame) decoded.remove(0));
             if (whole instanceof PingWebSocketFrame ping) {
-                answer(context, ping);
+                sendPong(context, ping);
             } else if (whole != null) {
                 out.add(whole);
             }
@@ -63,7 +63,7 @@ final class MessageDecoder extends WebSocket13FrameDecoder {
      * Reactor Netty would queue a pong for every ping, outside all accounting. A client that does not read gets none
      * (RFC 6455, 5.5.3 allows skipping pings whose predecessors are not answered yet).
      */
-    private static void answer(ChannelHandlerContext context, PingWebSocketFrame ping) {
+    private static void sendPong(ChannelHandlerContext context, PingWebSocketFrame ping) {
         if (context.channel().isWritable()) {
             ChannelFuture unused = context.writeAndFlush(new PongWebSocketFrame(ping.content()));
         } else {
@@ -72,17 +72,17 @@ final class MessageDecoder extends WebSocket13FrameDecoder {
     }
 
     /** @return the complete frame or message, or null if more fragments are expected */
-    private @Nullable WebSocketFrame whole(ChannelHandlerContext context, WebSocketFrame frame) {
+    private @Nullable WebSocketFrame assemble(ChannelHandlerContext context, WebSocketFrame frame) {
         boolean inOne = frame.isFinalFragment() && !(frame instanceof ContinuationWebSocketFrame);
         if (!inOne && !append(context, frame)) {
             return null;
         }
-        ByteBuf message = begun;
+        ByteBuf message = partial;
         if (inOne && message != null) {
             return frame; // a control frame, which may arrive between the fragments of a message
         }
         unfinished.finished();
-        begun = null;
+        partial = null;
         return message == null ? frame : new BinaryWebSocketFrame(message);
     }
 
@@ -90,8 +90,8 @@ final class MessageDecoder extends WebSocket13FrameDecoder {
     private boolean append(ChannelHandlerContext context, WebSocketFrame frame) {
         try {
             ByteBuf content = frame.content();
-            ByteBuf message = begun == null ? context.alloc().buffer(content.readableBytes()) : begun;
-            begun = message;
+            ByteBuf message = partial == null ? context.alloc().buffer(content.readableBytes()) : partial;
+            partial = message;
             if (message.readableBytes() + content.readableBytes() > FrameGate.FRAME_BYTES_MAX) {
                 unfinished.close("a message must have at most " + FrameGate.FRAME_BYTES_MAX + " bytes");
                 return false;
@@ -103,17 +103,17 @@ final class MessageDecoder extends WebSocket13FrameDecoder {
         }
     }
 
-    private void dropBegun() {
-        if (begun != null) {
-            begun.release();
-            begun = null;
+    private void dropPartial() {
+        if (partial != null) {
+            partial.release();
+            partial = null;
         }
     }
 
     @Override
     protected void handlerRemoved0(ChannelHandlerContext context) throws Exception {
         super.handlerRemoved0(context);
-        dropBegun();
+        dropPartial();
         unfinished.holds(0);
     }
 }

@@ -21,7 +21,7 @@ final class MessageEncoder {
     private static final int BYTES_TYPICAL = 256;
 
     /** Larger items are not cached: they are mostly data, which encoding only copies. */
-    static final int KEPT_BYTES_MAX = 16 << 10;
+    static final int CACHED_BYTES_MAX = 16 << 10;
 
     private @Nullable WatchItem last;
     private @Nullable ApiCodec lastCodec;
@@ -47,7 +47,7 @@ final class MessageEncoder {
             return ByteBufPayload.create(allocator.ioBuffer(lastBytes.length).writeBytes(lastBytes));
         }
         ByteBuf data = bytes(item, codec, allocator);
-        keep(item, codec, data, data.readerIndex());
+        cache(item, codec, data, data.readerIndex());
         return ByteBufPayload.create(data);
     }
 
@@ -62,12 +62,12 @@ final class MessageEncoder {
         }
         int start = out.writerIndex();
         encodeTo(out, item, codec);
-        keep(item, codec, out, start);
+        cache(item, codec, out, start);
     }
 
-    private void keep(WatchItem item, ApiCodec codec, ByteBuf data, int from) {
+    private void cache(WatchItem item, ApiCodec codec, ByteBuf data, int from) {
         int length = data.writerIndex() - from;
-        if (length <= KEPT_BYTES_MAX) {
+        if (length <= CACHED_BYTES_MAX) {
             last = item;
             lastCodec = codec;
             lastBytes = new byte[length];

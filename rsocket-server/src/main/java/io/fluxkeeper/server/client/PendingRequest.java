@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * the event loop. Confined to the connection's event loop, except for {@link #deliver}.
  */
 final class PendingRequest implements ReplyHandle, Runnable {
-    final RouteTable.Entry route;
+    final RouteTable.RouteEntry route;
 
     /** Null if {@link #invalid} is set. */
     final @Nullable ClientRequest request;
@@ -32,9 +32,9 @@ final class PendingRequest implements ReplyHandle, Runnable {
     /** Null if the request is not traced. */
     final @Nullable String traceParent;
 
-    private final RequestDesk desk;
+    private final ClientRequestProcessor processor;
     private final @Nullable Invalid invalid;
-    private final Asker asker;
+    private final ResponseSink sink;
     private final int number;
 
     /** Written by the replica thread before it hands this object to the event loop. */
@@ -44,55 +44,55 @@ final class PendingRequest implements ReplyHandle, Runnable {
     record Invalid(WriteStamp stamp, ErrorCode code, String message) {}
 
     /** The destination of responses. */
-    interface Asker {
+    interface ResponseSink {
         /** Whether responses are no longer wanted. */
-        boolean isGone();
+        boolean isCancelled();
 
         /** @param number the request number that was supplied with the request */
         void answered(int number, ServerReply answer);
     }
 
     PendingRequest(
-            RequestDesk desk,
-            RouteTable.Entry route,
+            ClientRequestProcessor processor,
+            RouteTable.RouteEntry route,
             ClientRequest request,
             int bytes,
             long startNanos,
             @Nullable String traceParent,
-            Asker asker,
+            ResponseSink sink,
             int number) {
-        this(desk, route, request, null, bytes, startNanos, traceParent, asker, number);
+        this(processor, route, request, null, bytes, startNanos, traceParent, sink, number);
     }
 
     PendingRequest(
-            RequestDesk desk,
-            RouteTable.Entry route,
+            ClientRequestProcessor processor,
+            RouteTable.RouteEntry route,
             Invalid invalid,
             int bytes,
             long startNanos,
             @Nullable String traceParent,
-            Asker asker,
+            ResponseSink sink,
             int number) {
-        this(desk, route, null, invalid, bytes, startNanos, traceParent, asker, number);
+        this(processor, route, null, invalid, bytes, startNanos, traceParent, sink, number);
     }
 
     private PendingRequest(
-            RequestDesk desk,
-            RouteTable.Entry route,
+            ClientRequestProcessor processor,
+            RouteTable.RouteEntry route,
             @Nullable ClientRequest request,
             @Nullable Invalid invalid,
             int bytes,
             long startNanos,
             @Nullable String traceParent,
-            Asker asker,
+            ResponseSink sink,
             int number) {
-        this.desk = desk;
+        this.processor = processor;
         this.route = route;
         this.request = request;
         this.invalid = invalid;
         this.bytes = bytes;
         this.startNanos = startNanos;
-        this.asker = asker;
+        this.sink = sink;
         this.number = number;
         this.traceParent = traceParent;
     }
@@ -128,7 +128,7 @@ final class PendingRequest implements ReplyHandle, Runnable {
 
     /** Builds the replica's input for this request. */
     ReplicaInput input(byte[] freshPassword) {
-        ConnectionServices connection = desk.connection;
+        ConnectionServices connection = processor.connection;
         ClientRequest asked = request;
         if (asked != null) {
             return new ReplicaInput.Requested(
@@ -141,7 +141,7 @@ final class PendingRequest implements ReplyHandle, Runnable {
     @Override
     public void deliver(ServerReply answer, Zxid applied) {
         reply = answer instanceof ServerReply.Status status ? withConnections(status) : answer;
-        desk.connection.outbox.gather(this);
+        processor.connection.outbox.gather(this);
     }
 
     /** Fills in the connection count, which the replica does not know. */
@@ -155,7 +155,7 @@ final class PendingRequest implements ReplyHandle, Runnable {
                 status.serving(),
                 status.lastLogged(),
                 status.sessions(),
-                desk.connection.listener.port().connections(),
+                processor.connection.listener.port().connections(),
                 status.watches(),
                 status.znodes(),
                 status.version(),
@@ -169,29 +169,29 @@ final class PendingRequest implements ReplyHandle, Runnable {
         if (answer == null) {
             return;
         }
-        answer = PeerAnswers.complete(answer, request, desk.connection.listener);
+        answer = HostReplyEnricher.complete(answer, request, processor.connection.listener);
         reply = null; // ignore a duplicate run
-        desk.answered(this, answer);
-        if (asker.isGone() || desk.connection.isClosing()) { // skip encoding a response that will not be read
-            desk.unwanted(answer);
+        processor.answered(this, answer);
+        if (sink.isCancelled() || processor.connection.isClosing()) { // skip encoding a response that will not be read
+            processor.discard(answer);
         } else {
             answer(answer);
         }
-        desk.sent(answer);
+        processor.sent(answer);
     }
 
     private void answer(ServerReply answer) {
         try {
-            asker.answered(number, answer);
+            sink.answered(number, answer);
         } catch (RuntimeException | LinkageError defect) {
-            desk.connection.cannotSend(defect);
+            processor.connection.cannotSend(defect);
         }
     }
 
     /** Rejects an accepted request that will not reach the replica after all. Runs on the event loop. */
     void refused(ServerReply.Refused refused) {
-        desk.over(this, refused);
-        if (!asker.isGone()) {
+        processor.recordOutcome(this, refused);
+        if (!sink.isCancelled()) {
             answer(refused);
         }
     }

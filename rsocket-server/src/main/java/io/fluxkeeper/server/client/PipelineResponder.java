@@ -23,44 +23,44 @@ import reactor.core.publisher.Flux;
  * together. {@link FrameGate} ensures that the client's demand is unlimited, so responses are bounded by the limit on
  * pending requests. Confined to the connection's event loop.
  */
-final class PipelineResponder extends Flux<Payload> implements Subscription, PendingRequest.Asker {
+final class PipelineResponder extends Flux<Payload> implements Subscription, PendingRequest.ResponseSink {
     /** The initial size of the response buffer. */
     private static final int BYTES_TYPICAL = 4 << 10;
 
     private static final int ENTRY_BYTES_MIN = PipelineFormat.NUMBER_BYTES + 1;
 
     private final ConnectionServices connection;
-    private final RequestReader connectionForm;
-    private final RequestDesk requests;
+    private final RSocketRequestReader connectionReader;
+    private final ClientRequestProcessor requests;
     private final Publisher<Payload> payloads;
     private final SharedStreamsResponder streams;
     private final boolean compositeMetadata;
     private @Nullable CoreSubscriber<? super Payload> subscriber;
 
     /** Responses that have not been sent yet. */
-    private @Nullable ByteBuf gathered;
+    private @Nullable ByteBuf buffered;
 
     private int unanswered;
 
     /** Null until the first payload has selected the encoding. */
-    private @Nullable RequestReader form;
+    private @Nullable RSocketRequestReader pipelineReader;
 
     /** Whether a payload is being read. A flush follows at its end, so none needs to be scheduled. */
     private boolean reading;
 
     private boolean complete;
-    private boolean over;
+    private boolean closed;
 
     /** @param reader reads the connection's own encoding, which streams always use */
     PipelineResponder(
             ConnectionServices connection,
-            RequestReader reader,
-            RequestDesk requests,
-            StreamDesk streams,
+            RSocketRequestReader reader,
+            ClientRequestProcessor requests,
+            WatchStreamProcessor streams,
             Publisher<Payload> payloads,
             boolean compositeMetadata) {
         this.connection = connection;
-        this.connectionForm = reader;
+        this.connectionReader = reader;
         this.requests = requests;
         this.payloads = payloads;
         this.compositeMetadata = compositeMetadata;
@@ -87,9 +87,9 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
             long start = System.nanoTime();
             reading = true;
             try {
-                take(payload, start);
-            } catch (MalformedRequestException wrong) {
-                fail(connection.listener.refuse(null, wrong, start));
+                readPayload(payload, start);
+            } catch (MalformedRequestException malformed) {
+                fail(connection.listener.refuse(null, malformed, start));
             } finally {
                 reading = false;
                 payload.release();
@@ -113,32 +113,32 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
         }
     }
 
-    private void take(Payload payload, long startNanos) throws MalformedRequestException {
-        RequestReader reader = form == null ? connectionForm.ofPipeline(payload) : form;
-        form = reader;
+    private void readPayload(Payload payload, long startNanos) throws MalformedRequestException {
+        RSocketRequestReader reader = pipelineReader == null ? connectionReader.ofPipeline(payload) : pipelineReader;
+        pipelineReader = reader;
         ByteBuf entries = payload.sliceData();
-        requireWhole(entries);
+        validateFraming(entries);
         ByteBuf traces = compositeMetadata ? TraceMetadata.ofPipeline(payload) : null;
         while (entries.isReadable()) {
             int length = entries.readUnsignedMedium();
             int number = entries.readInt();
             ByteBuf entry = entries.readSlice(length - PipelineFormat.NUMBER_BYTES);
-            if (SharedStreamsResponder.concerns(entry)) {
-                streams.take(number, entry, length, startNanos);
+            if (SharedStreamsResponder.isStreamEntry(entry)) {
+                streams.handle(number, entry, length, startNanos);
             } else {
-                streams.tell(); // subscribe first, so that a watch sees the writes that follow it
+                streams.submitOpened(); // subscribe first, so that a watch sees the writes that follow it
                 String trace = traces == null ? null : TraceMetadata.next(traces, number);
-                ask(reader, number, entry, length, startNanos, trace);
+                submit(reader, number, entry, length, startNanos, trace);
             }
         }
-        streams.tell();
+        streams.submitOpened();
     }
 
     /**
      * Validates the framing of a whole payload before its first request is executed, so that a malformed payload has no
      * effect.
      */
-    private static void requireWhole(ByteBuf entries) throws MalformedRequestException {
+    private static void validateFraming(ByteBuf entries) throws MalformedRequestException {
         int size = entries.readableBytes();
         if (size > PipelineFormat.PAYLOAD_BYTES_MAX) {
             throw new MalformedRequestException(
@@ -158,24 +158,24 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
         }
     }
 
-    private void ask(
-            RequestReader reader, int number, ByteBuf request, int size, long startNanos, @Nullable String trace) {
+    private void submit(
+            RSocketRequestReader reader, int number, ByteBuf request, int size, long startNanos, @Nullable String trace) {
         unanswered++;
         try {
-            requests.ask(reader, RouteTable.readTag(request), size, request, startNanos, trace, this, number);
-        } catch (MalformedRequestException wrong) {
-            answered(number, connection.listener.refuse(null, wrong, startNanos));
+            requests.handle(reader, RouteTable.readTag(request), size, request, startNanos, trace, this, number);
+        } catch (MalformedRequestException malformed) {
+            answered(number, connection.listener.refuse(null, malformed, startNanos));
         }
     }
 
     @Override
-    public boolean isGone() {
-        return over;
+    public boolean isCancelled() {
+        return closed;
     }
 
     @Override
     public void answered(int number, ServerReply answer) {
-        if (over) {
+        if (closed) {
             return;
         }
         unanswered--;
@@ -184,7 +184,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
 
     /** Appends an item of a stream. */
     void item(int number, WatchItem item) {
-        if (!over) {
+        if (!closed) {
             append(number, item);
         }
     }
@@ -195,13 +195,13 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
      * @param why the error, or null if the client cancelled the stream
      */
     void ended(int number, ServerReply.@Nullable Refused why) {
-        if (!over) {
+        if (!closed) {
             append(number, why);
         }
     }
 
     private void append(int number, @Nullable Object message) {
-        ByteBuf out = gathered == null ? begin() : gathered;
+        ByteBuf out = buffered == null ? begin() : buffered;
         int start = out.writerIndex();
         boolean written = false;
         try {
@@ -221,7 +221,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
 
     private ByteBuf begin() {
         ByteBuf begun = connection.channel.alloc().ioBuffer(BYTES_TYPICAL);
-        gathered = begun;
+        buffered = begun;
         if (!reading) {
             connection.outbox.flushLater(this::flush);
         }
@@ -240,13 +240,13 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
             connection.encoder.encodeSharedTo(out, item, connection.codec);
         } else if (message != null) {
             connection.encoder.encodeTo(
-                    out, message, Objects.requireNonNull(form).codec());
+                    out, message, Objects.requireNonNull(pipelineReader).codec());
         }
     }
 
     /** Sends the last response as a separate payload, because it does not fit after the others. */
     private void cutAt(int start, ByteBuf out) {
-        gathered = null;
+        buffered = null;
         if (start > 0) {
             emit(out.readRetainedSlice(start));
         }
@@ -255,13 +255,13 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
 
     /** Sends the buffered responses. */
     void flush() {
-        ByteBuf out = gathered;
-        gathered = null;
+        ByteBuf out = buffered;
+        buffered = null;
         if (out != null) {
             emit(out);
         }
         CoreSubscriber<? super Payload> actual = subscriber;
-        if (complete && unanswered == 0 && !over && actual != null) {
+        if (complete && unanswered == 0 && !closed && actual != null) {
             end();
             actual.onComplete();
         }
@@ -279,20 +279,20 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
     /** An invalid payload ends the channel, because there is no way to tell which requests it contained. */
     private void fail(ServerReply.Refused why) {
         CoreSubscriber<? super Payload> actual = subscriber;
-        if (!over && actual != null) {
+        if (!closed && actual != null) {
             end();
-            actual.onError(Refusal.of(why));
+            actual.onError(RequestRejectedException.of(why));
         }
     }
 
     private void end() {
-        over = true;
+        closed = true;
         streams.cancelAll();
-        if (gathered != null) {
-            gathered.release();
-            gathered = null;
+        if (buffered != null) {
+            buffered.release();
+            buffered = null;
         }
-        connection.pipelineOver();
+        connection.pipelineClosed();
     }
 
     @Override
@@ -304,7 +304,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
     @Override
     public void cancel() {
         connection.onLoop(() -> {
-            if (!over) {
+            if (!closed) {
                 end();
             }
         });

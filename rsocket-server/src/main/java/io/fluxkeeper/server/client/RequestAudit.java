@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Writes the outcomes of one connection's requests to the audit log. Confined to the connection's event loop. */
 final class RequestAudit {
     private static final ServerReply.Refused UNKNOWN =
-            Refusal.because(ErrorCode.OUTCOME_UNKNOWN, "the connection ended before the answer");
+            RequestRejectedException.reply(ErrorCode.OUTCOME_UNKNOWN, "the connection ended before the answer");
 
     private final AuditTrail trail;
 
@@ -36,8 +36,8 @@ final class RequestAudit {
      * Returns an error if the audit backlog is too large for a request on this route, or else null. Such rejections are
      * counted instead of being logged one by one.
      */
-    ServerReply.@Nullable Refused throttle(RouteTable.Entry route) {
-        if (!concerns(route.route())) {
+    ServerReply.@Nullable Refused throttle(RouteTable.RouteEntry route) {
+        if (!isAudited(route.route())) {
             return null;
         }
         if (trail.hasRoom()) {
@@ -45,7 +45,7 @@ final class RequestAudit {
             return null;
         }
         throttled++;
-        return Refusal.because(ErrorCode.TOO_BUSY, "the audit log of this peer has a backlog; try again later");
+        return RequestRejectedException.reply(ErrorCode.TOO_BUSY, "the audit log of this peer has a backlog; try again later");
     }
 
     private void reportThrottled() {
@@ -57,8 +57,8 @@ final class RequestAudit {
     }
 
     /** Called when the request has been submitted to the replica. */
-    void passed(PendingRequest pending) {
-        if (concerns(pending.route.route())) {
+    void submitted(PendingRequest pending) {
+        if (isAudited(pending.route.route())) {
             long bytes = AuditTrail.lineBytes("");
             for (Operation operation : operationsOf(pending.request)) {
                 bytes += AuditTrail.lineBytes(operation.target());
@@ -92,8 +92,8 @@ final class RequestAudit {
     }
 
     /** Audits a request that could not be decoded. */
-    void unread(RouteTable.Entry route, ServerReply.Refused why) {
-        if (concerns(route.route())) {
+    void malformed(RouteTable.RouteEntry route, ServerReply.Refused why) {
+        if (isAudited(route.route())) {
             trail.inTrace(null);
             trail.done(route.route().name(), "", null, why);
         }
@@ -108,7 +108,7 @@ final class RequestAudit {
                 .forEach(pending -> answered(pending, UNKNOWN));
     }
 
-    private static boolean concerns(Routes.Route<?, ?> route) {
+    private static boolean isAudited(Routes.Route<?, ?> route) {
         return ClientRequest.WriteRequest.class.isAssignableFrom(route.request())
                 || route.equals(Routes.SESSION_OPEN)
                 || route.equals(Routes.AUTHENTICATE)
@@ -128,11 +128,11 @@ final class RequestAudit {
             trail.done(open.session() == null ? Routes.SESSION_OPEN.name() : AuditTrail.ATTACH, "", session, answer);
         } else if (request instanceof ClientRequest.ChangeSettings change) {
             trail.done(Routes.SETTINGS_CHANGE.name(), change.changes().toString(), null, answer);
-        } else if (request instanceof ClientRequest.HandOver wish) {
-            String to = wish.to() == null ? "" : wish.to().toString();
+        } else if (request instanceof ClientRequest.HandOver handOver) {
+            String to = handOver.to() == null ? "" : handOver.to().toString();
             trail.done(Routes.ENSEMBLE_HAND_OVER.name(), to, null, answer);
-        } else if (request instanceof ClientRequest.Authenticate proof) {
-            trail.done(Routes.AUTHENTICATE.name(), proof.scheme(), null, answer);
+        } else if (request instanceof ClientRequest.Authenticate authenticate) {
+            trail.done(Routes.AUTHENTICATE.name(), authenticate.scheme(), null, answer);
         }
     }
 

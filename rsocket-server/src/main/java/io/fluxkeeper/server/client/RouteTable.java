@@ -18,17 +18,17 @@ import org.jspecify.annotations.Nullable;
 /** Finds the route named by a request's metadata. Reads bytes in place, and creates no objects for known routes. */
 final class RouteTable {
     /** A route, the bytes of its name, and its index in {@link Routes#ALL}. */
-    record Entry(Routes.Route<?, ?> route, byte[] name, int index) {
+    record RouteEntry(Routes.Route<?, ?> route, byte[] name, int index) {
         void requireResponse() throws MalformedRequestException {
             if (route.stream()) {
                 throw malformed(route + " is a request-stream, not a request-response");
             }
         }
 
-        /** @param way the term for a stream to use in the error message */
-        void requireStream(String way) throws MalformedRequestException {
+        /** @param streamTerm the term for a stream to use in the error message */
+        void requireStream(String streamTerm) throws MalformedRequestException {
             if (!route.stream()) {
-                throw malformed(route + " is a request-response, not a " + way);
+                throw malformed(route + " is a request-response, not a " + streamTerm);
             }
         }
     }
@@ -47,12 +47,12 @@ final class RouteTable {
     private static final int QUOTED_BYTES_MAX = 30;
 
     /** Routes indexed by the length of their name. */
-    private static final Entry[][] BY_LENGTH = byLength();
+    private static final RouteEntry[][] BY_LENGTH = byLength();
 
     private RouteTable() {}
 
     /** @param composite whether the metadata is composite, as opposed to plain routing metadata */
-    static Entry find(ByteBuf metadata, boolean composite) throws MalformedRequestException {
+    static RouteEntry find(ByteBuf metadata, boolean composite) throws MalformedRequestException {
         return readTag(composite ? routingIn(metadata) : metadata);
     }
 
@@ -104,11 +104,11 @@ final class RouteTable {
      * Consumes one tag: a length byte, followed by the route. Routing metadata is a list of tags, of which only the
      * first is used.
      */
-    static Entry readTag(ByteBuf tags) throws MalformedRequestException {
+    static RouteEntry readTag(ByteBuf tags) throws MalformedRequestException {
         int length = tagLength(tags);
         int at = tags.readerIndex() + 1;
         tags.skipBytes(1 + length);
-        Entry found = lookUp(tags, at, length);
+        RouteEntry found = lookUp(tags, at, length);
         if (found != null) {
             return found;
         }
@@ -131,11 +131,11 @@ final class RouteTable {
         return length;
     }
 
-    private static @Nullable Entry lookUp(ByteBuf metadata, int at, int length) {
+    private static @Nullable RouteEntry lookUp(ByteBuf metadata, int at, int length) {
         if (length >= BY_LENGTH.length) {
             return null;
         }
-        for (Entry entry : BY_LENGTH[length]) {
+        for (RouteEntry entry : BY_LENGTH[length]) {
             if (equal(metadata, at, length, entry.name)) {
                 return entry;
             }
@@ -184,21 +184,21 @@ final class RouteTable {
         return new MalformedRequestException(ErrorCode.MALFORMED, message);
     }
 
-    private static Entry[][] byLength() {
+    private static RouteEntry[][] byLength() {
         int longest = Routes.ALL.stream()
                 .mapToInt(route -> route.name().length())
                 .max()
                 .orElse(0);
-        Entry[][] byLength = new Entry[longest + 1][];
+        RouteEntry[][] byLength = new RouteEntry[longest + 1][];
         for (int length = 0; length <= longest; length++) {
-            List<Entry> entries = new ArrayList<>();
+            List<RouteEntry> entries = new ArrayList<>();
             for (int i = 0; i < Routes.ALL.size(); i++) {
                 Routes.Route<?, ?> route = Routes.ALL.get(i);
                 if (route.name().length() == length) {
-                    entries.add(new Entry(route, route.name().getBytes(US_ASCII), i));
+                    entries.add(new RouteEntry(route, route.name().getBytes(US_ASCII), i));
                 }
             }
-            byLength[length] = entries.toArray(Entry[]::new);
+            byLength[length] = entries.toArray(RouteEntry[]::new);
         }
         return byLength;
     }

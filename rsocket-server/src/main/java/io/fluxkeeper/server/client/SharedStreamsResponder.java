@@ -25,8 +25,8 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
     private static final int FIRST_LETTERS = PipelineFormat.STREAM.charAt(0) << 8 | PipelineFormat.STREAM.charAt(1);
 
     private final ClientServices listener;
-    private final RequestReader reader;
-    private final StreamDesk desk;
+    private final RSocketRequestReader reader;
+    private final WatchStreamProcessor processor;
     private final PipelineResponder pipeline;
     private final IntObjectMap<WatchStream> streams = new IntObjectHashMap<>();
 
@@ -35,26 +35,26 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
 
     private List<Long> demands = new ArrayList<>();
 
-    SharedStreamsResponder(ClientServices listener, RequestReader reader, StreamDesk desk, PipelineResponder pipeline) {
+    SharedStreamsResponder(ClientServices listener, RSocketRequestReader reader, WatchStreamProcessor processor, PipelineResponder pipeline) {
         this.listener = listener;
         this.reader = reader;
-        this.desk = desk;
+        this.processor = processor;
         this.pipeline = pipeline;
     }
 
     /** Whether the entry, positioned at its tag, is a stream command. */
-    static boolean concerns(ByteBuf entry) {
+    static boolean isStreamEntry(ByteBuf entry) {
         int at = entry.readerIndex() + 1;
         return entry.readableBytes() > 2 && entry.getUnsignedShort(at) == FIRST_LETTERS;
     }
 
     /** Handles a stream command. A malformed one ends the stream with that number. */
-    void take(int number, ByteBuf entry, int size, long startNanos) {
+    void handle(int number, ByteBuf entry, int size, long startNanos) {
         try {
             read(number, entry, size, startNanos);
-        } catch (MalformedRequestException wrong) {
+        } catch (MalformedRequestException malformed) {
             cancel(number);
-            pipeline.ended(number, listener.refuse(null, wrong, startNanos));
+            pipeline.ended(number, listener.refuse(null, malformed, startNanos));
         }
     }
 
@@ -67,7 +67,7 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
                 int items = items(entry);
                 WatchStream stream = streams.get(number);
                 if (stream != null) { // null if the stream has ended in the meantime
-                    tell();
+                    submitOpened();
                     stream.demand(items);
                 }
             }
@@ -100,11 +100,11 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
             throw new MalformedRequestException(
                     ErrorCode.MALFORMED, "the stream " + number + " is already open; each stream must have its own number");
         }
-        RouteTable.Entry route = RouteTable.readTag(entry);
+        RouteTable.RouteEntry route = RouteTable.readTag(entry);
         route.requireStream("stream");
         WatchStream stream =
-                new WatchStream(desk, route, reader.readStream(route, size, entry), startNanos, this, number);
-        ServerReply.Refused refused = desk.takeRoom(stream);
+                new WatchStream(processor, route, reader.readStream(route, size, entry), startNanos, this, number);
+        ServerReply.Refused refused = processor.reserveMemory(stream);
         if (refused != null) {
             pipeline.ended(number, refused);
             return;
@@ -117,16 +117,16 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
     private boolean cancel(int number) {
         WatchStream stream = streams.remove(number);
         if (stream != null) {
-            tell();
+            submitOpened();
             stream.cancel();
         }
         return stream != null;
     }
 
     /** Submits the newly opened streams to the replica. Must be called before any later request is submitted. */
-    void tell() {
+    void submitOpened() {
         if (!opened.isEmpty()) {
-            desk.startAll(opened, demands);
+            processor.startAll(opened, demands);
             opened = new ArrayList<>();
             demands = new ArrayList<>();
         }
@@ -134,7 +134,7 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
 
     /** Cancels all streams when the pipeline ends. */
     void cancelAll() {
-        tell();
+        submitOpened();
         List.copyOf(streams.values()).forEach(WatchStream::cancel);
         streams.clear();
     }

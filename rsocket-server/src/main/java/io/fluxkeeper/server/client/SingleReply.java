@@ -9,14 +9,14 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Operators;
 
 /** Publishes the response to a request-response for RSocket. Confined to the connection's event loop. */
-final class SingleReply extends Mono<Payload> implements Subscription, PendingRequest.Asker {
+final class SingleReply extends Mono<Payload> implements Subscription, PendingRequest.ResponseSink {
     private final ConnectionServices connection;
     private @Nullable CoreSubscriber<? super Payload> subscriber;
 
     /** A rejection that occurred before RSocket subscribed. */
     private @Nullable ServerReply early;
 
-    private boolean over;
+    private boolean done;
 
     SingleReply(ConnectionServices connection) {
         this.connection = connection;
@@ -38,8 +38,8 @@ final class SingleReply extends Mono<Payload> implements Subscription, PendingRe
     }
 
     @Override
-    public boolean isGone() {
-        return over;
+    public boolean isCancelled() {
+        return done;
     }
 
     @Override
@@ -47,11 +47,11 @@ final class SingleReply extends Mono<Payload> implements Subscription, PendingRe
         CoreSubscriber<? super Payload> actual = subscriber;
         if (actual == null) {
             early = answer;
-        } else if (!over) {
-            over = true;
+        } else if (!done) {
+            done = true;
             connection.flush(); // earlier responses must go out first
             if (answer instanceof ServerReply.Refused refused) {
-                actual.onError(Refusal.of(refused));
+                actual.onError(RequestRejectedException.of(refused));
             } else {
                 actual.onNext(connection.encode(answer));
                 actual.onComplete();
@@ -67,6 +67,6 @@ final class SingleReply extends Mono<Payload> implements Subscription, PendingRe
     /** Drops the response. The request is still executed, and counts as pending until the replica replies. */
     @Override
     public void cancel() {
-        over = true;
+        done = true;
     }
 }

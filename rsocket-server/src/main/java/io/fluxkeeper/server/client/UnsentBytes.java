@@ -49,8 +49,8 @@ final class UnsentBytes extends ChannelDuplexHandler {
     /** Whether requests are rejected. Confined to the event loop. */
     private boolean full;
 
-    /** Whether a marker written by {@link #hearOfLeaving} is pending. Confined to the event loop. */
-    private boolean hears;
+    /** Whether a marker written by {@link #watchForDrain} is pending. Confined to the event loop. */
+    private boolean drainWatchPending;
 
     /** The total bytes passed on to Netty. Confined to the event loop. */
     private long written;
@@ -74,21 +74,21 @@ final class UnsentBytes extends ChannelDuplexHandler {
     void queue(int frameBytes) {
         queued.addAndGet(frameBytes + FRAME_OVERHEAD_BYTES);
         if (channel.eventLoop().inEventLoop()) {
-            compare();
+            checkWatermarks();
         }
     }
 
     /** Counts items that are on their way to the event loop. Called on the replica thread. */
     void emitted(long bytes) {
         if (queued.addAndGet(bytes) > limits.streamBytesHigh() && !congested) {
-            mark(true);
+            setCongested(true);
         }
     }
 
     /** Stops counting items that have been encoded, because they now count as frames. Called on the event loop. */
     void encoded(long bytes) {
         queued.addAndGet(-bytes);
-        compare();
+        checkWatermarks();
     }
 
     @Override
@@ -99,8 +99,8 @@ final class UnsentBytes extends ChannelDuplexHandler {
         written += bytes;
         super.write(context, message, promise);
         queued.addAndGet(framingBytes - bytes - FRAME_OVERHEAD_BYTES);
-        compare();
-        hearOfLeaving(context);
+        checkWatermarks();
+        watchForDrain(context);
     }
 
     /**
@@ -108,15 +108,15 @@ final class UnsentBytes extends ChannelDuplexHandler {
      * watermarks but not Netty's, which ignore the overhead. Netty would then not signal that they have been sent, and
      * streams would stay paused until the next write.
      */
-    private void hearOfLeaving(ChannelHandlerContext context) {
-        if (!hears && (congested || full || items != null && items.isWaiting())) {
-            hears = true;
+    private void watchForDrain(ChannelHandlerContext context) {
+        if (!drainWatchPending && (congested || full || items != null && items.isWaiting())) {
+            drainWatchPending = true;
             context.write(Unpooled.EMPTY_BUFFER).addListener(left -> {
-                hears = false;
-                compare();
+                drainWatchPending = false;
+                checkWatermarks();
                 ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
                 if (pending != null && !pending.isEmpty()) { // otherwise any remaining frames have yet to pass write()
-                    hearOfLeaving(context);
+                    watchForDrain(context);
                     context.flush();
                 }
             });
@@ -126,7 +126,7 @@ final class UnsentBytes extends ChannelDuplexHandler {
     /** Netty's watermarks (32 and 64 KiB) are far below ours, so this event signals that a backlog has cleared. */
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
-        compare();
+        checkWatermarks();
         context.fireChannelWritabilityChanged();
     }
 
@@ -156,7 +156,7 @@ final class UnsentBytes extends ChannelDuplexHandler {
         return pending == null ? written : written - pending.totalPendingWriteBytes() + pending.currentProgress();
     }
 
-    private void compare() {
+    private void checkWatermarks() {
         long unsent = unsent();
         if (items != null) {
             items.update(unsent);
@@ -167,7 +167,7 @@ final class UnsentBytes extends ChannelDuplexHandler {
         full = isAbove(unsent, limits.unsentBytesHigh(), full);
         boolean now = isAbove(unsent, limits.streamBytesHigh(), congested);
         if (now != congested) {
-            mark(now);
+            setCongested(now);
         }
     }
 
@@ -176,7 +176,7 @@ final class UnsentBytes extends ChannelDuplexHandler {
         return unsent > (was ? high / 2 : high);
     }
 
-    private synchronized void mark(boolean now) {
+    private synchronized void setCongested(boolean now) {
         if (now != congested) {
             congested = now;
             watermarks.congested(now);

@@ -50,14 +50,14 @@ final class WatchStream implements FrontStream, ReplicaLane.Waiting {
         int itemBytes();
     }
 
-    final RouteTable.Entry route;
+    final RouteTable.RouteEntry route;
     final ClientRequest.StreamRequest request;
     final long startNanos;
 
-    /** Demand that the mailbox had no room for; see {@link StreamDesk#demand}. */
+    /** Demand that the mailbox had no room for; see {@link WatchStreamProcessor#demand}. */
     long heldDemand;
 
-    private final StreamDesk desk;
+    private final WatchStreamProcessor processor;
     private final ConnectionServices connection;
     private final Watcher watcher;
     private final int watcherNumber;
@@ -66,17 +66,17 @@ final class WatchStream implements FrontStream, ReplicaLane.Waiting {
     private final long number;
 
     /** Whether the stream has ended or been cancelled. */
-    private boolean over;
+    private boolean done;
 
     WatchStream(
-            StreamDesk desk,
-            RouteTable.Entry route,
+            WatchStreamProcessor processor,
+            RouteTable.RouteEntry route,
             ClientRequest.StreamRequest request,
             long startNanos,
             Watcher watcher,
             int watcherNumber) {
-        this.desk = desk;
-        this.connection = desk.connection;
+        this.processor = processor;
+        this.connection = processor.connection;
         this.route = route;
         this.request = request;
         this.startNanos = startNanos;
@@ -91,21 +91,21 @@ final class WatchStream implements FrontStream, ReplicaLane.Waiting {
      * @return the error, or null on success
      */
     ServerReply.@Nullable Refused start() {
-        ServerReply.Refused refused = desk.start(this);
-        over = refused != null;
+        ServerReply.Refused refused = processor.start(this);
+        done = refused != null;
         return refused;
     }
 
     void demand(long items) {
-        if (!over) {
-            desk.demand(this, items);
+        if (!done) {
+            processor.demand(this, items);
         }
     }
 
     void cancel() {
-        if (!over) {
-            over = true;
-            desk.cancelled(this);
+        if (!done) {
+            done = true;
+            processor.cancelled(this);
         }
     }
 
@@ -174,9 +174,9 @@ final class WatchStream implements FrontStream, ReplicaLane.Waiting {
     @Override
     public void end(ServerReply.Refused why) {
         connection.outbox.gather(() -> {
-            if (!over) {
-                over = true;
-                desk.ended(this, why);
+            if (!done) {
+                done = true;
+                processor.ended(this, why);
                 watcher.ended(watcherNumber, why);
             }
         });
@@ -187,7 +187,7 @@ final class WatchStream implements FrontStream, ReplicaLane.Waiting {
         int sent = 0;
         try {
             for (WatchItem item : items) {
-                if (over) {
+                if (done) {
                     break; // cancelled while these items were in flight
                 }
                 watcher.next(watcherNumber, item);

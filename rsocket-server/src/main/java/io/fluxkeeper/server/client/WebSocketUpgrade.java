@@ -20,7 +20,7 @@ final class WebSocketUpgrade {
 
     private WebSocketUpgrade() {}
 
-    static boolean isAskedFor(HttpServerRequest request) {
+    static boolean isRequested(HttpServerRequest request) {
         HttpHeaders headers = request.requestHeaders();
         return request.method().equals(HttpMethod.GET)
                 && headers.containsValue(HttpHeaderNames.CONNECTION, HttpHeaderValues.UPGRADE, true)

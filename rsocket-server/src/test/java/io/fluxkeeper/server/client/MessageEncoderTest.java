@@ -32,7 +32,7 @@ class MessageEncoderTest {
     void anotherObjectAnotherFormatAndALargeOneAreEncodedAnew() {
         WatchItem first = changed(1, new byte[10]);
         WatchItem second = changed(2, new byte[10]);
-        WatchItem large = changed(3, new byte[MessageEncoder.KEPT_BYTES_MAX + 1]);
+        WatchItem large = changed(3, new byte[MessageEncoder.CACHED_BYTES_MAX + 1]);
 
         for (WatchItem item : new WatchItem[] {first, second, large, second, large, large, first}) {
             assertThat(shared(item, CBOR)).isEqualTo(CBOR.write(item));

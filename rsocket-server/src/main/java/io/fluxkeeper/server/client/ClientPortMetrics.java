@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The meters of the client API, used by all event loops.
  */
-final class ClientMetrics {
+final class ClientPortMetrics {
     private final PeerMeters meters;
     private final RequestTimers requests;
     private final Counter closedBeforeSetup;
@@ -25,7 +25,7 @@ final class ClientMetrics {
     private final Counter closedForUnfinishedBytes;
     private final Counter watchItems;
 
-    ClientMetrics(PeerMeters meters, FrontServices front, WatchBudget watchBudget) {
+    ClientPortMetrics(PeerMeters meters, FrontServices front, WatchBudget watchBudget) {
         this.meters = meters;
         this.requests = new RequestTimers(meters);
         this.closedBeforeSetup =
@@ -62,7 +62,7 @@ final class ClientMetrics {
      *
      * @return its duration in nanoseconds
      */
-    long answered(RouteTable.Entry route, ServerReply answer, long startNanos) {
+    long answered(RouteTable.RouteEntry route, ServerReply answer, long startNanos) {
         long took = System.nanoTime() - startNanos;
         requests.record(route.index(), RequestTimers.refusal(answer), took);
         return took;

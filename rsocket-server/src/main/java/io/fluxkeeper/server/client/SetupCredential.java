@@ -10,20 +10,20 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** Extracts a client's credential from its SETUP, using RSocket's authentication extension. */
-final class SetupProof {
+final class SetupCredential {
     private static final String AUTHENTICATION = WellKnownMimeType.MESSAGE_RSOCKET_AUTHENTICATION.getString();
 
-    private SetupProof() {}
+    private SetupCredential() {}
 
     /** Returns {@code NAME:PASSWORD} or {@code NAME:TOKEN}, or null if the SETUP has no readable credential. */
-    static byte @Nullable [] in(ConnectionSetupPayload setup) {
+    static byte @Nullable [] parse(ConnectionSetupPayload setup) {
         if (!setup.hasMetadata()) {
             return null;
         }
         try {
             for (CompositeMetadata.Entry entry : new CompositeMetadata(setup.sliceMetadata(), false)) {
                 if (AUTHENTICATION.equals(entry.getMimeType())) {
-                    return proof(entry.getContent().slice());
+                    return decode(entry.getContent().slice());
                 }
             }
         } catch (IllegalArgumentException | IllegalStateException | IndexOutOfBoundsException malformed) {
@@ -32,7 +32,7 @@ final class SetupProof {
         return null;
     }
 
-    private static byte @Nullable [] proof(ByteBuf content) {
+    private static byte @Nullable [] decode(ByteBuf content) {
         if (!AuthMetadataCodec.isWellKnownAuthType(content)) {
             return null;
         }

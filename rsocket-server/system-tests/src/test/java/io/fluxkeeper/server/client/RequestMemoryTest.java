@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
 /** Tests the memory budget for pending requests across all connections. */
-class UnansweredBytesTest {
+class RequestMemoryTest {
     private static final Zxid ZXID = Zxid.of(1, 1);
     private static final int BYTES_MAX = 100_000;
 

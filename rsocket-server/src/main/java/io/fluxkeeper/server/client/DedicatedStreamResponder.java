@@ -11,7 +11,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Operators;
 
 /** Publishes the items of a watch on a dedicated RSocket stream, which also carries the watch's demand. */
-final class OwnStreamResponder extends Flux<Payload> implements Subscription, WatchStream.Watcher {
+final class DedicatedStreamResponder extends Flux<Payload> implements Subscription, WatchStream.Watcher {
     /** The heap that RSocket uses per stream. */
     private static final int STREAM_BYTES = 400;
 
@@ -19,14 +19,14 @@ final class OwnStreamResponder extends Flux<Payload> implements Subscription, Wa
     private final WatchStream watch;
     private @Nullable CoreSubscriber<? super Payload> subscriber;
 
-    OwnStreamResponder(
+    DedicatedStreamResponder(
             ConnectionServices connection,
-            StreamDesk desk,
-            RouteTable.Entry route,
+            WatchStreamProcessor processor,
+            RouteTable.RouteEntry route,
             ClientRequest.StreamRequest request,
             long startNanos) {
         this.connection = connection;
-        this.watch = new WatchStream(desk, route, request, startNanos, this, 0);
+        this.watch = new WatchStream(processor, route, request, startNanos, this, 0);
     }
 
     /**
@@ -43,7 +43,7 @@ final class OwnStreamResponder extends Flux<Payload> implements Subscription, Wa
         ServerReply.Refused refused = watch.start();
         actual.onSubscribe(this);
         if (refused != null) {
-            actual.onError(Refusal.of(refused));
+            actual.onError(RequestRejectedException.of(refused));
         }
     }
 
@@ -73,7 +73,7 @@ final class OwnStreamResponder extends Flux<Payload> implements Subscription, Wa
         CoreSubscriber<? super Payload> actual = subscriber;
         if (actual != null) {
             connection.flush();
-            actual.onError(Refusal.of(why));
+            actual.onError(RequestRejectedException.of(why));
         }
     }
 

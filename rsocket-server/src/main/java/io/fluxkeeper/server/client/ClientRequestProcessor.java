@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
  * Processes a connection's requests, from single streams and from the pipeline. Submits them to the replica within the
  * limits, and tracks them until they are answered. Confined to the connection's event loop.
  */
-final class RequestDesk {
+final class ClientRequestProcessor {
     private static final byte[] NO_PASSWORD = {};
 
     final ConnectionServices connection;
     private final FrontConnection client;
     private final ClientServices listener;
-    private final UnansweredBytes.OfConnection unansweredBytes;
+    private final UnansweredBytes.OfConnection budget;
     private final @Nullable RequestAudit audit;
     private final SlowRequests slow;
     private final @Nullable RequestObservations observations;
@@ -38,20 +38,20 @@ final class RequestDesk {
     private @Nullable PendingRequest freeHeartbeat;
 
     /** The number of requests received. Written only on the event loop, and read by any thread. */
-    private final AtomicLong asked = new AtomicLong();
+    private final AtomicLong received = new AtomicLong();
 
     /** Whether a user authentication is in progress. */
-    private boolean provesUser;
+    private boolean authenticating;
 
     /** The {@link ResponseSize} of the sent responses that have not been reported to the replica yet. */
     private long sentBytes;
 
     /** @param client the connection that this processor belongs to */
-    RequestDesk(ConnectionServices connection, FrontConnection client) {
+    ClientRequestProcessor(ConnectionServices connection, FrontConnection client) {
         this.client = client;
         this.connection = connection;
         this.listener = connection.listener;
-        this.unansweredBytes = listener.unanswered().open(connection.channel, connection::close);
+        this.budget = listener.unanswered().open(connection.channel, connection::close);
         RequestObservers oversight = listener.front().oversight();
         this.slow = oversight.slow();
         this.observations = oversight.observations() == null ? null : new RequestObservations(oversight.observations());
@@ -61,25 +61,25 @@ final class RequestDesk {
     /**
      * Decodes a request and submits it to the replica. Either its response or an error is always delivered.
      *
-     * @param form decodes the request's data
+     * @param reader decodes the request's data
      * @param size the request's total size on the wire
      * @param traceParent null if the request is not traced
      * @param number passed back with the response
      */
-    void ask(
-            RequestReader form,
-            RouteTable.Entry route,
+    void handle(
+            RSocketRequestReader reader,
+            RouteTable.RouteEntry route,
             int size,
             ByteBuf data,
             long startNanos,
             @Nullable String traceParent,
-            PendingRequest.Asker asker,
+            PendingRequest.ResponseSink sink,
             int number) {
-        asked.lazySet(asked.getPlain() + 1);
+        received.lazySet(received.getPlain() + 1);
         ServerReply.Refused throttled = audit == null ? null : audit.throttle(route);
         if (throttled != null) {
             listener.metrics().answered(route, throttled, startNanos);
-            asker.answered(number, throttled);
+            sink.answered(number, throttled);
             return;
         }
         int begin = data.readerIndex();
@@ -87,76 +87,76 @@ final class RequestDesk {
         try {
             route.requireResponse();
             pending = new PendingRequest(
-                    this, route, form.read(route, size, data), size, startNanos, traceParent, asker, number);
-        } catch (MalformedRequestException wrong) {
-            PendingRequest.Invalid numbered = form.numbered(route, data.readerIndex(begin), wrong);
+                    this, route, reader.read(route, size, data), size, startNanos, traceParent, sink, number);
+        } catch (MalformedRequestException malformed) {
+            PendingRequest.Invalid numbered = reader.asInvalidWrite(route, data.readerIndex(begin), malformed);
             if (numbered == null) {
-                ServerReply.Refused unread = listener.refuse(route, wrong, startNanos);
+                ServerReply.Refused unread = listener.refuse(route, malformed, startNanos);
                 if (audit != null) {
-                    audit.unread(route, unread);
+                    audit.malformed(route, unread);
                 }
-                asker.answered(number, unread);
+                sink.answered(number, unread);
                 return;
             }
-            pending = new PendingRequest(this, route, numbered, size, startNanos, traceParent, asker, number);
+            pending = new PendingRequest(this, route, numbered, size, startNanos, traceParent, sink, number);
         }
         if (observations != null) {
             observations.begin(pending);
         }
         ServerReply.Refused refused = submit(pending);
         if (refused != null) {
-            over(pending, refused);
-            asker.answered(number, refused);
+            recordOutcome(pending, refused);
+            sink.answered(number, refused);
         }
     }
 
     /** The number of requests since the connection was opened. */
     long count() {
-        return asked.get();
+        return received.get();
     }
 
     /** @return the error, or null if the replica's response will follow */
     private ServerReply.@Nullable Refused submit(PendingRequest pending) {
         if (unanswered >= listener.limits().requestsMax()) {
-            return Refusal.because(
+            return RequestRejectedException.reply(
                     ErrorCode.TOO_BUSY,
                     "this connection has reached its limit of "
                             + listener.limits().requestsMax() + " unanswered requests");
         }
         if (connection.unsent.isFull() && !(pending.request instanceof ClientRequest.Heartbeat)) {
-            return Refusal.because(ErrorCode.TOO_BUSY, "this connection has too many unread responses");
+            return RequestRejectedException.reply(ErrorCode.TOO_BUSY, "this connection has too many unread responses");
         }
         String noMemory = connection.ticket.chargeIdentities(connection.identities.known());
         if (noMemory != null) {
             connection.channel.eventLoop().execute(() -> connection.close(noMemory));
-            return Refusal.because(ErrorCode.TOO_BUSY, noMemory);
+            return RequestRejectedException.reply(ErrorCode.TOO_BUSY, noMemory);
         }
-        if (pending.request instanceof ClientRequest.Authenticate proof) {
-            if (proof.scheme().equals(Users.SCHEME)) {
-                return proveUser(pending, proof);
+        if (pending.request instanceof ClientRequest.Authenticate authenticate) {
+            if (authenticate.scheme().equals(Users.SCHEME)) {
+                return authenticateUser(pending, authenticate);
             }
-            if (!connection.identities.prove(proof.scheme(), proof.proof())) {
-                return refuseProof(
-                        "authentication failed for the scheme " + proof.scheme()
+            if (!connection.identities.prove(authenticate.scheme(), authenticate.proof())) {
+                return rejectCredential(
+                        "authentication failed for the scheme " + authenticate.scheme()
                                 + "; the schemes are user and digest (NAME:PASSWORD) and super (this peer's operator token)");
             }
         }
-        ServerReply.Refused turnedAway = connection.whyTurnedAway();
-        if (turnedAway != null) {
-            return turnedAway;
+        ServerReply.Refused unauthenticated = connection.checkRequiredAuthentication();
+        if (unauthenticated != null) {
+            return unauthenticated;
         }
-        return pass(pending);
+        return sendToReplica(pending);
     }
 
-    private ServerReply.@Nullable Refused pass(PendingRequest pending) {
+    private ServerReply.@Nullable Refused sendToReplica(PendingRequest pending) {
         boolean free = freeHeartbeat == null && pending.request instanceof ClientRequest.Heartbeat;
         int identityBytes = connection.ticket.identityBytes();
         pending.cost = free
                 ? 0
                 : (long) RequestCost.base(pending.bytes, identityBytes)
                         + RequestCost.decoded(pending.request, identityBytes);
-        if (!unansweredBytes.take(pending.cost, pending.isNumbered())) {
-            return Refusal.because(
+        if (!budget.take(pending.cost, pending.isNumbered())) {
+            return RequestRejectedException.reply(
                     ErrorCode.TOO_BUSY,
                     "this peer has " + listener.unanswered().counted()
                             + " bytes of unanswered requests; try again later");
@@ -164,32 +164,32 @@ final class RequestDesk {
         boolean opens = pending.request instanceof ClientRequest.OpenSession open && open.session() == null;
         byte[] password = opens ? listener.front().passwords().next() : NO_PASSWORD;
         if (!connection.offer(pending.input(password))) {
-            unansweredBytes.giveBack(pending.cost, pending.isNumbered());
-            return Refusal.mailboxFull();
+            budget.giveBack(pending.cost, pending.isNumbered());
+            return RequestRejectedException.mailboxFull();
         }
         if (free) {
             freeHeartbeat = pending;
         }
         unanswered++;
         if (audit != null) {
-            audit.passed(pending);
+            audit.submitted(pending);
         }
         return null;
     }
 
     /** Authenticates asynchronously. Until it completes, other requests run with the client's previous identities. */
-    private ServerReply.@Nullable Refused proveUser(PendingRequest pending, ClientRequest.Authenticate proof) {
-        if (provesUser) {
-            return Refusal.because(
+    private ServerReply.@Nullable Refused authenticateUser(PendingRequest pending, ClientRequest.Authenticate authenticate) {
+        if (authenticating) {
+            return RequestRejectedException.reply(
                     ErrorCode.TOO_BUSY, "another authentication is in progress on this connection; wait for its response");
         }
-        provesUser = true;
+        authenticating = true;
         unanswered++;
-        listener.front().users().judge(client, proof.proof(), why -> {
-            provesUser = false;
+        listener.front().users().judge(client, authenticate.proof(), why -> {
+            authenticating = false;
             unanswered--;
             ServerReply.Refused refused =
-                    why == null ? pass(pending) : why.code() == ErrorCode.NO_AUTH ? refuseProof(why.message()) : why;
+                    why == null ? sendToReplica(pending) : why.code() == ErrorCode.NO_AUTH ? rejectCredential(why.message()) : why;
             if (refused != null) {
                 pending.refused(refused);
             }
@@ -198,9 +198,9 @@ final class RequestDesk {
     }
 
     /** Closes the connection after the error, to slow down the guessing of credentials. */
-    private ServerReply.Refused refuseProof(String why) {
+    private ServerReply.Refused rejectCredential(String why) {
         connection.channel.eventLoop().execute(() -> connection.close(why));
-        return Refusal.because(ErrorCode.NO_AUTH, why);
+        return RequestRejectedException.reply(ErrorCode.NO_AUTH, why);
     }
 
     /** Releases the budget of a request that the replica has answered, whether or not the response is still wanted. */
@@ -209,12 +209,12 @@ final class RequestDesk {
             freeHeartbeat = null;
         }
         unanswered--;
-        unansweredBytes.giveBack(pending.cost, pending.isNumbered());
-        over(pending, answer);
+        budget.giveBack(pending.cost, pending.isNumbered());
+        recordOutcome(pending, answer);
     }
 
     /** Records a finished request in metrics, logs and traces. The caller sends the response. */
-    void over(PendingRequest pending, ServerReply answer) {
+    void recordOutcome(PendingRequest pending, ServerReply answer) {
         long took = listener.metrics().answered(pending.route, answer, pending.startNanos);
         if (slow.isSlow(took)) {
             logSlow(pending, took);
@@ -238,7 +238,7 @@ final class RequestDesk {
     }
 
     /** Discards a response that is no longer wanted, and releases any pin that came with it. */
-    void unwanted(ServerReply answer) {
+    void discard(ServerReply answer) {
         if (answer instanceof ServerReply.ChildNames names && names.pin() != null) {
             ClientRequest unpin = new ClientRequest.Unpin(names.pin());
             connection.lane.tell(new ReplicaInput.Requested(
@@ -254,13 +254,13 @@ final class RequestDesk {
         long bytes = ResponseSize.counted(answer);
         if (bytes > 0) {
             sentBytes += bytes;
-            connection.outbox.flushLater(this::tellTaken); // runs after the pipeline's flush
+            connection.outbox.flushLater(this::returnResponseCredit); // runs after the pipeline's flush
         }
     }
 
-    void tellTaken() {
+    void returnResponseCredit() {
         if (sentBytes > 0 && !connection.unsent.isCongested()) {
-            connection.tellAtOnce(new ReplicaInput.ResponsesSent(connection.number, sentBytes));
+            connection.sendUrgent(new ReplicaInput.ResponsesSent(connection.number, sentBytes));
             sentBytes = 0;
         }
     }
@@ -273,6 +273,6 @@ final class RequestDesk {
         if (observations != null) {
             observations.closed();
         }
-        return unansweredBytes.close();
+        return budget.close();
     }
 }

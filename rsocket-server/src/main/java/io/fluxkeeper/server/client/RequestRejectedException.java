@@ -7,27 +7,27 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.rsocket.exceptions.CustomRSocketException;
 
 /** A rejection that RSocket turns into an ERROR frame. It is never logged, so it has no stack trace. */
-final class Refusal extends CustomRSocketException {
+final class RequestRejectedException extends CustomRSocketException {
     private static final long serialVersionUID = 1L;
 
-    private Refusal(ServerReply.Refused refused) {
+    private RequestRejectedException(ServerReply.Refused refused) {
         super(refused.code().wireCode(), ApiCodec.writeError(refused));
     }
 
-    static Refusal of(ServerReply.Refused refused) {
-        return new Refusal(refused);
+    static RequestRejectedException of(ServerReply.Refused refused) {
+        return new RequestRejectedException(refused);
     }
 
     /**
      * Creates an error for a request that never reached the replica. Its zxid is 0, because the applied zxid is unknown
      * here.
      */
-    static ServerReply.Refused because(ErrorCode code, String message) {
+    static ServerReply.Refused reply(ErrorCode code, String message) {
         return ServerReply.Refused.of(Zxid.ZERO, code, message);
     }
 
     static ServerReply.Refused mailboxFull() {
-        return because(ErrorCode.TOO_BUSY, "the request queue of this peer is full; try again later");
+        return reply(ErrorCode.TOO_BUSY, "the request queue of this peer is full; try again later");
     }
 
     @Override

@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
  * Manages a connection's watch and observe streams, whether dedicated or pipelined. Reserves memory for them, and
  * reports their start, demand and end to the replica. Confined to the connection's event loop.
  */
-final class StreamDesk {
+final class WatchStreamProcessor {
     final ConnectionServices connection;
     private final ClientServices listener;
     private final WatchBudget.Account memory;
 
-    StreamDesk(ConnectionServices connection) {
+    WatchStreamProcessor(ConnectionServices connection) {
         this.connection = connection;
         this.listener = connection.listener;
         this.memory = listener.watchBudget().newAccount();
@@ -29,9 +29,9 @@ final class StreamDesk {
      * @return the error, or null on success
      */
     ServerReply.@Nullable Refused start(WatchStream watch) {
-        ServerReply.Refused refused = takeRoom(watch);
+        ServerReply.Refused refused = reserveMemory(watch);
         if (refused == null && !connection.offer(subscribed(watch))) {
-            refused = Refusal.mailboxFull();
+            refused = RequestRejectedException.mailboxFull();
             ended(watch, refused);
         }
         return refused;
@@ -42,14 +42,14 @@ final class StreamDesk {
      *
      * @return the error, or null on success
      */
-    ServerReply.@Nullable Refused takeRoom(WatchStream watch) {
-        ServerReply.Refused turnedAway = connection.whyTurnedAway();
-        if (turnedAway != null) {
-            listener.metrics().answered(watch.route, turnedAway, watch.startNanos);
-            return turnedAway;
+    ServerReply.@Nullable Refused reserveMemory(WatchStream watch) {
+        ServerReply.Refused unauthenticated = connection.checkRequiredAuthentication();
+        if (unauthenticated != null) {
+            listener.metrics().answered(watch.route, unauthenticated, watch.startNanos);
+            return unauthenticated;
         }
         if (!memory.tryCharge(watch.heapBytes())) {
-            ServerReply.Refused refused = Refusal.because(
+            ServerReply.Refused refused = RequestRejectedException.reply(
                     ErrorCode.LIMIT_REACHED, listener.watchBudget().exhaustedMessage());
             listener.metrics().answered(watch.route, refused, watch.startNanos);
             return refused;
@@ -91,21 +91,21 @@ final class StreamDesk {
     }
 
     void cancelled(WatchStream watch) {
-        if (forget(watch) && !connection.isClosing()) { // closing the connection cancels all of its watches
+        if (unregister(watch) && !connection.isClosing()) { // closing the connection cancels all of its watches
             connection.lane.tell(new ReplicaInput.Cancelled(watch.number()));
         }
     }
 
     void ended(WatchStream watch, ServerReply.Refused why) {
-        forget(watch);
+        unregister(watch);
         listener.metrics().answered(watch.route, why, watch.startNanos);
     }
 
-    private boolean forget(WatchStream watch) {
-        boolean there = listener.port().remove(watch);
-        if (there) {
+    private boolean unregister(WatchStream watch) {
+        boolean registered = listener.port().remove(watch);
+        if (registered) {
             memory.release(watch.heapBytes());
         }
-        return there;
+        return registered;
     }
 }

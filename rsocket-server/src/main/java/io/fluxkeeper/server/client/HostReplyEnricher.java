@@ -14,13 +14,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Completes the replica's responses about this peer with data that only the host has. Runs on event loops. */
-final class PeerAnswers {
+final class HostReplyEnricher {
     /**
      * A page ends once its identities exceed this many characters, because a connection may have a hundred long ones.
      */
     private static final int CHARACTERS_MAX = 1 << 20;
 
-    private PeerAnswers() {}
+    private HostReplyEnricher() {}
 
     /** @param request null if it could not be decoded */
     static ServerReply complete(ServerReply answer, @Nullable ClientRequest request, ClientServices listener) {

@@ -13,7 +13,7 @@ import io.rsocket.Payload;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes requests of one format. Used on event loops. */
-final class RequestReader {
+final class RSocketRequestReader {
     /**
      * Requests up to this size are copied into a scratch array of their event loop. The parser keeps no reference to
      * it.
@@ -34,13 +34,13 @@ final class RequestReader {
     private final boolean compositeMetadata;
     private final int requestBytesMax;
 
-    RequestReader(MessageCodec codec, boolean compositeMetadata, int requestBytesMax) {
+    RSocketRequestReader(MessageCodec codec, boolean compositeMetadata, int requestBytesMax) {
         this.codec = codec;
         this.compositeMetadata = compositeMetadata;
         this.requestBytesMax = requestBytesMax;
     }
 
-    RouteTable.Entry route(Payload payload) throws MalformedRequestException {
+    RouteTable.RouteEntry route(Payload payload) throws MalformedRequestException {
         return RouteTable.find(metadata(payload), compositeMetadata);
     }
 
@@ -49,9 +49,9 @@ final class RequestReader {
     }
 
     /** Returns the reader for a pipeline, whose first payload selects the encoding. */
-    RequestReader ofPipeline(Payload first) throws MalformedRequestException {
+    RSocketRequestReader ofPipeline(Payload first) throws MalformedRequestException {
         return RouteTable.isCompactPipeline(metadata(first), compositeMetadata)
-                ? new RequestReader(CompactCodec.INSTANCE, compositeMetadata, requestBytesMax)
+                ? new RSocketRequestReader(CompactCodec.INSTANCE, compositeMetadata, requestBytesMax)
                 : this;
     }
 
@@ -69,7 +69,7 @@ final class RequestReader {
      * @param size the request's total size on the wire
      * @param data read to its end, unless the request is too large
      */
-    ClientRequest read(RouteTable.Entry route, int size, ByteBuf data) throws MalformedRequestException {
+    ClientRequest read(RouteTable.RouteEntry route, int size, ByteBuf data) throws MalformedRequestException {
         if (size > requestBytesMax) {
             throw new MalformedRequestException(ErrorCode.TOO_LARGE, FrameGate.tooLarge(requestBytesMax, size));
         }
@@ -80,7 +80,7 @@ final class RequestReader {
     }
 
     /** Like {@link #read}, for a route whose response is a stream. */
-    ClientRequest.StreamRequest readStream(RouteTable.Entry route, int size, ByteBuf data)
+    ClientRequest.StreamRequest readStream(RouteTable.RouteEntry route, int size, ByteBuf data)
             throws MalformedRequestException {
         return (ClientRequest.StreamRequest) read(route, size, data);
     }
@@ -89,13 +89,13 @@ final class RequestReader {
      * Extracts the cxid of a malformed write, if it has one. The write must still consume it, or later writes would see
      * a gap.
      */
-    PendingRequest.@Nullable Invalid numbered(RouteTable.Entry route, ByteBuf data, MalformedRequestException wrong) {
+    PendingRequest.@Nullable Invalid asInvalidWrite(RouteTable.RouteEntry route, ByteBuf data, MalformedRequestException malformed) {
         Class<?> type = route.route().request();
         if (!ClientRequest.WriteRequest.class.isAssignableFrom(type)) {
             return null;
         }
         WriteStamp stamp = codec.findStamp(new ByteBufInputStream(data));
-        return stamp == null ? null : new PendingRequest.Invalid(stamp, wrong.code(), shortened(wrong.getMessage()));
+        return stamp == null ? null : new PendingRequest.Invalid(stamp, malformed.code(), shortened(malformed.getMessage()));
     }
 
     /** Truncates a message, because it stays in the session's reply table until it is acknowledged. */
