@@ -19,7 +19,7 @@ public final class ConfigText {
     private static final Set<ConfigKey<?>> LISTS =
             Set.of(ConfigKey.FOUND, ConfigKey.REQUIRED, ConfigKey.WEBSOCKET_ORIGINS, ConfigKey.ZOOKEEPER_WORDS);
 
-    private final Map<String, SaidValue> values = new TreeMap<>();
+    private final Map<String, RawConfigValue> values = new TreeMap<>();
 
     /** @throws ConfigException if the file is unreadable or empty, or has an unknown key */
     public static ConfigText ofFile(Path file) {
@@ -36,9 +36,9 @@ public final class ConfigText {
 
     static ConfigText ofYaml(String yaml, String source, Map<String, String> environment) {
         ConfigText text = new ConfigText();
-        TypedYaml.Node root = TypedYaml.parse(yaml, source);
+        LiteralYaml.Node root = LiteralYaml.parse(yaml, source);
         if (root != null) {
-            text.new FileReader(source, environment).takeLevel("", root);
+            text.new FileReader(source, environment).readSection("", root);
         }
         if (text.values.isEmpty()) {
             // An empty file is almost certainly a mistake, such as a failed mount or an unrendered template.
@@ -50,7 +50,7 @@ public final class ConfigText {
 
     /** Sets a key, replacing any earlier value. */
     public <T> ConfigText set(ConfigKey<T> key, String value) {
-        values.put(key.name(), SaidValue.of(value));
+        values.put(key.name(), RawConfigValue.of(value));
         return this;
     }
 
@@ -68,7 +68,7 @@ public final class ConfigText {
 
     /** Returns the parsed value or the key's default; empty if there is neither. */
     <T> Optional<T> find(ConfigKey<T> key) {
-        SaidValue said = values.get(key.name());
+        RawConfigValue said = values.get(key.name());
         if (said != null) {
             return Optional.of(said.as(key));
         }
@@ -80,11 +80,11 @@ public final class ConfigText {
         return find(key).orElseThrow();
     }
 
-    /** Returns the data directory. See {@link EarlierData} for when it differs from the configured one. */
+    /** Returns the data directory. See {@link LegacyDataDirectory} for when it differs from the configured one. */
     Path dataDirectory() {
         Path said = get(ConfigKey.DATA);
-        SaidValue value = values.get(ConfigKey.DATA.name());
-        return value == null ? said : EarlierData.orElse(said, value.earlier());
+        RawConfigValue value = values.get(ConfigKey.DATA.name());
+        return value == null ? said : LegacyDataDirectory.orElse(said, value.legacyText());
     }
 
     /** Copies the values of a YAML file into this object. */
@@ -97,32 +97,32 @@ public final class ConfigText {
             this.environment = environment;
         }
 
-        private void takeLevel(String prefix, TypedYaml.Node node) {
-            if (node.isNothing()) {
+        private void readSection(String prefix, LiteralYaml.Node node) {
+            if (node.isEmpty()) {
                 return; // an empty section, or all its keys are commented out
             }
-            if (!(node instanceof TypedYaml.Level level)) {
-                throw wrong(node, "keys with values are expected, as in \"id: 1\"");
+            if (!(node instanceof LiteralYaml.MappingNode level)) {
+                throw error(node, "keys with values are expected, as in \"id: 1\"");
             }
-            level.nodes().forEach((name, value) -> take(prefix + name, value));
+            level.nodes().forEach((name, value) -> readKey(prefix + name, value));
         }
 
-        private void take(String name, TypedYaml.Node node) {
+        private void readKey(String name, LiteralYaml.Node node) {
             Optional<ConfigKey<?>> key = KeyNames.find(name);
             if (key.isPresent()) {
                 put(key.get(), node);
-            } else if (KeyNames.isLevel(name)) {
-                takeLevel(name + ".", node);
+            } else if (KeyNames.isSection(name)) {
+                readSection(name + ".", node);
             } else {
-                throw wrong(node, "unknown key \"" + name + "\"; the nearest is \"" + KeyNames.nearest(name) + "\"");
+                throw error(node, "unknown key \"" + name + "\"; the nearest is \"" + KeyNames.nearest(name) + "\"");
             }
         }
 
-        private void put(ConfigKey<?> key, TypedYaml.Node node) {
-            SaidValue value = new SaidValue(
+        private void put(ConfigKey<?> key, LiteralYaml.Node node) {
+            RawConfigValue value = new RawConfigValue(
                     textOf(key, node, true), textOf(key, node, false), source + ": line " + node.line() + ": ");
             if (values.put(key.name(), value) != null) {
-                throw wrong(node, key.name() + " is set twice");
+                throw error(node, key.name() + " is set twice");
             }
         }
 
@@ -132,15 +132,15 @@ public final class ConfigText {
          *
          * @param typed true for the literal text with variables expanded; false for the value as older releases read it
          */
-        private String textOf(ConfigKey<?> key, TypedYaml.Node node, boolean typed) {
+        private String textOf(ConfigKey<?> key, LiteralYaml.Node node, boolean typed) {
             List<String> parts = new ArrayList<>();
-            if (node instanceof TypedYaml.Level members && key.equals(ConfigKey.ENSEMBLE)) {
+            if (node instanceof LiteralYaml.MappingNode members && key.equals(ConfigKey.ENSEMBLE)) {
                 members.nodes().forEach((id, member) -> parts.add(id + "=" + scalar(key, member, typed)));
-            } else if (node instanceof TypedYaml.Items items && key.equals(ConfigKey.ENSEMBLE)) {
+            } else if (node instanceof LiteralYaml.SequenceNode items && key.equals(ConfigKey.ENSEMBLE)) {
                 items.nodes().forEach(item -> parts.add(textOf(key, item, typed)));
-            } else if (node instanceof TypedYaml.Items items && key.equals(ConfigKey.SUPER)) {
+            } else if (node instanceof LiteralYaml.SequenceNode items && key.equals(ConfigKey.SUPER)) {
                 items.nodes().forEach(item -> parts.add(IdentityFormat.quote(scalar(key, item, typed))));
-            } else if (node instanceof TypedYaml.Items items && LISTS.contains(key)) {
+            } else if (node instanceof LiteralYaml.SequenceNode items && LISTS.contains(key)) {
                 items.nodes().forEach(item -> parts.add(scalar(key, item, typed)));
             } else {
                 parts.add(scalar(key, node, typed));
@@ -148,9 +148,9 @@ public final class ConfigText {
             return String.join(",", parts);
         }
 
-        private String scalar(ConfigKey<?> key, TypedYaml.Node node, boolean typed) {
-            if (!(node instanceof TypedYaml.Scalar scalar)) {
-                throw wrong(node, key.name() + ": one value is expected: " + key.allowed());
+        private String scalar(ConfigKey<?> key, LiteralYaml.Node node, boolean typed) {
+            if (!(node instanceof LiteralYaml.Scalar scalar)) {
+                throw error(node, key.name() + ": one value is expected: " + key.allowed());
             }
             if (!typed) {
                 return scalar.asYaml();
@@ -158,14 +158,14 @@ public final class ConfigText {
             try {
                 return Variables.expand(scalar.typed(), environment);
             } catch (IllegalArgumentException unknown) {
-                if (key.equals(ConfigKey.DATA) && EarlierData.isIn(scalar.asYaml())) {
+                if (key.equals(ConfigKey.DATA) && LegacyDataDirectory.isIn(scalar.asYaml())) {
                     return scalar.typed();
                 }
-                throw wrong(node, key.name() + ": " + unknown.getMessage());
+                throw error(node, key.name() + ": " + unknown.getMessage());
             }
         }
 
-        private ConfigException wrong(TypedYaml.Node node, String what) {
+        private ConfigException error(LiteralYaml.Node node, String what) {
             return new ConfigException(source + ": line " + node.line() + ": " + what);
         }
     }

@@ -28,10 +28,10 @@ final class ConfigValues {
     private static final Pattern QUANTITY = Pattern.compile("(\\d{1,18}) ?([A-Za-z]*)");
 
     /** The schemes allowed in {@code access.required}. Any client can satisfy the other schemes. */
-    private static final Set<String> REQUIRABLE = Set.of("user", "sasl", "x509");
+    private static final Set<String> REQUIRABLE_SCHEMES = Set.of("user", "sasl", "x509");
 
     /** The schemes that a connection can authenticate with; an operator with any other scheme could never match. */
-    private static final Set<String> PROVABLE = Set.of("digest", "sasl", "user", "x509");
+    private static final Set<String> OPERATOR_SCHEMES = Set.of("digest", "sasl", "user", "x509");
 
     private static final Pattern ORIGIN =
             Pattern.compile("\\*|null|[a-z][a-z0-9+.-]*://([a-z0-9._-]+|\\[[0-9a-f:.]+])(:(\\d{1,5}|\\*))?");
@@ -161,7 +161,7 @@ final class ConfigValues {
     static Set<Identity> identities(String text) {
         Set<Identity> identities = new LinkedHashSet<>();
         for (Identity identity : IdentityFormat.parseList(text)) {
-            require(PROVABLE.contains(identity.scheme())
+            require(OPERATOR_SCHEMES.contains(identity.scheme())
                     && Acls.validate(List.of(new Acl(Acl.ALL, identity)), List.of()) == null);
             identities.add(identity);
         }
@@ -171,7 +171,7 @@ final class ConfigValues {
     static Set<String> requirable(String text) {
         Set<String> schemes = new LinkedHashSet<>();
         for (String part : text.split(",", -1)) {
-            require(REQUIRABLE.contains(part.strip()));
+            require(REQUIRABLE_SCHEMES.contains(part.strip()));
             schemes.add(part.strip());
         }
         return schemes;

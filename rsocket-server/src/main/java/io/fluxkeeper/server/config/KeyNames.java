@@ -16,7 +16,7 @@ final class KeyNames {
     }
 
     /** Whether the name is a section that contains keys. */
-    static boolean isLevel(String name) {
+    static boolean isSection(String name) {
         String prefix = plain(name) + ".";
         return ConfigKey.all().stream().anyMatch(key -> plain(key.name()).startsWith(prefix));
     }

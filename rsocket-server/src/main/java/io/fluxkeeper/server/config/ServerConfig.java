@@ -94,7 +94,7 @@ public record ServerConfig(
     /**
      * The heap needed, as a multiple of the request size: a request is copied several times, each time contiguously.
      */
-    private static final int HEAP_A_REQUEST = 16;
+    private static final int HEAP_PER_REQUEST_BYTE = 16;
 
     public ServerConfig {
         ensemble = Collections.unmodifiableSortedMap(new TreeMap<>(ensemble));
@@ -131,7 +131,7 @@ public record ServerConfig(
         this(
                 id,
                 ensemble,
-                placeOf(id, ensemble).forPeers(),
+                addressOf(id, ensemble).forPeers(),
                 clients,
                 webSocket,
                 null,
@@ -164,7 +164,7 @@ public record ServerConfig(
     }
 
     /** Returns the peer's address, or a placeholder if its id is not in the ensemble, which the constructor rejects. */
-    private static PeerAddress placeOf(PeerId id, SortedMap<PeerId, PeerAddress> ensemble) {
+    private static PeerAddress addressOf(PeerId id, SortedMap<PeerId, PeerAddress> ensemble) {
         PeerAddress own = ensemble.get(id);
         return own == null ? new PeerAddress(DEFAULT_CLIENTS.host(), 0, 0) : own;
     }
@@ -194,7 +194,7 @@ public record ServerConfig(
         return new ServerConfig(
                 id,
                 ensemble,
-                text.find(ConfigKey.PEER).orElseGet(() -> placeOf(id, ensemble).forPeers()),
+                text.find(ConfigKey.PEER).orElseGet(() -> addressOf(id, ensemble).forPeers()),
                 clients,
                 webSocketPort < 0 ? null : new HostPort(clients.host(), webSocketPort),
                 zooKeeperPort < 0 ? null : new HostPort(clients.host(), zooKeeperPort),
@@ -234,7 +234,7 @@ public record ServerConfig(
 
     private static int requestBytes(ConfigText text, ConfigKey<Integer> key) {
         int bytes = text.get(key);
-        long needed = (long) bytes * HEAP_A_REQUEST;
+        long needed = (long) bytes * HEAP_PER_REQUEST_BYTE;
         if (needed > MemoryBudgets.ofThisJvm().heap()) {
             throw new ConfigException(key.name() + ": requests of " + bytes + " bytes need a heap of more than "
                     + (needed >> 20) + " MiB; use a smaller size, or give every peer a larger heap (-Xmx)");

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Parses YAML while preserving the literal text of scalars. YAML would read {@code off} as false, {@code 010} as 8 and
  * {@code 1.10} as 1.1; here they stay text until a key's parser interprets them.
  */
-final class TypedYaml {
+final class LiteralYaml {
     private static final YAMLFactory YAML = YAMLFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
@@ -30,7 +30,7 @@ final class TypedYaml {
     private final String source;
     private final YAMLParser parser;
 
-    private TypedYaml(String source, YAMLParser parser) {
+    private LiteralYaml(String source, YAMLParser parser) {
         this.source = source;
         this.parser = parser;
     }
@@ -40,7 +40,7 @@ final class TypedYaml {
         int line();
 
         /** Whether the node is empty. Unquoted {@code ~} and {@code null} count as empty. */
-        default boolean isNothing() {
+        default boolean isEmpty() {
             return false;
         }
     }
@@ -48,14 +48,14 @@ final class TypedYaml {
     /** @param asYaml the value as YAML reads it, which differs from the text for some numbers and booleans */
     record Scalar(int line, String typed, String asYaml) implements Node {
         @Override
-        public boolean isNothing() {
+        public boolean isEmpty() {
             return typed.isEmpty();
         }
     }
 
-    record Items(int line, List<Node> nodes) implements Node {}
+    record SequenceNode(int line, List<Node> nodes) implements Node {}
 
-    record Level(int line, Map<String, Node> nodes) implements Node {}
+    record MappingNode(int line, Map<String, Node> nodes) implements Node {}
 
     /** @return null if the file is empty or has only comments */
     static @Nullable Node parse(String yaml, String source) {
@@ -64,7 +64,7 @@ final class TypedYaml {
             if (first == null) {
                 return null;
             }
-            TypedYaml reading = new TypedYaml(source, parser);
+            LiteralYaml reading = new LiteralYaml(source, parser);
             Node root = reading.node(first);
             if (parser.nextToken() != null) {
                 throw reading.refused("begins a second document; one is expected");
@@ -105,21 +105,21 @@ final class TypedYaml {
         }
     }
 
-    private Items items(int line) throws IOException {
+    private SequenceNode items(int line) throws IOException {
         List<Node> nodes = new ArrayList<>();
         for (JsonToken token = parser.nextToken(); token != JsonToken.END_ARRAY; token = parser.nextToken()) {
             nodes.add(node(token));
         }
-        return new Items(line, nodes);
+        return new SequenceNode(line, nodes);
     }
 
-    private Level level(int line) throws IOException {
+    private MappingNode level(int line) throws IOException {
         Map<String, Node> nodes = new LinkedHashMap<>();
         while (parser.nextToken() != JsonToken.END_OBJECT) {
             String name = parser.currentName();
             nodes.put(name, node(parser.nextToken()));
         }
-        return new Level(line, nodes);
+        return new MappingNode(line, nodes);
     }
 
     private ConfigException refused(String what) {

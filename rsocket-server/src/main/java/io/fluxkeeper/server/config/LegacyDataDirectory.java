@@ -11,10 +11,10 @@ import org.slf4j.LoggerFactory;
  * {@code data: 1.10} meant the directory {@code 1.1}, and they did not expand {@code $HOME/fk}. Ignoring such a
  * directory would start the peer with no data.
  */
-final class EarlierData {
-    private static final Logger LOG = LoggerFactory.getLogger(EarlierData.class);
+final class LegacyDataDirectory {
+    private static final Logger LOG = LoggerFactory.getLogger(LegacyDataDirectory.class);
 
-    private EarlierData() {}
+    private LegacyDataDirectory() {}
 
     static boolean isIn(String directory) {
         try {

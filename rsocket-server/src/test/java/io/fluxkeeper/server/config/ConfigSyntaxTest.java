@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the configuration syntax that people, editors and templates produce. */
-class TypedConfigTest {
+class ConfigSyntaxTest {
     private static final String HOME = System.getProperty("user.home");
     private static final Map<String, String> ENVIRONMENT = Map.of("DATA_DIR", "/srv/fk", "EMPTY", "");
 
