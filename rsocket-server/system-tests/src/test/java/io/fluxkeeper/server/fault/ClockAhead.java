@@ -22,9 +22,9 @@ final class ClockAhead {
      * @param directory the output directory for compiled classes
      */
     static List<String> program(Path directory) throws IOException {
-        EditedProgram program = new EditedProgram(directory);
+        PatchedServer program = new PatchedServer(directory);
         int readers = 0;
-        for (Path root : EditedProgram.SOURCE_ROOTS) {
+        for (Path root : PatchedServer.SOURCE_ROOTS) {
             for (Path file : sources(root)) {
                 String source = Files.readString(file);
                 if (source.contains(READ) || source.contains(READER)) {

@@ -28,21 +28,21 @@ class CuratorRounds {
                 .started(peer -> peer.with("--zookeeper-port", String.valueOf(ports.get(peer.id - 1))))) {
             ensemble.awaitServing();
             String addresses = ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
-            CuratorUser.Shared shared = new CuratorUser.Shared();
-            List<CuratorUser> users = new ArrayList<>();
+            CuratorWorkload.Shared shared = new CuratorWorkload.Shared();
+            List<CuratorWorkload> users = new ArrayList<>();
             try {
                 for (int i = 1; i <= USERS; i++) {
-                    users.add(new CuratorUser("user-" + i, addresses, shared));
+                    users.add(new CuratorWorkload("user-" + i, addresses, shared));
                 }
                 killLeaders(ensemble, users, ports);
-                for (CuratorUser user : users) {
+                for (CuratorWorkload user : users) {
                     user.stopWork();
                 }
                 Awaitility.await("all caches show what there is")
                         .atMost(PATIENCE)
-                        .untilAsserted(() -> CuratorUser.checkCaches(users));
+                        .untilAsserted(() -> CuratorWorkload.checkCaches(users));
             } finally {
-                for (CuratorUser user : users) {
+                for (CuratorWorkload user : users) {
                     user.close();
                 }
             }
@@ -51,7 +51,7 @@ class CuratorRounds {
         }
     }
 
-    private static void killLeaders(ProcessEnsemble ensemble, List<CuratorUser> users, List<Integer> ports) {
+    private static void killLeaders(ProcessEnsemble ensemble, List<CuratorWorkload> users, List<Integer> ports) {
         for (int round = 0; round < ROUNDS; round++) {
             awaitProgress(users);
             ServerProcess leader = ensemble.awaitLeader();
@@ -61,17 +61,17 @@ class CuratorRounds {
             ensemble.awaitServing(leader);
             Awaitility.await("one leads, and nobody lost anything")
                     .atMost(PATIENCE)
-                    .untilAsserted(() -> CuratorUser.checkTogether(users, ports));
+                    .untilAsserted(() -> CuratorWorkload.checkTogether(users, ports));
         }
         awaitProgress(users);
     }
 
     /** Waits until every client makes progress in each of its recipes. */
-    private static void awaitProgress(List<CuratorUser> users) {
-        users.forEach(CuratorUser::beginToCount);
+    private static void awaitProgress(List<CuratorWorkload> users) {
+        users.forEach(CuratorWorkload::beginToCount);
         Awaitility.await("all recipes get on")
                 .atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(20))
-                .untilAsserted(() -> users.forEach(CuratorUser::checkProgress));
+                .untilAsserted(() -> users.forEach(CuratorWorkload::checkProgress));
     }
 }

@@ -279,7 +279,7 @@ class FloodIT {
         return switch (port) {
             case RSOCKET -> new FloodOverRSocket(transport(index));
             case ZOOKEEPER -> new FloodOverZooKeeper();
-            case WORDS -> new FloodOverWords();
+            case WORDS -> new FloodOverFourLetterWords();
             case ADMIN -> new FloodOverHttp(peer().operatorToken());
         };
     }

@@ -133,10 +133,10 @@ final class Machines implements AutoCloseable {
     }
 
     /** Starts the peers, waits until they serve, and writes through them. */
-    OwedWrites inService(String line, List<Integer> peers) {
+    AcknowledgedWrites inService(String line, List<Integer> peers) {
         start(line, peers);
         peers.forEach(id -> get(id).awaitServing());
-        OwedWrites owed = new OwedWrites(this);
+        AcknowledgedWrites owed = new AcknowledgedWrites(this);
         owed.mustWrite("first", 20, peers.stream().mapToInt(id -> id).toArray());
         return owed;
     }

@@ -39,7 +39,7 @@ class MistakenClocks {
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
     void oneStartWithAClockTenYearsAhead(String consensus) throws IOException {
         try (Machines machines = new Machines(directory, consensus, 3)) {
-            OwedWrites owed = machines.inService(THREE, List.of(1, 2, 3));
+            AcknowledgedWrites owed = machines.inService(THREE, List.of(1, 2, 3));
             raiseSemanticsVersion(machines);
             Machine wrong = machines.get(2);
             wrong.runs(ClockAhead.program(directory.resolve("ahead")));
@@ -113,7 +113,7 @@ class MistakenClocks {
     @MethodSource("strays")
     void aStrayMachineHasTheIdOfAPeerThatRuns(String consensus, boolean ahead) throws IOException {
         try (Machines machines = new Machines(directory, consensus, 4)) {
-            OwedWrites owed = machines.inService(THREE, List.of(1, 2, 3));
+            AcknowledgedWrites owed = machines.inService(THREE, List.of(1, 2, 3));
             Machine real = machines.get(3);
             Machine stray = machines.get(4);
             if (ahead) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Operator mistakes: starting a peer on a cloned or rolled-back data directory. {@link OwedWrites} defines the
+ * Operator mistakes: starting a peer on a cloned or rolled-back data directory. {@link AcknowledgedWrites} defines the
  * guarantees that must still hold. Run by {@code .ci/long operators}.
  */
 @Timeout(600)
@@ -26,7 +26,7 @@ class MistakenCopies {
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
     void aCloneForATestStillKnowsAPeerOfTheService(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 5)) {
-            OwedWrites owed = machines.inService(THREE, ALL);
+            AcknowledgedWrites owed = machines.inService(THREE, ALL);
             machines.stop(1, 2, 3);
             machines.get(2).copyData(machines.get(4).data());
             machines.get(3).copyData(machines.get(5).data());
@@ -51,7 +51,7 @@ class MistakenCopies {
     void theOldMachineOfAPeerThatMovedIsSwitchedOnAgain(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 4)) {
             List<FaultyProxy> cables = List.of(machines.cable(2, 1), machines.cable(3, 1), machines.cable(4, 2));
-            OwedWrites owed = machines.inService(THREE, ALL);
+            AcknowledgedWrites owed = machines.inService(THREE, ALL);
             machines.stop(3);
             machines.get(3).copyData(machines.get(4).data());
             String moved = line(1, 2, 4);
@@ -80,7 +80,7 @@ class MistakenCopies {
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
     void aDiskIsSetBackWhileAnotherPeerIsBehind(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 3)) {
-            OwedWrites owed = machines.inService(THREE, ALL);
+            AcknowledgedWrites owed = machines.inService(THREE, ALL);
             Path yesterday = directory.resolve("yesterday");
             machines.stop(3);
             machines.get(3).copyData(yesterday);
@@ -105,7 +105,7 @@ class MistakenCopies {
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
     void allPeersAreSetBackToCopiesOfDifferentMinutes(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 3)) {
-            OwedWrites owed = machines.inService(THREE, ALL);
+            AcknowledgedWrites owed = machines.inService(THREE, ALL);
             for (int id : ALL) {
                 machines.stop(id);
                 machines.get(id).copyData(directory.resolve("copy-" + id));

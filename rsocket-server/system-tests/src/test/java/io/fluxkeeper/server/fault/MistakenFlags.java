@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Operator mistakes: a missing flag, a leftover flag, or the wrong {@code --ensemble}. {@link OwedWrites} defines the
+ * Operator mistakes: a missing flag, a leftover flag, or the wrong {@code --ensemble}. {@link AcknowledgedWrites} defines the
  * guarantees that must still hold. Run by {@code .ci/long operators}.
  */
 @Timeout(600)
@@ -36,7 +36,7 @@ class MistakenFlags {
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
     void oneOfThreeIsStartedOnceWithoutItsEnsemble(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 3)) {
-            OwedWrites owed = running(machines, THREE, 1, 2, 3);
+            AcknowledgedWrites owed = running(machines, THREE, 1, 2, 3);
             Machine follower = machines.get(machines.leader().number == 1 ? 2 : 1);
             Machine other = machines.get(3 - follower.number);
             follower.stop();
@@ -57,7 +57,7 @@ class MistakenFlags {
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
     void oneOfThreeServesAloneForAWhileAndComesBackLast(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 3)) {
-            OwedWrites owed = running(machines, THREE, 1, 2, 3);
+            AcknowledgedWrites owed = running(machines, THREE, 1, 2, 3);
             machines.stop(1, 2, 3);
 
             machines.get(1).run(server(1, line(1)));
@@ -77,7 +77,7 @@ class MistakenFlags {
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
     void twoOfFiveAreToldThatTheyAreThree(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 5)) {
-            OwedWrites owed = running(machines, FIVE, 1, 2, 3, 4, 5);
+            AcknowledgedWrites owed = running(machines, FIVE, 1, 2, 3, 4, 5);
             machines.leadBy(FIVE, 4, 5);
 
             for (int id : List.of(1, 2)) {
@@ -100,7 +100,7 @@ class MistakenFlags {
     @MethodSource("flagsLeftBehind")
     void acceptLossIsLeftInEveryUnitFileAndTheDataReturnLast(String consensus, boolean emptied, boolean late) {
         try (Machines machines = new Machines(directory, consensus, 3)) {
-            OwedWrites owed = running(machines, THREE, 1, 2, 3);
+            AcknowledgedWrites owed = running(machines, THREE, 1, 2, 3);
             machines.stop(1, 2, 3);
             List.of(2, 3).forEach(id -> machines.get(id).copyData(copy(id)));
             machines.start(THREE, List.of(1, 2, 3));
@@ -146,7 +146,7 @@ class MistakenFlags {
         try (Machines machines = new Machines(directory, consensus, 3)) {
             machines.start(THREE, List.of(1, 2, 3), FOUND);
             machines.awaitServing(1, 2, 3);
-            OwedWrites owed = new OwedWrites(machines);
+            AcknowledgedWrites owed = new AcknowledgedWrites(machines);
             owed.mustWrite("before", 20, 1, 2, 3);
             machines.stop(1, 2, 3);
             machines.get(1).emptyData();
@@ -167,7 +167,7 @@ class MistakenFlags {
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
     void aNewEnsemblesLineHasAPeerOfAnOldOne(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 5)) {
-            OwedWrites owed = running(machines, THREE, 1, 2, 3);
+            AcknowledgedWrites owed = running(machines, THREE, 1, 2, 3);
             String copied = line(1, 4, 5);
 
             machines.get(4).run(server(2, copied));
@@ -189,7 +189,7 @@ class MistakenFlags {
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
     void acceptLossIsGivenToThePeerWithoutData(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 3)) {
-            OwedWrites owed = running(machines, THREE, 1, 2, 3);
+            AcknowledgedWrites owed = running(machines, THREE, 1, 2, 3);
             machines.stop(1);
             owed.mustWrite("later", 20, 2, 3);
             machines.stop(2, 3);
@@ -214,7 +214,7 @@ class MistakenFlags {
     void aPeerWithAcceptLossStartsAgainInTheMiddleOfAStateTransfer(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 3)) {
             FaultyProxy slow = machines.cable(2, 1);
-            OwedWrites owed = running(machines, line(1), 1);
+            AcknowledgedWrites owed = running(machines, line(1), 1);
             machines.writeMegabytes(8, 1);
             machines.stop(1);
 
@@ -246,7 +246,7 @@ class MistakenFlags {
     }
 
     /** Starts an ensemble and makes some writes. */
-    private static OwedWrites running(Machines machines, String line, Integer... peers) {
+    private static AcknowledgedWrites running(Machines machines, String line, Integer... peers) {
         return machines.inService(line, List.of(peers));
     }
 }

@@ -14,11 +14,11 @@ final class NextVersion {
     static final String SETTING = "notesMax";
 
 
-    private final EditedProgram program;
+    private final PatchedServer program;
 
     /** Compiles the patched classes into the directory. */
     NextVersion(Path directory, int semanticsVersion) throws IOException {
-        program = new EditedProgram(directory);
+        program = new PatchedServer(directory);
         program.edit("SemanticsVersion", "return REPLY_EVICTION;", "return " + semanticsVersion + ";");
         program.edit(
                 "session/SettingDefinition",

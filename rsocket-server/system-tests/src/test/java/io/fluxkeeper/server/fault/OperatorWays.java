@@ -29,7 +29,7 @@ class OperatorWays {
         try (Machines machines = new Machines(directory, consensus, 3)) {
             machines.type(ManualCommands.START_ONE);
             machines.awaitServing(1);
-            OwedWrites owed = new OwedWrites(machines);
+            AcknowledgedWrites owed = new AcknowledgedWrites(machines);
             owed.mustWrite("one", 20, 1);
 
             machines.type(ManualCommands.START_THREE);
@@ -50,7 +50,7 @@ class OperatorWays {
             machines.type(ManualCommands.START_THREE);
             machines.awaitServing(1, 2, 3);
             Writers writers = Writers.started(machines.addresses(1, 2, 3));
-            OwedWrites owed = new OwedWrites(machines);
+            AcknowledgedWrites owed = new AcknowledgedWrites(machines);
             owed.mustWrite("three", 20, 1, 2, 3);
 
             List<String> toFive = machines.expand(ManualCommands.THREE_TO_FIVE);
@@ -87,7 +87,7 @@ class OperatorWays {
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
     void threeBecomeOne(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 3)) {
-            OwedWrites owed = three(machines);
+            AcknowledgedWrites owed = three(machines);
             machines.stop(3, 2, 1);
 
             machines.type(ManualCommands.BACK_TO_ONE);
@@ -104,7 +104,7 @@ class OperatorWays {
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
     void anEmptiedDiskIsReplaced(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 3)) {
-            OwedWrites owed = three(machines);
+            AcknowledgedWrites owed = three(machines);
             for (int id : List.of(1, 2, 3)) {
                 machines.stop(id);
                 machines.get(id).run(ManualCommands.EMPTY);
@@ -121,7 +121,7 @@ class OperatorWays {
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
     void fileCopiesOfAllPeersAreRestored(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 3)) {
-            OwedWrites owed = three(machines);
+            AcknowledgedWrites owed = three(machines);
             machines.stop(1, 2, 3);
             machines.all().forEach(machine -> machine.run(ManualCommands.BACK_UP));
             machines.type(ManualCommands.START_THREE);
@@ -147,7 +147,7 @@ class OperatorWays {
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
     void peersAreKilledAndStartedAgainAtOnce(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 3)) {
-            OwedWrites owed = three(machines);
+            AcknowledgedWrites owed = three(machines);
             Writers writers = Writers.started(machines.addresses(1, 2, 3));
             List<String> starts = machines.expand(ManualCommands.START_THREE);
             for (int kill = 0; kill < KILLS; kill++) {
@@ -175,7 +175,7 @@ class OperatorWays {
         assertThat(RollingUpgrade.RELEASED).as("the released server's jar").isRegularFile();
         try (Machines machines = new Machines(directory, consensus, 3)) {
             machines.all().forEach(machine -> machine.runs(RollingUpgrade.RELEASED_PROGRAM));
-            OwedWrites owed = three(machines);
+            AcknowledgedWrites owed = three(machines);
             Writers writers = Writers.started(machines.addresses(1, 2, 3));
             for (String restart : machines.expand(ManualCommands.START_THREE)) {
                 writers.awaitProgress(WRITES);
@@ -192,10 +192,10 @@ class OperatorWays {
         }
     }
 
-    static OwedWrites three(Machines machines) {
+    static AcknowledgedWrites three(Machines machines) {
         machines.type(ManualCommands.START_THREE);
         machines.awaitServing(1, 2, 3);
-        OwedWrites owed = new OwedWrites(machines);
+        AcknowledgedWrites owed = new AcknowledgedWrites(machines);
         owed.mustWrite("three", 20, 1, 2, 3);
         return owed;
     }

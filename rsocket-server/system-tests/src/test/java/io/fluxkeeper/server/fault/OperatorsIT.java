@@ -17,7 +17,7 @@ class OperatorsIT {
     @Tag("slow")
     void aPeerMovesToAnotherAddress() {
         try (Machines machines = new Machines(directory, ProcessEnsemble.CONSENSUS, 4)) {
-            OwedWrites owed = OperatorWays.three(machines);
+            AcknowledgedWrites owed = OperatorWays.three(machines);
             machines.stop(2);
             machines.get(2).copyData(machines.get(4).data());
 

@@ -72,7 +72,7 @@ class OverfilledDirectoryIT {
             unlimited = List.of("-jar", RELEASED);
             return;
         }
-        EditedProgram program = new EditedProgram(compiled);
+        PatchedServer program = new PatchedServer(compiled);
         program.edit("SemanticsVersion", "return REPLY_EVICTION;", "return VALUES_IN_JOURNAL;");
         program.edit("admission/PathLimits", "path.length() <= 2 * QUOTA_LEVELS_MAX", "true");
         program.edit("admission/UnevictedReplies", "used + bytes <= bytesMax", "true");

@@ -36,7 +36,7 @@ class TlsChange {
     Path directory;
 
     private final List<Integer> zooKeeperPorts = TestPorts.take(3);
-    private final List<ChangingUser> users = new ArrayList<>();
+    private final List<ReconfigurableClient> users = new ArrayList<>();
     private TestCertificates first;
     private TestCertificates second;
     private Path trusted;
@@ -59,7 +59,7 @@ class TlsChange {
 
     @AfterEach
     void end() {
-        users.forEach(ChangingUser::close);
+        users.forEach(ReconfigurableClient::close);
         ensemble.close();
         TestPorts.giveBack(zooKeeperPorts);
     }
@@ -67,12 +67,12 @@ class TlsChange {
     @Test
     void nobodyNoticesAChangeToTlsAndToAnotherAuthority() throws Exception {
         ensemble.awaitServing();
-        ChangingUsers.Native user = startLoad();
+        ReconfigurableClients.Native user = startLoad();
 
         configure("both", "optional");
         restartOneByOne();
         users.forEach(each -> {
-            each.change(new ChangingUser.TlsFilesOfUser(trusted, ofUsers));
+            each.change(new ReconfigurableClient.TlsFilesOfUser(trusted, ofUsers));
             awaitProgress();
         });
         ensemble.peers.forEach(
@@ -92,22 +92,22 @@ class TlsChange {
         restartOneByOne();
         assertThatOldCertificatesAreRefused();
 
-        for (ChangingUser each : users) {
+        for (ReconfigurableClient each : users) {
             each.stop();
             each.checkUnharmed();
         }
         ensemble.peers.forEach(this::checkThatItHasEverything);
     }
 
-    private ChangingUsers.Native startLoad() {
+    private ReconfigurableClients.Native startLoad() {
         FluxkeeperClient setUp = ensemble.connectTo(ensemble.peer(1));
         setUp.create("/load", null).block(PATIENCE);
         setUp.close().block(PATIENCE);
-        ChangingUsers.Native ofJava = new ChangingUsers.Native("java", ensemble.addresses());
+        ReconfigurableClients.Native ofJava = new ReconfigurableClients.Native("java", ensemble.addresses());
         users.add(ofJava);
-        users.add(new ChangingUsers.OfZooKeeper("zookeeper", zooKeeperPorts));
-        users.add(new ChangingUsers.CommandLine("shell", ensemble.addresses()));
-        users.forEach(ChangingUser::start);
+        users.add(new ReconfigurableClients.OfZooKeeper("zookeeper", zooKeeperPorts));
+        users.add(new ReconfigurableClients.CommandLine("shell", ensemble.addresses()));
+        users.forEach(ReconfigurableClient::start);
         awaitProgress();
         return ofJava;
     }
@@ -195,7 +195,7 @@ class TlsChange {
     private void checkThatItHasEverything(ServerProcess peer) {
         FluxkeeperClient client = peer.connect();
         client.sync().block(PATIENCE);
-        for (ChangingUser user : users) {
+        for (ReconfigurableClient user : users) {
             ServerReply.Data found = client.get(user.path).block(PATIENCE);
             assertThat(found.stat().version())
                     .as("%s at peer %d", user.path, peer.id)

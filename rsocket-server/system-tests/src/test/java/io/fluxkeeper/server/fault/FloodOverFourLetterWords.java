@@ -6,7 +6,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 
 /** ZooKeeper's four-letter words; the peer answers one and closes. */
-final class FloodOverWords implements FloodProtocol {
+final class FloodOverFourLetterWords implements FloodProtocol {
     @Override
     public int bytesMax() {
         return 60_000;

@@ -24,7 +24,7 @@ import org.awaitility.core.ConditionTimeoutException;
  *
  * <p>If no running peer could know about a write, it is enough that a {@code kept-…} file contains it.
  */
-final class OwedWrites {
+final class AcknowledgedWrites {
     /** Much longer than any peer waits for missing peers, because each check is slow on a busy machine. */
     private static final Duration SETTLED_WITHIN = Duration.ofSeconds(180);
 
@@ -43,7 +43,7 @@ final class OwedWrites {
     private int written;
     private boolean mayBeKept;
 
-    OwedWrites(Machines machines) {
+    AcknowledgedWrites(Machines machines) {
         this.machines = machines;
     }
 
@@ -95,7 +95,7 @@ final class OwedWrites {
     /**
      * Accepts writes that survive only in a {@code kept-…} file, for cases where no running peer could know of them.
      */
-    OwedWrites orKept() {
+    AcknowledgedWrites orKept() {
         mayBeKept = true;
         return this;
     }
@@ -136,7 +136,7 @@ final class OwedWrites {
         for (Machine machine : machines.all()) {
             String does = machine.serves() ? "serves" : machine.isUp() ? "does not serve" : "does not run";
             System.out.println("owed writes: " + machine + " " + does + " "
-                    + Refusal.of(machine).words());
+                    + StartupDiagnosis.of(machine).words());
         }
     }
 
@@ -155,7 +155,7 @@ final class OwedWrites {
                 refused.addAll(DiskTrace.kept(machine.data(), NAMES));
             }
             if (!serving.has(machine)) {
-                (Refusal.of(machine).isClear() ? refused : silent).addAll(DiskTrace.inUse(machine.data(), NAMES));
+                (StartupDiagnosis.of(machine).isClear() ? refused : silent).addAll(DiskTrace.inUse(machine.data(), NAMES));
             }
         }
         missing.removeAll(refused);

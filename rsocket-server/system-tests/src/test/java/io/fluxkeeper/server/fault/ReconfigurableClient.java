@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A client under load whose connection settings can be changed. It repeatedly sets its own znode from a dedicated
  * thread, expecting the version of its last write, so a lost or duplicated write causes a visible rejection.
  */
-abstract class ChangingUser implements AutoCloseable {
+abstract class ReconfigurableClient implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 60;
 
     /** The pause between writes, which leaves the peers CPU time for TLS handshakes. */
@@ -30,7 +30,7 @@ abstract class ChangingUser implements AutoCloseable {
     private volatile @Nullable TlsFilesOfUser wanted;
     private volatile @Nullable TlsFilesOfUser used;
 
-    ChangingUser(String name) {
+    ReconfigurableClient(String name) {
         path = "/load/" + name;
         thread = new Thread(this::work, "user-" + name);
     }

@@ -28,7 +28,7 @@ import org.apache.curator.retry.RetryForever;
 import org.apache.zookeeper.CreateMode;
 
 /** A client that runs Curator's recipes concurrently, with Curator's default configuration. */
-final class CuratorUser implements AutoCloseable {
+final class CuratorWorkload implements AutoCloseable {
     /** The operations that the client repeats. */
     private enum Work {
         MUTEX,
@@ -79,7 +79,7 @@ final class CuratorUser implements AutoCloseable {
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean stopped;
 
-    CuratorUser(String name, String addresses, Shared shared) throws Exception {
+    CuratorWorkload(String name, String addresses, Shared shared) throws Exception {
         this.name = name;
         this.shared = shared;
         for (Work work : Work.values()) {
@@ -174,9 +174,9 @@ final class CuratorUser implements AutoCloseable {
     }
 
     /** Checks the conditions that must eventually hold for all clients after a peer is killed. */
-    static void checkTogether(List<CuratorUser> users, List<Integer> ports) throws Exception {
+    static void checkTogether(List<CuratorWorkload> users, List<Integer> ports) throws Exception {
         assertThat(users.stream().filter(user -> user.latch.hasLeadership())).hasSize(1);
-        for (CuratorUser user : users) {
+        for (CuratorWorkload user : users) {
             assertThat(user.shared.violations).isEmpty();
             assertThat(user.latch.getParticipants()).hasSize(users.size());
             assertThat(user.client.getZookeeperClient().getZooKeeper().getSessionId())
@@ -191,9 +191,9 @@ final class CuratorUser implements AutoCloseable {
     }
 
     /** Call only after all writes have stopped. */
-    static void checkCaches(List<CuratorUser> users) throws Exception {
-        for (CuratorUser user : users) {
-            for (CuratorUser other : users) {
+    static void checkCaches(List<CuratorWorkload> users) throws Exception {
+        for (CuratorWorkload user : users) {
+            for (CuratorWorkload other : users) {
                 String path = "/cached/" + other.name;
                 assertThat(user.cache.get(path).map(ChildData::getData))
                         .hasValue(user.client.getData().forPath(path));

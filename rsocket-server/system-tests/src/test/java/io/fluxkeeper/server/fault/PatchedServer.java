@@ -12,14 +12,14 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
 /** The packaged server with some classes recompiled from sources that a test has patched. */
-final class EditedProgram {
+final class PatchedServer {
     static final List<Path> SOURCE_ROOTS = List.of(Path.of("src/main/java"), Path.of("../core/src/main/java"), Path.of("../core/api/src/main/java"));
 
     private final Path classes;
     private final Path sources;
 
     /** @param directory the directory for patched sources and compiled classes */
-    EditedProgram(Path directory) throws IOException {
+    PatchedServer(Path directory) throws IOException {
         classes = Files.createDirectories(directory.resolve("classes"));
         sources = directory.resolve("sources");
     }

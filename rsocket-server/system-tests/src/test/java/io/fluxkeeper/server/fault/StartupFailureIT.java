@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the one-line message and the exit code of the packaged jar when it cannot start. */
 @Timeout(120)
-class StartRefusalIT {
+class StartupFailureIT {
     private static final String ANYWHERE = "127.0.0.1:0";
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * @param code the exit code if it exited, otherwise 0
  * @param words messages from standard error and {@code status} that name the data's owner or a conflicting peer
  */
-record Refusal(boolean ended, int code, List<String> words) {
+record StartupDiagnosis(boolean ended, int code, List<String> words) {
     private static final int CANNOT_START = 1;
 
     private static final String SOMEBODY = "(peers?|leader|ensemble) \\[?[0-9a-f]+";
@@ -26,7 +26,7 @@ record Refusal(boolean ended, int code, List<String> words) {
     /** Matches log lines below WARN, such as link changes, which are not part of the diagnosis. */
     private static final Pattern PASSING = Pattern.compile("^\\S+ +(INFO|DEBUG|TRACE) ");
 
-    static Refusal of(Machine machine) {
+    static StartupDiagnosis of(Machine machine) {
         boolean ended = machine.endedByItself();
         Stream<String> note = machine.status().map(ServerReply.Status::note).stream();
         Stream<String> errors =
@@ -35,7 +35,7 @@ record Refusal(boolean ended, int code, List<String> words) {
                 .filter(line -> NAMES_BOTH.matcher(line).find())
                 .distinct()
                 .toList();
-        return new Refusal(ended, ended ? machine.peer().exitCode() : 0, words);
+        return new StartupDiagnosis(ended, ended ? machine.peer().exitCode() : 0, words);
     }
 
     /** Whether the diagnosis points to the cause and, if the peer exited, the exit code means a startup failure. */

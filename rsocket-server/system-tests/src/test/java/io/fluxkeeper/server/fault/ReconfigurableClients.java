@@ -26,15 +26,15 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
-/** One {@link ChangingUser} for each kind of client. */
-final class ChangingUsers {
+/** One {@link ReconfigurableClient} for each kind of client. */
+final class ReconfigurableClients {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int SESSION_MILLIS = 30_000;
 
-    private ChangingUsers() {}
+    private ReconfigurableClients() {}
 
     /** The Java client, with several writes in flight. It keeps its session unless the connection type changes. */
-    static final class Native extends ChangingUser {
+    static final class Native extends ReconfigurableClient {
         private static final int UNDER_WAY = 8;
 
         private final String[] addresses;
@@ -89,7 +89,7 @@ final class ChangingUsers {
     /**
      * ZooKeeper's client. After each connection loss, it reads the znode to learn the outcome of the in-flight write.
      */
-    static final class OfZooKeeper extends ChangingUser {
+    static final class OfZooKeeper extends ReconfigurableClient {
         private final String addresses;
         private @Nullable ZooKeeper client;
 
@@ -151,7 +151,7 @@ final class ChangingUsers {
     }
 
     /** Runs a new command for each write, as a script would. */
-    static final class CommandLine extends ChangingUser {
+    static final class CommandLine extends ReconfigurableClient {
         private final List<String> options;
         private final List<String> ofTls = new ArrayList<>();
 
