@@ -31,7 +31,7 @@ public record ConnectionsPage(FrontPort port) implements AdminEndpoint {
             FrontConnection connection = open.get(items.size());
             items.add(json(connection));
             characters +=
-                    connection.who().stream().mapToInt(who -> who.id().length()).sum();
+                    connection.identityList().stream().mapToInt(who -> who.id().length()).sum();
         }
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("items", items);
@@ -48,7 +48,7 @@ public record ConnectionsPage(FrontPort port) implements AdminEndpoint {
         json.put("since", connection.sinceMillis());
         json.put(
                 "identities",
-                connection.who().stream()
+                connection.identityList().stream()
                         .map(Identity::withoutSecret)
                         .map(who -> who.scheme() + ":" + who.id())
                         .toList());

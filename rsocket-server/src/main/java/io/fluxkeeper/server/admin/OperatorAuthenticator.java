@@ -48,7 +48,7 @@ final class OperatorAuthenticator {
         Channel channel = AdminListener.channelOf(request);
         Identities who = new Identities(((InetSocketAddress) channel.remoteAddress()).getAddress(), front.operators());
         if (!isCrossSite(request)) {
-            who.certified(PortTls.subject(channel));
+            who.addCertificateSubject(PortTls.subject(channel));
         }
         return who;
     }
@@ -125,7 +125,7 @@ final class OperatorAuthenticator {
                     "a client certificate does not authenticate a cross-site request; " + AUTH_REQUIRED));
         }
         byte[] token = text == null ? null : text.getBytes(StandardCharsets.UTF_8);
-        if (AccessRules.isSuper(who.known()) || token != null && who.prove("super", token)) {
+        if (AccessRules.isSuper(who.known()) || token != null && who.authenticate("super", token)) {
             return Mono.empty();
         }
         if (text == null || token == null || text.indexOf(':') < 0) {
@@ -143,13 +143,13 @@ final class OperatorAuthenticator {
 
     /** Reads the account linearizably, so that a removed token stops working immediately. */
     private Mono<AdminResponse> refusalOfUser(Caller caller, byte[] proof) {
-        return Mono.create(sink -> front.users().judgeToken(caller, proof, why -> {
+        return Mono.create(sink -> front.users().authenticateToken(caller, proof, why -> {
             if (why != null) {
                 boolean wrong = why.code() == ErrorCode.NO_AUTH;
                 sink.success(AdminResponse.error(
                         wrong ? HttpResponseStatus.UNAUTHORIZED : HttpResponseStatus.SERVICE_UNAVAILABLE,
                         why.message()));
-            } else if (AccessRules.isSuper(caller.who())) {
+            } else if (AccessRules.isSuper(caller.identityList())) {
                 sink.success();
             } else {
                 sink.success(AdminResponse.error(

@@ -124,7 +124,7 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
 
     /** RSocket resumes reading when this completes, so requests that follow the SETUP run as the authenticated user. */
     private Mono<RSocket> authenticate(ClientConnection client, byte[] credential) {
-        return Mono.create(accepted -> services.front().users().judge(client, credential, why -> {
+        return Mono.create(accepted -> services.front().users().authenticate(client, credential, why -> {
             client.auditSetupAuthentication(why);
             if (why == null) {
                 accepted.success(client);

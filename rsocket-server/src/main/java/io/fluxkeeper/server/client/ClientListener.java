@@ -3,7 +3,7 @@ package io.fluxkeeper.server.client;
 import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.server.front.FrontServices;
 import io.fluxkeeper.server.front.TimeSlicedReads;
-import io.fluxkeeper.server.front.UnfinishedBytes;
+import io.fluxkeeper.server.front.PartialFrameBudget;
 import io.fluxkeeper.server.loop.PeerMeters;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
@@ -151,8 +151,8 @@ public final class ClientListener {
                 : sliced.childOption(ChannelOption.SO_SNDBUF, SEND_BUFFER_BYTES);
     }
 
-    private UnfinishedBytes.OfConnection unfinished(Connection connection, DuplexConnection transport) {
-        return services.unfinished().new OfConnection(connection.channel(), why -> {
+    private PartialFrameBudget.FrameAccount unfinished(Connection connection, DuplexConnection transport) {
+        return services.unfinished().new FrameAccount(connection.channel(), why -> {
             services.metrics().closedForUnfinishedBytes();
             transport.sendErrorAndClose(new ConnectionErrorException(why));
         });

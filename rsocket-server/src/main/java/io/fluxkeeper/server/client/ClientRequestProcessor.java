@@ -11,7 +11,7 @@ import io.fluxkeeper.server.audit.RequestObservers;
 import io.fluxkeeper.server.audit.SlowRequests;
 import io.fluxkeeper.server.front.FrontConnection;
 import io.fluxkeeper.server.front.RequestCost;
-import io.fluxkeeper.server.front.UnansweredBytes;
+import io.fluxkeeper.server.front.RequestBudget;
 import io.netty.buffer.ByteBuf;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,7 +27,7 @@ final class ClientRequestProcessor {
     final ConnectionServices connection;
     private final FrontConnection client;
     private final ClientServices listener;
-    private final UnansweredBytes.OfConnection budget;
+    private final RequestBudget.ConnectionShare budget;
     private final @Nullable RequestAudit audit;
     private final SlowRequests slow;
     private final @Nullable RequestObservations observations;
@@ -135,7 +135,7 @@ final class ClientRequestProcessor {
             if (authenticate.scheme().equals(Users.SCHEME)) {
                 return authenticateUser(pending, authenticate);
             }
-            if (!connection.identities.prove(authenticate.scheme(), authenticate.proof())) {
+            if (!connection.identities.authenticate(authenticate.scheme(), authenticate.proof())) {
                 return rejectCredential(
                         "authentication failed for the scheme " + authenticate.scheme()
                                 + "; the schemes are user and digest (NAME:PASSWORD) and super (this peer's operator token)");
@@ -155,7 +155,7 @@ final class ClientRequestProcessor {
                 ? 0
                 : (long) RequestCost.base(pending.bytes, identityBytes)
                         + RequestCost.decoded(pending.request, identityBytes);
-        if (!budget.take(pending.cost, pending.isNumbered())) {
+        if (!budget.tryAcquire(pending.cost, pending.isNumbered())) {
             return RequestRejectedException.reply(
                     ErrorCode.TOO_BUSY,
                     "this peer has " + listener.unanswered().counted()
@@ -164,7 +164,7 @@ final class ClientRequestProcessor {
         boolean opens = pending.request instanceof ClientRequest.OpenSession open && open.session() == null;
         byte[] password = opens ? listener.front().passwords().next() : NO_PASSWORD;
         if (!connection.offer(pending.input(password))) {
-            budget.giveBack(pending.cost, pending.isNumbered());
+            budget.release(pending.cost, pending.isNumbered());
             return RequestRejectedException.mailboxFull();
         }
         if (free) {
@@ -185,7 +185,7 @@ final class ClientRequestProcessor {
         }
         authenticating = true;
         unanswered++;
-        listener.front().users().judge(client, authenticate.proof(), why -> {
+        listener.front().users().authenticate(client, authenticate.proof(), why -> {
             authenticating = false;
             unanswered--;
             ServerReply.Refused refused =
@@ -209,7 +209,7 @@ final class ClientRequestProcessor {
             freeHeartbeat = null;
         }
         unanswered--;
-        budget.giveBack(pending.cost, pending.isNumbered());
+        budget.release(pending.cost, pending.isNumbered());
         recordOutcome(pending, answer);
     }
 
@@ -241,7 +241,7 @@ final class ClientRequestProcessor {
     void discard(ServerReply answer) {
         if (answer instanceof ServerReply.ChildNames names && names.pin() != null) {
             ClientRequest unpin = new ClientRequest.Unpin(names.pin());
-            connection.lane.tell(new ReplicaInput.Requested(
+            connection.lane.send(new ReplicaInput.Requested(
                     connection.number, (unpinned, applied) -> {}, unpin, NO_PASSWORD, connection.identities.known()));
         }
     }

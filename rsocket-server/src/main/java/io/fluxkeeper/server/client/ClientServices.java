@@ -6,8 +6,8 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.server.front.ClientLimits;
 import io.fluxkeeper.server.front.FrontPort;
 import io.fluxkeeper.server.front.FrontServices;
-import io.fluxkeeper.server.front.UnansweredBytes;
-import io.fluxkeeper.server.front.UnfinishedBytes;
+import io.fluxkeeper.server.front.RequestBudget;
+import io.fluxkeeper.server.front.PartialFrameBudget;
 import org.jspecify.annotations.Nullable;
 
 /** The services that the connections of a listener share. */
@@ -16,11 +16,11 @@ record ClientServices(FrontServices front, WatchBudget watchBudget, LoopEncoders
         return front.port();
     }
 
-    UnansweredBytes unanswered() {
+    RequestBudget unanswered() {
         return front.unanswered();
     }
 
-    UnfinishedBytes unfinished() {
+    PartialFrameBudget unfinished() {
         return front.unfinished();
     }
 

@@ -69,7 +69,7 @@ final class ConnectionServices {
         this.identities = new Identities(
                 ((InetSocketAddress) channel.remoteAddress()).getAddress(),
                 listener.front().operators());
-        identities.certified(PortTls.subject(channel));
+        identities.addCertificateSubject(PortTls.subject(channel));
         this.trail = listener.front()
                 .oversight()
                 .audit()
@@ -90,7 +90,7 @@ final class ConnectionServices {
      * Otherwise returns null.
      */
     ServerReply.@Nullable Refused checkRequiredAuthentication() {
-        if (listener.front().access().letsIn(identities.known())) {
+        if (listener.front().access().admits(identities.known())) {
             return null;
         }
         String why = "clients must authenticate with one of these schemes (access.required): "
@@ -163,7 +163,7 @@ final class ConnectionServices {
             flush();
             gate.sendErrorAndClose(new ConnectionCloseException(reason));
             // A client that is not reading will not read the reason, and others may be waiting for its buffers.
-            FrontPort.cutOffLater(channel, sentItems.isStalled() ? Duration.ZERO : FrontPort.GOODBYE);
+            FrontPort.abortAfter(channel, sentItems.isStalled() ? Duration.ZERO : FrontPort.CLOSE_GRACE);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.client;
 
-import io.fluxkeeper.server.front.UnfinishedBytes;
+import io.fluxkeeper.server.front.PartialFrameBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * incomplete frame.
  */
 final class FrameDecoder extends LengthFieldBasedFrameDecoder {
-    private final UnfinishedBytes.OfConnection unfinished;
+    private final PartialFrameBudget.FrameAccount unfinished;
 
-    FrameDecoder(UnfinishedBytes.OfConnection unfinished) {
+    FrameDecoder(PartialFrameBudget.FrameAccount unfinished) {
         super(FrameGate.FRAME_BYTES_MAX, 0, FrameLengthCodec.FRAME_LENGTH_SIZE, 0, 0);
         this.unfinished = unfinished;
     }
@@ -22,12 +22,12 @@ final class FrameDecoder extends LengthFieldBasedFrameDecoder {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
         super.channelRead(context, message);
-        unfinished.holds(internalBuffer().capacity());
+        unfinished.setBuffered(internalBuffer().capacity());
     }
 
     @Override
     protected @Nullable Object decode(ChannelHandlerContext context, ByteBuf in) throws Exception {
-        if (unfinished.isOver()) {
+        if (unfinished.isClosed()) {
             in.skipBytes(in.readableBytes());
             return null;
         }
@@ -40,6 +40,6 @@ final class FrameDecoder extends LengthFieldBasedFrameDecoder {
 
     @Override
     protected void handlerRemoved0(ChannelHandlerContext context) {
-        unfinished.holds(0);
+        unfinished.setBuffered(0);
     }
 }

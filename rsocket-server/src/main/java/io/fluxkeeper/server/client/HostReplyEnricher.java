@@ -72,7 +72,7 @@ final class HostReplyEnricher {
                 connection.number(),
                 connection.protocol(),
                 from == null ? null : from.getAddress().getHostAddress() + ":" + from.getPort(),
-                connection.who().stream().map(Identity::withoutSecret).toList(),
+                connection.identityList().stream().map(Identity::withoutSecret).toList(),
                 connection.sinceMillis(),
                 known == null ? List.of() : known.sessions(),
                 connection.requests(),

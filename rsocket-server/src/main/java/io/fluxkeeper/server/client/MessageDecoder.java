@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.client;
 
-import io.fluxkeeper.server.front.UnfinishedBytes;
+import io.fluxkeeper.server.front.PartialFrameBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * on separately, and RSocket would treat each as a complete message.
  */
 final class MessageDecoder extends WebSocket13FrameDecoder {
-    private final UnfinishedBytes.OfConnection unfinished;
+    private final PartialFrameBudget.FrameAccount unfinished;
 
     /** The frames that Netty has decoded; empty between calls. */
     private final List<Object> decoded = new ArrayList<>(1);
@@ -28,7 +28,7 @@ final class MessageDecoder extends WebSocket13FrameDecoder {
     /** The received part of a fragmented message, or null. */
     private @Nullable ByteBuf partial;
 
-    MessageDecoder(UnfinishedBytes.OfConnection unfinished) {
+    MessageDecoder(PartialFrameBudget.FrameAccount unfinished) {
         super(true, true, FrameGate.FRAME_BYTES_MAX);
         this.unfinished = unfinished;
     }
@@ -36,15 +36,15 @@ final class MessageDecoder extends WebSocket13FrameDecoder {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
         super.channelRead(context, message);
-        if (unfinished.isOver()) {
+        if (unfinished.isClosed()) {
             dropPartial();
         }
-        unfinished.holds(internalBuffer().capacity() + (partial == null ? 0L : partial.capacity()));
+        unfinished.setBuffered(internalBuffer().capacity() + (partial == null ? 0L : partial.capacity()));
     }
 
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) throws Exception {
-        if (unfinished.isOver()) {
+        if (unfinished.isClosed()) {
             in.skipBytes(in.readableBytes());
             return;
         }
@@ -114,6 +114,6 @@ final class MessageDecoder extends WebSocket13FrameDecoder {
     protected void handlerRemoved0(ChannelHandlerContext context) throws Exception {
         super.handlerRemoved0(context);
         dropPartial();
-        unfinished.holds(0);
+        unfinished.setBuffered(0);
     }
 }

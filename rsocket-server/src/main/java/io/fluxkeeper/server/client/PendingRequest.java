@@ -141,7 +141,7 @@ final class PendingRequest implements ReplyHandle, Runnable {
     @Override
     public void deliver(ServerReply answer, Zxid applied) {
         reply = answer instanceof ServerReply.Status status ? withConnections(status) : answer;
-        processor.connection.outbox.gather(this);
+        processor.connection.outbox.add(this);
     }
 
     /** Fills in the connection count, which the replica does not know. */

@@ -154,7 +154,7 @@ final class WatchStream implements FrontStream, ReplicaLane.Waiting {
     }
 
     @Override
-    public void told() {
+    public void onAccepted() {
         heldDemand = 0;
     }
 
@@ -162,7 +162,7 @@ final class WatchStream implements FrontStream, ReplicaLane.Waiting {
     public void emit(List<WatchItem> items) {
         long bytes = bytesOf(items);
         connection.unsent.emitted(bytes);
-        connection.outbox.gather(() -> {
+        connection.outbox.add(() -> {
             try {
                 connection.sentItems.track(ItemSize.of(items), () -> send(items, bytes));
             } catch (RuntimeException | LinkageError defect) {
@@ -173,7 +173,7 @@ final class WatchStream implements FrontStream, ReplicaLane.Waiting {
 
     @Override
     public void end(ServerReply.Refused why) {
-        connection.outbox.gather(() -> {
+        connection.outbox.add(() -> {
             if (!done) {
                 done = true;
                 processor.ended(this, why);

@@ -69,7 +69,7 @@ final class WatchStreamProcessor {
             streams.add(subscribed(watches.get(i)));
             demanded.add(new ReplicaInput.Demanded(watches.get(i).number(), demands.get(i)));
         }
-        connection.lane.tell(new ReplicaInput.SubscribedTogether(streams, demanded));
+        connection.lane.send(new ReplicaInput.SubscribedTogether(streams, demanded));
     }
 
     private ReplicaInput.Subscribed subscribed(WatchStream watch) {
@@ -92,7 +92,7 @@ final class WatchStreamProcessor {
 
     void cancelled(WatchStream watch) {
         if (unregister(watch) && !connection.isClosing()) { // closing the connection cancels all of its watches
-            connection.lane.tell(new ReplicaInput.Cancelled(watch.number()));
+            connection.lane.send(new ReplicaInput.Cancelled(watch.number()));
         }
     }
 

@@ -22,9 +22,9 @@ public record AccessSettings(Set<Identity> operators, boolean plain, Set<String>
     }
 
     /** Whether a client with these identities meets the authentication requirement. */
-    public boolean letsIn(List<Identity> proved) {
+    public boolean admits(List<Identity> identities) {
         return required.isEmpty()
-                || proved.stream()
+                || identities.stream()
                         .anyMatch(identity -> identity.equals(Identity.SUPER) || required.contains(identity.scheme()));
     }
 

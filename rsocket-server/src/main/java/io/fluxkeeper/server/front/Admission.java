@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Admission {
     /**
-     * The measured heap size of an idle connection with a session, plus its {@link UnansweredBytes#ALLOWANCE_BYTES}.
+     * The measured heap size of an idle connection with a session, plus its {@link RequestBudget#ALLOWANCE_BYTES}.
      */
     public static final int RSOCKET_CONNECTION_BYTES = 14 << 10;
 
@@ -99,7 +99,7 @@ public final class Admission {
     }
 
     /** @return null on success, or the reason for the rejection, in which case nothing is charged */
-    private synchronized @Nullable String take(InetAddress address, int connections, long bytes) {
+    private synchronized @Nullable String tryCharge(InetAddress address, int connections, long bytes) {
         Usage own = usageOf(address);
         int max = limits.connectionsMax();
         if (max > 0 && total.connections + connections > max) {
@@ -134,7 +134,7 @@ public final class Admission {
         }
 
         public @Nullable String enter(int connectionBytes) {
-            String refused = take(address, 1, connectionBytes);
+            String refused = tryCharge(address, 1, connectionBytes);
             if (refused == null) {
                 entered = true;
                 bytes = connectionBytes;
@@ -176,7 +176,7 @@ public final class Admission {
             if (!entered) {
                 return null; // already closed
             }
-            String refused = take(address, 0, more);
+            String refused = tryCharge(address, 0, more);
             bytes += refused == null ? more : 0;
             return refused;
         }

@@ -126,19 +126,19 @@ public record ClientLimits(
     }
 
     public ClientLimits {
-        within("requestBytesMax", requestBytesMax, 1_024, ApiCodec.MESSAGE_BYTES_MAX);
-        within("connectionsMax", connectionsMax, 0, Integer.MAX_VALUE);
-        within("connectionsPerAddressMax", connectionsPerAddressMax, 0, Integer.MAX_VALUE);
-        within("handshakesMax", handshakesMax, 1, Integer.MAX_VALUE);
-        within("requestsMax", requestsMax, 1, Integer.MAX_VALUE);
-        within("unansweredBytesMax", unansweredBytesMax, 1, Long.MAX_VALUE);
-        within("unfinishedBytesMax", unfinishedBytesMax, 1, Long.MAX_VALUE);
-        within("watchBytesMax", watchBytesMax, 1, Long.MAX_VALUE);
-        within("streamBytesHigh", streamBytesHigh, 1, Integer.MAX_VALUE);
-        within("unsentBytesHigh", unsentBytesHigh, 1, Integer.MAX_VALUE);
-        within("unsentBytesMax", unsentBytesMax, unsentBytesHigh, Integer.MAX_VALUE);
-        positive("setupTimeout", setupTimeout);
-        positive("keepAliveIntervalMin", keepAliveIntervalMin);
+        requireInRange("requestBytesMax", requestBytesMax, 1_024, ApiCodec.MESSAGE_BYTES_MAX);
+        requireInRange("connectionsMax", connectionsMax, 0, Integer.MAX_VALUE);
+        requireInRange("connectionsPerAddressMax", connectionsPerAddressMax, 0, Integer.MAX_VALUE);
+        requireInRange("handshakesMax", handshakesMax, 1, Integer.MAX_VALUE);
+        requireInRange("requestsMax", requestsMax, 1, Integer.MAX_VALUE);
+        requireInRange("unansweredBytesMax", unansweredBytesMax, 1, Long.MAX_VALUE);
+        requireInRange("unfinishedBytesMax", unfinishedBytesMax, 1, Long.MAX_VALUE);
+        requireInRange("watchBytesMax", watchBytesMax, 1, Long.MAX_VALUE);
+        requireInRange("streamBytesHigh", streamBytesHigh, 1, Integer.MAX_VALUE);
+        requireInRange("unsentBytesHigh", unsentBytesHigh, 1, Integer.MAX_VALUE);
+        requireInRange("unsentBytesMax", unsentBytesMax, unsentBytesHigh, Integer.MAX_VALUE);
+        requirePositive("setupTimeout", setupTimeout);
+        requirePositive("keepAliveIntervalMin", keepAliveIntervalMin);
         if (keepAliveIntervalMax.compareTo(keepAliveIntervalMin) < 0) {
             throw new IllegalArgumentException("keepAliveIntervalMax (" + keepAliveIntervalMax
                     + ") must not be below keepAliveIntervalMin (" + keepAliveIntervalMin + ")");
@@ -154,9 +154,9 @@ public record ClientLimits(
      * how long the client waits for this peer, typically 5 minutes, 10 minutes or unlimited, so it is capped instead of
      * rejected.
      */
-    public KeepAlive keepAlive(KeepAlive wished) {
-        Duration interval = shorter(keepAliveIntervalMax, longer(keepAliveIntervalMin, wished.interval()));
-        return new KeepAlive(interval, shorter(keepAliveLifetimeMax, wished.lifetime()));
+    public KeepAlive keepAlive(KeepAlive requested) {
+        Duration interval = shorter(keepAliveIntervalMax, longer(keepAliveIntervalMin, requested.interval()));
+        return new KeepAlive(interval, shorter(keepAliveLifetimeMax, requested.lifetime()));
     }
 
     private static Duration shorter(Duration a, Duration b) {
@@ -183,16 +183,16 @@ public record ClientLimits(
      * allowances.
      */
     public long unansweredBytesMaxOf(int requests) {
-        return unansweredBytesMax + requestBytesMax + (long) requests * UnansweredBytes.ALLOWANCE_BYTES;
+        return unansweredBytesMax + requestBytesMax + (long) requests * RequestBudget.ALLOWANCE_BYTES;
     }
 
-    private static void within(String name, long value, long min, long max) {
+    private static void requireInRange(String name, long value, long min, long max) {
         if (value < min || value > max) {
             throw new IllegalArgumentException(name + " must be in " + min + ".." + max + ", not " + value);
         }
     }
 
-    private static void positive(String name, Duration value) {
+    private static void requirePositive(String name, Duration value) {
         if (value.isNegative() || value.isZero()) {
             throw new IllegalArgumentException(name + " must be positive, not " + value);
         }

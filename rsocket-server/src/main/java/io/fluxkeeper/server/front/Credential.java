@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * @param created the zxid that created the user; a later user with the same name is a different user
  * @param token the token's hash as stored in the account; null for a password, which may change without revoking the
  *     credential
- * @param judgedAt the zxid of the state in which the credential was verified
+ * @param verifiedAt the zxid of the state in which the credential was verified
  */
-record Credential(String user, Zxid created, @Nullable String token, Zxid judgedAt) {
+record Credential(String user, Zxid created, @Nullable String token, Zxid verifiedAt) {
     Identity identity() {
         return new Identity(Users.SCHEME, user);
     }

@@ -27,7 +27,7 @@ public interface FrontConnection {
     }
 
     /** All identities that the client has authenticated as. */
-    default List<Identity> who() {
+    default List<Identity> identityList() {
         return identities().known();
     }
 

@@ -26,7 +26,7 @@ import reactor.core.publisher.Mono;
  */
 public final class FrontPort implements ClientPort {
     /** How long a client has to read the close reason before its connection is aborted. */
-    public static final Duration GOODBYE = Duration.ofSeconds(2);
+    public static final Duration CLOSE_GRACE = Duration.ofSeconds(2);
 
     private final ConcurrentHashMap<Long, FrontConnection> connections = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, FrontStream> streams = new ConcurrentHashMap<>();
@@ -45,7 +45,7 @@ public final class FrontPort implements ClientPort {
         }
         FrontConnection owner = connections.get(connection); // the stream was cancelled in the meantime
         if (owner != null) {
-            owner.outbox().gather(() -> owner.dropped(items));
+            owner.outbox().add(() -> owner.dropped(items));
         }
     }
 
@@ -59,9 +59,9 @@ public final class FrontPort implements ClientPort {
 
     @Override
     public void events(long connection, EventBatch.Selection events) {
-        FrontConnection told = connections.get(connection);
-        if (told != null) {
-            told.outbox().gather(() -> told.send(events));
+        FrontConnection target = connections.get(connection);
+        if (target != null) {
+            target.outbox().add(() -> target.send(events));
         }
     }
 
@@ -69,13 +69,13 @@ public final class FrontPort implements ClientPort {
     public void close(long connection, String reason) {
         FrontConnection toClose = connections.get(connection);
         if (toClose != null) {
-            toClose.outbox().gather(() -> toClose.close(reason));
+            toClose.outbox().add(() -> toClose.close(reason));
         }
     }
 
     @Override
     public void endOfDrain() {
-        filled.forEach(Outbox::handOver);
+        filled.forEach(Outbox::submit);
         filled.clear();
     }
 
@@ -142,14 +142,14 @@ public final class FrontPort implements ClientPort {
                         connection -> {
                             connection.outbox().loop().execute(() -> connection.close(reason));
                             Channel channel = connection.channel();
-                            return whenClosed(channel).timeout(GOODBYE, Mono.fromRunnable(() -> abort(channel)));
+                            return whenClosed(channel).timeout(CLOSE_GRACE, Mono.fromRunnable(() -> abort(channel)));
                         },
                         Integer.MAX_VALUE)
                 .then();
     }
 
     /** Aborts a closing channel if its client has not read the last message within the grace period. */
-    public static void cutOffLater(Channel channel, Duration grace) {
+    public static void abortAfter(Channel channel, Duration grace) {
         Future<?> cut = channel.eventLoop().schedule(() -> abort(channel), grace.toNanos(), TimeUnit.NANOSECONDS);
         ChannelFuture unused = channel.closeFuture().addListener(closed -> cut.cancel(false));
     }

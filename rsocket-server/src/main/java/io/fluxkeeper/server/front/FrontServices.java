@@ -15,14 +15,14 @@ public record FrontServices(
         FrontPort port,
         ClientLimits limits,
         Admission admission,
-        UnansweredBytes unanswered,
-        UnfinishedBytes unfinished,
+        RequestBudget unanswered,
+        PartialFrameBudget unfinished,
         UnreadResponses unread,
-        Passwords passwords,
+        SessionPasswords passwords,
         Operators operators,
         PortTls tls,
         AccessSettings access,
-        UserProofs users,
+        Authenticator users,
         RequestObservers oversight) {
     /** Creates services without TLS and with the default access settings. */
     public static FrontServices of(Mailbox mailbox, FrontPort port, ClientLimits limits, Operators operators) {
@@ -42,14 +42,14 @@ public record FrontServices(
                 port,
                 limits,
                 new Admission(limits),
-                new UnansweredBytes(limits.unansweredBytesMax()),
-                new UnfinishedBytes(limits.unfinishedBytesMax()),
+                new RequestBudget(limits.unansweredBytesMax()),
+                new PartialFrameBudget(limits.unfinishedBytesMax()),
                 UnreadResponses.ofThisJvm(),
-                new Passwords(),
+                new SessionPasswords(),
                 operators,
                 tls,
                 access,
-                new UserProofs(mailbox, port, access.plain()),
+                new Authenticator(mailbox, port, access.plain()),
                 oversight);
     }
 }

@@ -31,7 +31,7 @@ public final class Identities {
     private static final String IP = "ip";
 
     private final Operators operators;
-    private final Set<Identity> proved = new LinkedHashSet<>();
+    private final Set<Identity> authenticated = new LinkedHashSet<>();
     private final List<Credential> credentials = new ArrayList<>();
 
     /** Written on the event loop, read by any thread. */
@@ -40,8 +40,8 @@ public final class Identities {
     /** @param address the socket's remote address; forwarding headers are ignored */
     public Identities(InetAddress address, Operators operators) {
         this.operators = operators;
-        proved.add(new Identity(IP, address.getHostAddress()));
-        known = List.copyOf(proved);
+        authenticated.add(new Identity(IP, address.getHostAddress()));
+        known = List.copyOf(authenticated);
     }
 
     /** An immutable list of all identities. */
@@ -55,14 +55,14 @@ public final class Identities {
      * @param proof {@code NAME:PASSWORD} for the scheme {@code digest}; this peer's operator token for {@code super}
      * @return false if the scheme is unknown or the credential is invalid
      */
-    public boolean prove(String scheme, byte[] proof) {
+    public boolean authenticate(String scheme, byte[] proof) {
         boolean valid = switch (scheme) {
             case IP -> true; // added by the constructor
-            case DIGEST -> proveDigest(new String(proof, StandardCharsets.UTF_8));
-            case "super" -> operators.isToken(proof) && keep(Identity.SUPER);
+            case DIGEST -> authenticateDigest(new String(proof, StandardCharsets.UTF_8));
+            case "super" -> operators.isToken(proof) && addWithinLimit(Identity.SUPER);
             default -> false;
         };
-        known = List.copyOf(proved);
+        known = List.copyOf(authenticated);
         return valid;
     }
 
@@ -73,19 +73,19 @@ public final class Identities {
      */
     public boolean add(Identity identity) {
         boolean added = addWithRights(identity);
-        known = List.copyOf(proved);
+        known = List.copyOf(authenticated);
         return added;
     }
 
     /** @param subject the subject of the client's certificate, or null if it presented none */
-    public void certified(@Nullable String subject) {
+    public void addCertificateSubject(@Nullable String subject) {
         if (subject != null) {
             boolean unused = add(new Identity("x509", subject)); // a subject too long for any ACL is ignored
         }
     }
 
     /**
-     * Adds a user that {@link UserProofs} has authenticated.
+     * Adds a user that {@link Authenticator} has authenticated.
      *
      * @return false if the connection has too many identities
      */
@@ -98,11 +98,11 @@ public final class Identities {
     }
 
     /** Whether a user or token that the client authenticated with has since been removed. */
-    boolean isOver(KnownAccounts accounts) {
-        return credentials.stream().anyMatch(accounts::isOver);
+    boolean isRevoked(RevocationWatcher accounts) {
+        return credentials.stream().anyMatch(accounts::isRevoked);
     }
 
-    private boolean proveDigest(String userAndPassword) {
+    private boolean authenticateDigest(String userAndPassword) {
         String user = userAndPassword.split(":", 2)[0];
         return addWithRights(new Identity(DIGEST, user + ":" + digest(userAndPassword)));
     }
@@ -111,11 +111,11 @@ public final class Identities {
         if (identity.scheme().length() + identity.id().length() > Operation.ACL_CHARACTERS_MAX) {
             return false; // no ACL could name it, yet it would be sent with each write
         }
-        return keep(identity) && (!operators.include(identity) || keep(Identity.SUPER));
+        return addWithinLimit(identity) && (!operators.include(identity) || addWithinLimit(Identity.SUPER));
     }
 
-    private boolean keep(Identity identity) {
-        return proved.contains(identity) || proved.size() < MAX && proved.add(identity);
+    private boolean addWithinLimit(Identity identity) {
+        return authenticated.contains(identity) || authenticated.size() < MAX && authenticated.add(identity);
     }
 
     /** ZooKeeper's digest. It must be SHA-1, because clients compute it too. */
@@ -123,8 +123,8 @@ public final class Identities {
         try {
             byte[] hash = MessageDigest.getInstance("SHA-1").digest(userAndPassword.getBytes(StandardCharsets.UTF_8));
             return Base64.getEncoder().encodeToString(hash);
-        } catch (NoSuchAlgorithmException everyJavaHasIt) {
-            throw new IllegalStateException(everyJavaHasIt);
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible);
         }
     }
 }

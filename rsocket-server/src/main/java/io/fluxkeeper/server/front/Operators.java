@@ -47,15 +47,15 @@ public final class Operators {
     private static void create(Path file) throws IOException {
         byte[] random = new byte[TOKEN_BYTES];
         new SecureRandom().nextBytes(random);
-        Path whole = file.resolveSibling(TOKEN_FILE + ".new");
-        Files.deleteIfExists(whole);
+        Path temporary = file.resolveSibling(TOKEN_FILE + ".new");
+        Files.deleteIfExists(temporary);
         boolean posix = file.getFileSystem().supportedFileAttributeViews().contains("posix");
         if (posix) {
-            Files.createFile(whole, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            Files.createFile(temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         }
         Files.writeString(
-                whole, HexFormat.of().formatHex(random) + "\n", StandardOpenOption.CREATE, StandardOpenOption.SYNC);
-        Files.move(whole, file, StandardCopyOption.ATOMIC_MOVE);
+                temporary, HexFormat.of().formatHex(random) + "\n", StandardOpenOption.CREATE, StandardOpenOption.SYNC);
+        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
         if (posix) { // other systems cannot open a directory
             try (FileChannel directory = FileChannel.open(file.toAbsolutePath().resolveSibling(""))) {
                 directory.force(true);
@@ -68,8 +68,8 @@ public final class Operators {
         return new String(token, StandardCharsets.UTF_8);
     }
 
-    boolean isToken(byte[] proof) {
-        return token.length > 0 && MessageDigest.isEqual(token, proof);
+    boolean isToken(byte[] credential) {
+        return token.length > 0 && MessageDigest.isEqual(token, credential);
     }
 
     boolean include(Identity identity) {

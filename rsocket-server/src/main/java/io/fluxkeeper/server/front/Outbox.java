@@ -19,7 +19,7 @@ public final class Outbox {
     private final Consumer<Outbox> filled;
 
     /** Confined to the replica thread. */
-    private List<Runnable> gathered = new ArrayList<>();
+    private List<Runnable> pending = new ArrayList<>();
 
     /** Flushes to run at the end of the batch. Confined to the event loop. */
     private final List<Runnable> unflushed = new ArrayList<>();
@@ -35,17 +35,17 @@ public final class Outbox {
     }
 
     /** Queues a task to run on the event loop when the batch ends. Call on the replica thread. */
-    public void gather(Runnable output) {
-        if (gathered.isEmpty()) {
+    public void add(Runnable output) {
+        if (pending.isEmpty()) {
             filled.accept(this);
         }
-        gathered.add(output);
+        pending.add(output);
     }
 
     /** Submits the collected output to the event loop. Call on the replica thread. */
-    void handOver() {
-        List<Runnable> batch = gathered;
-        gathered = new ArrayList<>(Math.max(10, batch.size()));
+    void submit() {
+        List<Runnable> batch = pending;
+        pending = new ArrayList<>(Math.max(10, batch.size()));
         try {
             loop.execute(() -> runAll(batch));
         } catch (RejectedExecutionException stopped) {

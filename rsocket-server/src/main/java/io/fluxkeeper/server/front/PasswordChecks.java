@@ -20,19 +20,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class PasswordChecks {
     /** The cache is cleared when it reaches this size. */
-    static final int REMEMBERED_MAX = 10_000;
+    static final int CACHE_SIZE_MAX = 10_000;
 
     private static final int KEY_BYTES = 32;
 
     /** Hashed when there is no real hash, so that timing does not reveal which users exist. */
-    private static final PasswordHash NOBODYS =
+    private static final PasswordHash DUMMY_HASH =
             new PasswordHash(PasswordHash.ITERATIONS, new byte[PasswordHash.SALT_BYTES], new byte[KEY_BYTES]);
 
     /** A random key that is mixed into the cache's fingerprints, so that they are not plain hashes of passwords. */
     private final byte[] key = new byte[KEY_BYTES];
 
     /** Whether the password was correct, by fingerprint of the attempt. */
-    private final Map<ByteBuffer, Boolean> known = new ConcurrentHashMap<>();
+    private final Map<ByteBuffer, Boolean> cache = new ConcurrentHashMap<>();
 
     private final FairExecutor executor =
             new FairExecutor("fluxkeeper-passwords", MemoryBudgets.ofThisJvm().authentication());
@@ -54,19 +54,19 @@ final class PasswordChecks {
      */
     void check(Attempt attempt, BooleanSupplier wanted, Consumer<Boolean> checked, Runnable rejected) {
         ByteBuffer fingerprint = fingerprint(attempt);
-        Boolean before = known.get(fingerprint);
+        Boolean before = cache.get(fingerprint);
         if (before != null) {
             checked.accept(before);
             return;
         }
         Runnable work = () -> {
-            if (known.size() >= REMEMBERED_MAX) {
-                known.clear();
+            if (cache.size() >= CACHE_SIZE_MAX) {
+                cache.clear();
             }
             if (wanted.getAsBoolean()) {
-                Boolean meanwhile = known.get(fingerprint);
-                boolean right = meanwhile == null ? isRight(attempt.hash, attempt.password) : meanwhile;
-                known.put(fingerprint, right);
+                Boolean meanwhile = cache.get(fingerprint);
+                boolean right = meanwhile == null ? verify(attempt.hash, attempt.password) : meanwhile;
+                cache.put(fingerprint, right);
                 checked.accept(right);
             }
         };
@@ -74,13 +74,13 @@ final class PasswordChecks {
     }
 
     /** A failed check costs at least the default number of iterations, even for an account that uses fewer. */
-    private static boolean isRight(@Nullable PasswordHash hash, String password) {
+    private static boolean verify(@Nullable PasswordHash hash, String password) {
         if (hash != null && hash.matches(password)) {
             return true;
         }
         int missing = PasswordHash.ITERATIONS - (hash == null ? 0 : hash.iterations());
         if (missing > 0) {
-            PasswordHash unused = PasswordHash.of(password, missing, NOBODYS.salt());
+            PasswordHash unused = PasswordHash.of(password, missing, DUMMY_HASH.salt());
         }
         return false;
     }
@@ -90,7 +90,7 @@ final class PasswordChecks {
      * all unknown users would share cache entries, and a fast rejection would reveal that a name is unknown.
      */
     private ByteBuffer fingerprint(Attempt attempt) {
-        PasswordHash hash = attempt.hash == null ? NOBODYS : attempt.hash;
+        PasswordHash hash = attempt.hash == null ? DUMMY_HASH : attempt.hash;
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             digest.update(key);
@@ -98,8 +98,8 @@ final class PasswordChecks {
             digest.update(hash.salt());
             return ByteBuffer.wrap(
                     digest.digest((attempt.user + ":" + attempt.password).getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException everyJavaHasIt) {
-            throw new IllegalStateException(everyJavaHasIt);
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException(impossible);
         }
     }
 }

@@ -23,20 +23,20 @@ public final class ReplicaLane {
         ReplicaInput input();
 
         /** Called when the mailbox has accepted the input. */
-        void told();
+        void onAccepted();
     }
 
     private final EventLoop loop;
     private final Mailbox mailbox;
-    private final Runnable free;
+    private final Runnable whenDrained;
     private final ClientSource source = new ClientSource();
     private final ArrayDeque<Waiting> held = new ArrayDeque<>();
 
-    /** @param free called when the last held input has been accepted */
-    public ReplicaLane(EventLoop loop, Mailbox mailbox, Runnable free) {
+    /** @param whenDrained called when the last held input has been accepted */
+    public ReplicaLane(EventLoop loop, Mailbox mailbox, Runnable whenDrained) {
         this.loop = loop;
         this.mailbox = mailbox;
-        this.free = free;
+        this.whenDrained = whenDrained;
     }
 
     /** Whether any input is held. Offers are rejected while this is true. */
@@ -50,7 +50,7 @@ public final class ReplicaLane {
     }
 
     /** Sends the input, or holds it until there is room. */
-    public void tell(ReplicaInput input) {
+    public void send(ReplicaInput input) {
         if (!offer(input)) {
             hold(new Fixed(input));
         }
@@ -65,45 +65,45 @@ public final class ReplicaLane {
         Waiting end = new Closed(
                 new ReplicaInput.ConnectionClosed(connection), () -> mailbox.afterClientInputs(source, dropped));
         if (offer(end.input())) {
-            end.told();
+            end.onAccepted();
         } else {
             hold(end);
         }
     }
 
-    /** Like {@link #tell}, for an input that the mailbox has just rejected. */
+    /** Like {@link #send}, for an input that the mailbox has just rejected. */
     public void hold(Waiting waiting) {
         held.add(waiting);
         if (held.size() == 1) {
-            tellHeldLater();
+            scheduleRetry();
         }
     }
 
-    private void tellHeldLater() {
-        Future<?> unused = loop.schedule(this::tellHeld, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+    private void scheduleRetry() {
+        Future<?> unused = loop.schedule(this::retryHeld, RETRY_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void tellHeld() {
+    private void retryHeld() {
         for (Waiting first = held.peek(); first != null; first = held.peek()) {
             if (!mailbox.client(source, first.input())) {
-                tellHeldLater();
+                scheduleRetry();
                 return;
             }
             held.remove();
-            first.told();
+            first.onAccepted();
         }
-        free.run();
+        whenDrained.run();
     }
 
     private record Fixed(ReplicaInput input) implements Waiting {
         @Override
-        public void told() {}
+        public void onAccepted() {}
     }
 
-    private record Closed(ReplicaInput input, Runnable whenTold) implements Waiting {
+    private record Closed(ReplicaInput input, Runnable whenAccepted) implements Waiting {
         @Override
-        public void told() {
-            whenTold.run();
+        public void onAccepted() {
+            whenAccepted.run();
         }
     }
 }

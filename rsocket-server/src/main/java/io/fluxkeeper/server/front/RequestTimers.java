@@ -40,11 +40,11 @@ public final class RequestTimers {
      * @param refused the error code, or null on success
      */
     public void record(int route, @Nullable ErrorCode refused, long nanos) {
-        int place = route * OUTCOMES + (refused == null ? OUTCOMES - 1 : refused.ordinal());
-        Timer timer = timers.get(place);
+        int index = route * OUTCOMES + (refused == null ? OUTCOMES - 1 : refused.ordinal());
+        Timer timer = timers.get(index);
         if (timer == null) {
             timer = timer(name(route), refused == null ? "OK" : refused.name());
-            timers.set(place, timer); // a race is harmless: the registry returns the same timer
+            timers.set(index, timer); // a race is harmless: the registry returns the same timer
         }
         timer.record(nanos, TimeUnit.NANOSECONDS);
     }

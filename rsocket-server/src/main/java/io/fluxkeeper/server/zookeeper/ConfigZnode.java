@@ -102,7 +102,7 @@ final class ConfigZnode implements Disposable {
     private record Answer(ConfigZnode znode, int thisTry) implements ReplyHandle {
         @Override
         public void deliver(ServerReply reply, Zxid applied) {
-            znode.front.port().outboxOf(znode.loop).gather(() -> znode.answered(reply, thisTry));
+            znode.front.port().outboxOf(znode.loop).add(() -> znode.answered(reply, thisTry));
         }
     }
 

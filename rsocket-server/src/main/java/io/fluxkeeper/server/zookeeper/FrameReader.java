@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.zookeeper;
 
-import io.fluxkeeper.server.front.UnfinishedBytes;
+import io.fluxkeeper.server.front.PartialFrameBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -35,7 +35,7 @@ final class FrameReader extends ByteToMessageDecoder {
 
     private final int bytesMax;
     private final Gate gate;
-    private final UnfinishedBytes.OfConnection unfinished;
+    private final PartialFrameBudget.FrameAccount unfinished;
     private @Nullable ChannelHandlerContext context;
     private boolean begun;
     private boolean reading;
@@ -55,7 +55,7 @@ final class FrameReader extends ByteToMessageDecoder {
     /** The size last reported to {@link #unfinished}. */
     private int held;
 
-    FrameReader(int bytesMax, Gate gate, UnfinishedBytes.OfConnection unfinished) {
+    FrameReader(int bytesMax, Gate gate, PartialFrameBudget.FrameAccount unfinished) {
         this.bytesMax = bytesMax;
         this.gate = gate;
         this.unfinished = unfinished;
@@ -86,7 +86,7 @@ final class FrameReader extends ByteToMessageDecoder {
     private void holds(int bytes) {
         if (bytes != held) {
             held = bytes;
-            unfinished.holds(bytes);
+            unfinished.setBuffered(bytes);
         }
     }
 
@@ -114,7 +114,7 @@ final class FrameReader extends ByteToMessageDecoder {
 
     @Override
     protected void decode(ChannelHandlerContext at, ByteBuf in, List<Object> out) {
-        if (unfinished.isOver()) {
+        if (unfinished.isClosed()) {
             in.skipBytes(in.readableBytes());
             return;
         }

@@ -115,7 +115,7 @@ final class LineAudit {
     /** Whether the SASL exchange, which takes several rounds, has finished. */
     private boolean isOver(ServerReply reply) {
         return reply instanceof ServerReply.Refused
-                || connection.who().stream().anyMatch(who -> who.scheme().equals("sasl"));
+                || connection.identityList().stream().anyMatch(who -> who.scheme().equals("sasl"));
     }
 
     private static String name(int operation) {

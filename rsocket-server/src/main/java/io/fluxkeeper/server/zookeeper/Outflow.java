@@ -127,11 +127,11 @@ final class Outflow {
 
     /** Closes the connection after a short grace period, even if output remains unread. */
     void closeSoon() {
-        closeBehind(Unpooled.EMPTY_BUFFER, FrontPort.GOODBYE);
+        closeBehind(Unpooled.EMPTY_BUFFER, FrontPort.CLOSE_GRACE);
     }
 
     private void closeBehind(ByteBuf last, Duration grace) {
-        FrontPort.cutOffLater(channel, grace);
+        FrontPort.abortAfter(channel, grace);
         ChannelFuture written = events.isEmpty() ? channel.write(last) : events.addResponse(last);
         ChannelFuture unused = written.addListener(ChannelFutureListener.CLOSE);
         flushAll();

@@ -62,7 +62,7 @@ final class ProvisionalSession {
         this.trail = trail;
         this.loop = connection.channel().eventLoop();
         this.address = ((InetSocketAddress) connection.channel().remoteAddress()).getAddress();
-        this.opener = connection.who();
+        this.opener = connection.identityList();
     }
 
     /** Runs {@code connect} as soon as this peer has room for the session. */
@@ -74,7 +74,7 @@ final class ProvisionalSession {
                 connection.close("this peer is shutting down");
             }
         });
-        lane.tell(new ReplicaInput.Requested(
+        lane.send(new ReplicaInput.Requested(
                 connection.number(), handle, new ClientRequest.ListSettings(), NO_PASSWORD, opener));
     }
 
@@ -107,7 +107,7 @@ final class ProvisionalSession {
         }
         opening = false;
         boolean closed = asked.request() instanceof FifoRequest.Close && !(reply instanceof ServerReply.Refused);
-        if (session == null || closed || front.access().letsIn(connection.who())) {
+        if (session == null || closed || front.access().admits(connection.identityList())) {
             settle();
         }
         evictable = !settled;
@@ -139,7 +139,7 @@ final class ProvisionalSession {
         heldDisconnect = null;
         if (disconnect != null) {
             disconnect.run();
-            if (session == null || front.access().letsIn(connection.who())) {
+            if (session == null || front.access().admits(connection.identityList())) {
                 settle();
             } else {
                 close(session);
@@ -165,16 +165,16 @@ final class ProvisionalSession {
         });
         ReplyHandle attached = onLoop(reply -> {
             if (reply instanceof ServerReply.SessionOpened) {
-                lane.tell(new ReplicaInput.FifoRequested(number, closed, new FifoRequest.Close(), opener));
+                lane.send(new ReplicaInput.FifoRequested(number, closed, new FifoRequest.Close(), opener));
             } else if (reply instanceof ServerReply.Refused refused && refused.code() == ErrorCode.SESSION_EXPIRED) {
                 settle();
             }
         });
         FifoRequest attach =
                 new FifoRequest.Connect(Zxid.ZERO, opened.timeoutMillis(), opened.session(), opened.password());
-        lane.tell(new ReplicaInput.FifoRequested(number, attached, attach, opener));
+        lane.send(new ReplicaInput.FifoRequested(number, attached, attach, opener));
         later(CLOSE_RETRY_MILLIS, () -> {
-            lane.tell(new ReplicaInput.ConnectionClosed(number));
+            lane.send(new ReplicaInput.ConnectionClosed(number));
             close(opened);
         });
     }
@@ -186,7 +186,7 @@ final class ProvisionalSession {
     }
 
     private ReplyHandle onLoop(Consumer<ServerReply> answered) {
-        return (reply, applied) -> connection.outbox().gather(() -> answered.accept(reply));
+        return (reply, applied) -> connection.outbox().add(() -> answered.accept(reply));
     }
 
     private void later(long millis, Runnable task) {

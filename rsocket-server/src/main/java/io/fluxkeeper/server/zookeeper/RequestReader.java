@@ -144,7 +144,7 @@ final class RequestReader {
             userProof = proof;
             return new FifoRequest.Refuse(ErrorCode.NO_AUTH, ""); // replaced if the credential is valid
         }
-        return identities.prove(scheme, proof == null ? new byte[0] : proof)
+        return identities.authenticate(scheme, proof == null ? new byte[0] : proof)
                 ? new FifoRequest.Pass()
                 : new FifoRequest.Refuse(ErrorCode.NO_AUTH, "");
     }

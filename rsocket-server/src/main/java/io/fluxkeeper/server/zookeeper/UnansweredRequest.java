@@ -41,6 +41,6 @@ record UnansweredRequest(
 
     @Override
     public void deliver(ServerReply reply, Zxid applied) {
-        connection.outbox().gather(() -> connection.answered(this, reply, applied));
+        connection.outbox().add(() -> connection.answered(this, reply, applied));
     }
 }

@@ -16,7 +16,7 @@ import io.fluxkeeper.server.front.Outbox;
 import io.fluxkeeper.server.front.ReplicaLane;
 import io.fluxkeeper.server.front.RequestCost;
 import io.fluxkeeper.server.front.RequestTimers;
-import io.fluxkeeper.server.front.UnansweredBytes;
+import io.fluxkeeper.server.front.RequestBudget;
 import io.fluxkeeper.server.tls.PortTls;
 import io.fluxkeeper.server.zookeeper.sasl.SaslService;
 import io.netty.buffer.ByteBuf;
@@ -67,7 +67,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     private final Outbox outbox;
     private final Outflow out;
     private final ReplicaLane lane;
-    private final UnansweredBytes.OfConnection unansweredBytes;
+    private final RequestBudget.ConnectionShare unansweredBytes;
     private final Admission.Ticket ticket;
     private final FrameReader frames;
     private final @Nullable AuditTrail trail;
@@ -132,7 +132,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         this.frames = new FrameReader(
                 services.settings().requestBytesMax(),
                 this,
-                services.front().unfinished().new OfConnection(channel, this::abort));
+                services.front().unfinished().new FrameAccount(channel, this::abort));
         this.trail = services.front()
                 .oversight()
                 .audit()
@@ -214,7 +214,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                 decoded = null;
                 byte[] userProof = reader.takeUserProof();
                 if (!OpCode.isOfAnybody(asked.operation())
-                        && !services.front().access().letsIn(identities.known())) {
+                        && !services.front().access().admits(identities.known())) {
                     turnAway(asked);
                 } else if (userProof != null) {
                     proveUser(asked, userProof);
@@ -243,7 +243,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
 
     private void connect(JuteReader frame) {
         connecting = true;
-        identities.certified(PortTls.subject(channel));
+        identities.addCertificateSubject(PortTls.subject(channel));
         String noMemory = channel.pipeline().get(SslHandler.class) == null ? null : ticket.chargeTls();
         if (noMemory != null) {
             abort(noMemory);
@@ -264,7 +264,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                 opens || password == null ? services.front().passwords().next() : password);
         UnansweredRequest asked =
                 new UnansweredRequest(this, 0, 0, connect, "", List.of(), List.of(), -1, baseCost, System.nanoTime());
-        if (opens && !services.front().access().letsIn(identities.known())) {
+        if (opens && !services.front().access().admits(identities.known())) {
             setUnanswered(unanswered + 1);
             provisional = new ProvisionalSession(this, services, trail);
             provisional.open(lane, () -> tell(asked, connect));
@@ -303,7 +303,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     private void proveUser(UnansweredRequest asked, byte[] proof) {
         beginAuthentication();
         provesUser = true;
-        services.front().users().judge(this, proof, why -> {
+        services.front().users().authenticate(this, proof, why -> {
             provesUser = false;
             if (!channel.isActive()) {
                 return; // the replica has already been told of the close
@@ -321,7 +321,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     }
 
     private void word(String word) {
-        identities.certified(PortTls.subject(channel));
+        identities.addCertificateSubject(PortTls.subject(channel));
         deadline.cancel(false);
         connecting = true;
         List<String> answered = services.settings().words();
@@ -340,7 +340,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
      * closes.
      */
     private void answerWord(String word, String answer) {
-        if (unansweredBytes.take(answer.length(), false)) {
+        if (unansweredBytes.tryAcquire(answer.length(), false)) {
             closing = true;
             out.sayAndClose(answer);
         } else {
@@ -362,7 +362,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         if (audit != null) {
             audit.asked(asked);
         }
-        lane.tell(new ReplicaInput.FifoRequested(number, asked, request, identities.known()));
+        lane.send(new ReplicaInput.FifoRequested(number, asked, request, identities.known()));
     }
 
     private void setUnanswered(int count) {
@@ -423,7 +423,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
             request = hasList ? reader.read(new JuteReader(in.slice(offset, bytes)), baseCost) : null;
             cost = request == null ? baseCost : request.cost();
         }
-        if (!unansweredBytes.takePatiently(cost)) {
+        if (!unansweredBytes.tryAcquireLowPriority(cost)) {
             awaitRoom();
             return false;
         }
@@ -482,7 +482,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
 
     void answered(UnansweredRequest asked, ServerReply reply, Zxid applied) {
         setUnanswered(unanswered - 1);
-        unansweredBytes.giveBack(asked.cost(), false);
+        unansweredBytes.release(asked.cost(), false);
         awaitsRoom = false; // this response has freed budget
         if (reply instanceof ServerReply.Overview overview) {
             int port = ((InetSocketAddress) channel.localAddress()).getPort();

@@ -10,22 +10,22 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** The rules by which connections share {@link UnansweredBytes}. */
+/** The rules by which connections share {@link RequestBudget}. */
 class RequestBudgetTest {
     private static final int MAX = 8 << 20;
 
     private long nanos;
-    private final UnansweredBytes budget = new UnansweredBytes(MAX, () -> nanos);
+    private final RequestBudget budget = new RequestBudget(MAX, () -> nanos);
     private final List<String> closed = new ArrayList<>();
 
-    private UnansweredBytes.OfConnection connect() {
+    private RequestBudget.ConnectionShare connect() {
         return budget.open(new EmbeddedChannel(), closed::add);
     }
 
-    private static void fill(UnansweredBytes.OfConnection connection, int cost) {
+    private static void fill(RequestBudget.ConnectionShare connection, int cost) {
         boolean taken = true;
         while (taken) {
-            taken = connection.take(cost, false);
+            taken = connection.tryAcquire(cost, false);
         }
     }
 
@@ -33,7 +33,7 @@ class RequestBudgetTest {
     void oneConnectionLeavesRoomForTheLargestRequestOfAnother() {
         fill(connect(), 300);
 
-        assertThat(connect().take(ClientLimits.DEFAULT.requestBytesMax(), false))
+        assertThat(connect().tryAcquire(ClientLimits.DEFAULT.requestBytesMax(), false))
                 .isTrue();
     }
 
@@ -44,23 +44,23 @@ class RequestBudgetTest {
         }
 
         assertThat(budget.counted()).isBetween(FairShare.unreserved(MAX), (long) MAX);
-        assertThat(connect().take(UnansweredBytes.ALLOWANCE_BYTES, false)).isTrue();
+        assertThat(connect().tryAcquire(RequestBudget.ALLOWANCE_BYTES, false)).isTrue();
     }
 
     @Test
     void oneOversizedRequestAtATimeIsTakenBesideSmallOnes() {
-        assertThat(connect().take(100_000, false)).isTrue();
+        assertThat(connect().tryAcquire(100_000, false)).isTrue();
 
-        assertThat(connect().take(2L * MAX, false)).isTrue();
+        assertThat(connect().tryAcquire(2L * MAX, false)).isTrue();
 
-        assertThat(connect().take(2L * MAX, false)).isFalse();
-        assertThat(connect().take(100_000, false)).isTrue();
+        assertThat(connect().tryAcquire(2L * MAX, false)).isFalse();
+        assertThat(connect().tryAcquire(100_000, false)).isTrue();
     }
 
     @Test
     void aClosedConnectionIsChargedUntilTheReplicaHasDroppedItsRequests() {
-        UnansweredBytes.OfConnection connection = connect();
-        connection.take(1 << 20, false);
+        RequestBudget.ConnectionShare connection = connect();
+        connection.tryAcquire(1 << 20, false);
 
         Runnable dropped = connection.close();
 
@@ -74,20 +74,20 @@ class RequestBudgetTest {
         record Request(int cost, boolean outlives) {}
         SplittableRandom random = new SplittableRandom(49);
         for (int round = 0; round < 200; round++) {
-            UnansweredBytes.OfConnection connection = connect();
+            RequestBudget.ConnectionShare connection = connect();
             List<Request> pending = new ArrayList<>();
             for (int step = 0; step < 100; step++) {
                 Request request = new Request(random.nextInt(1 << random.nextInt(8, 25)), random.nextBoolean());
                 if (random.nextInt(3) == 0 && !pending.isEmpty()) {
                     Request done = pending.remove(random.nextInt(pending.size()));
-                    connection.giveBack(done.cost(), done.outlives());
-                } else if (connection.take(request.cost(), request.outlives())) {
+                    connection.release(done.cost(), done.outlives());
+                } else if (connection.tryAcquire(request.cost(), request.outlives())) {
                     pending.add(request);
                 }
                 assertThat(budget.counted()).isBetween(0L, (long) MAX);
             }
             connection.close().run();
-            pending.forEach(done -> connection.giveBack(done.cost(), done.outlives()));
+            pending.forEach(done -> connection.release(done.cost(), done.outlives()));
             assertThat(budget.counted()).isZero();
         }
     }
@@ -98,11 +98,11 @@ class RequestBudgetTest {
         jammed.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
         fill(budget.open(jammed, closed::add), 300);
         fill(connect(), 300);
-        UnansweredBytes.OfConnection victim = connect();
+        RequestBudget.ConnectionShare victim = connect();
 
-        for (int second = 0; second <= UnansweredBytes.STALL.toSeconds(); second++) {
+        for (int second = 0; second <= RequestBudget.STALL.toSeconds(); second++) {
             assertThat(closed).isEmpty();
-            assertThat(victim.take(2 << 20, false)).isFalse();
+            assertThat(victim.tryAcquire(2 << 20, false)).isFalse();
             jammed.runPendingTasks();
             nanos += Duration.ofSeconds(1).toNanos();
         }

@@ -2,7 +2,7 @@ package io.fluxkeeper.server.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxkeeper.server.front.UnfinishedBytes;
+import io.fluxkeeper.server.front.PartialFrameBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -18,7 +18,7 @@ class FrameReaderTest {
     private static final int UNFINISHED_MAX = 1_000;
 
     private final EmbeddedChannel channel = new EmbeddedChannel();
-    private final UnfinishedBytes unfinished = new UnfinishedBytes(UNFINISHED_MAX);
+    private final PartialFrameBudget unfinished = new PartialFrameBudget(UNFINISHED_MAX);
     private final List<String> told = new ArrayList<>();
     private int room;
 
@@ -35,7 +35,7 @@ class FrameReaderTest {
                     told.add("over");
                 }
             },
-            unfinished.new OfConnection(channel, told::add));
+            unfinished.new FrameAccount(channel, told::add));
 
     FrameReaderTest() {
         channel.pipeline().addLast(reader);
@@ -54,7 +54,7 @@ class FrameReaderTest {
                 // nothing is left to do
             }
         };
-        return new FrameReader(0xfffff, gate, new UnfinishedBytes(Long.MAX_VALUE).new OfConnection(channel, why -> {}));
+        return new FrameReader(0xfffff, gate, new PartialFrameBudget(Long.MAX_VALUE).new FrameAccount(channel, why -> {}));
     }
 
     @AfterEach

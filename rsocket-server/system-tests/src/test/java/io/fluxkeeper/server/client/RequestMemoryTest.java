@@ -12,7 +12,7 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.server.front.ClientLimits;
-import io.fluxkeeper.server.front.UnansweredBytes;
+import io.fluxkeeper.server.front.RequestBudget;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
 import java.time.Duration;
@@ -48,7 +48,7 @@ class RequestMemoryTest {
         client.requestResponse(write(60_000)).subscribe();
         ReplicaInput.Requested first = taken(1).get(0);
         long counted = counted();
-        assertThat(counted).isBetween(60_000L - UnansweredBytes.ALLOWANCE_BYTES, 61_000L);
+        assertThat(counted).isBetween(60_000L - RequestBudget.ALLOWANCE_BYTES, 61_000L);
 
         ServerReply.Refused refused = refusal(other.requestResponse(write(60_000)));
         assertThat(refused.code()).isEqualTo(ErrorCode.TOO_BUSY);

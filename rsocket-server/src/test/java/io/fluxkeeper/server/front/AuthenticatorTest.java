@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests from which addresses users may authenticate over an unencrypted connection. */
-class UserProofsTest {
+class AuthenticatorTest {
     private final List<ReplicaInput> asked = new ArrayList<>();
     private final List<ServerReply.Refused> refused = new ArrayList<>();
 
@@ -36,9 +36,9 @@ class UserProofsTest {
     })
     void onlyThisMachineUnlessTheConfigurationSaysOtherwise(
             String address, boolean plain, boolean encrypted, boolean accepted) throws Exception {
-        UserProofs proofs = new UserProofs(new Asked(), new FrontPort(), plain);
+        Authenticator proofs = new Authenticator(new Asked(), new FrontPort(), plain);
 
-        proofs.judge(new Client(address, encrypted), "anna:secret".getBytes(StandardCharsets.UTF_8), refused::add);
+        proofs.authenticate(new Client(address, encrypted), "anna:secret".getBytes(StandardCharsets.UTF_8), refused::add);
 
         boolean reads = asked.stream()
                 .anyMatch(input -> input instanceof ReplicaInput.Requested requested

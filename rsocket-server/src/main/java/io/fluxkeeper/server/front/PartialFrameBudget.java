@@ -12,15 +12,15 @@ import java.util.function.Consumer;
  * other incomplete frames may hold all of it. Instead, when it runs out, the connection with the oldest incomplete
  * frame is closed. So clients that never finish their frames cannot harm those that do. Used by all event loops.
  */
-public final class UnfinishedBytes {
+public final class PartialFrameBudget {
     private final long max;
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong lastBegun = new AtomicLong();
 
     /** The connections with incomplete frames, oldest first. */
-    private final ConcurrentSkipListMap<Long, OfConnection> unfinished = new ConcurrentSkipListMap<>();
+    private final ConcurrentSkipListMap<Long, FrameAccount> unfinished = new ConcurrentSkipListMap<>();
 
-    public UnfinishedBytes(long max) {
+    public PartialFrameBudget(long max) {
         this.max = max;
     }
 
@@ -31,7 +31,7 @@ public final class UnfinishedBytes {
 
     private void makeRoom() {
         while (bytes.get() > max) {
-            Map.Entry<Long, OfConnection> longest = unfinished.pollFirstEntry();
+            Map.Entry<Long, FrameAccount> longest = unfinished.pollFirstEntry();
             if (longest == null) {
                 return;
             }
@@ -40,7 +40,7 @@ public final class UnfinishedBytes {
     }
 
     /** One connection's share. Confined to its event loop unless noted otherwise. */
-    public final class OfConnection {
+    public final class FrameAccount {
         private final Channel channel;
         private final Consumer<String> close;
 
@@ -50,16 +50,16 @@ public final class UnfinishedBytes {
         /** The sequence number of the incomplete frame, or 0 if there is none. */
         private long frame;
 
-        private boolean over;
+        private boolean closed;
 
         /** @param close closes the connection and sends the client the reason */
-        public OfConnection(Channel channel, Consumer<String> close) {
+        public FrameAccount(Channel channel, Consumer<String> close) {
             this.channel = channel;
             this.close = close;
         }
 
         /** @param now the bytes buffered for an incomplete frame, or 0 if there is none */
-        public void holds(long now) {
+        public void setBuffered(long now) {
             long before = held;
             held = now;
             bytes.addAndGet(now - before);
@@ -70,7 +70,7 @@ public final class UnfinishedBytes {
                 unfinished.put(frame, this);
             }
             if (now > before) {
-                UnfinishedBytes.this.makeRoom();
+                PartialFrameBudget.this.makeRoom();
             }
         }
 
@@ -84,31 +84,31 @@ public final class UnfinishedBytes {
 
         /** Closes the connection. Further input is discarded. */
         public void close(String why) {
-            over = true;
+            closed = true;
             close.accept(why);
         }
 
         /** Whether the connection was closed because of an incomplete frame. */
-        public boolean isOver() {
-            return over;
+        public boolean isClosed() {
+            return closed;
         }
 
         /** Evicts this connection. Called on the event loop of the connection that needs the memory. */
-        private void makeRoom(long itsFrame) {
+        private void makeRoom(long frameNumber) {
             if (channel.eventLoop().inEventLoop()) {
-                giveUp(itsFrame);
+                evict(frameNumber);
                 return;
             }
             long leaving = held;
             bytes.addAndGet(-leaving); // release now, or more connections would be evicted before that loop runs
             channel.eventLoop().execute(() -> {
-                giveUp(itsFrame);
+                evict(frameNumber);
                 bytes.addAndGet(leaving);
             });
         }
 
-        private void giveUp(long itsFrame) {
-            if (frame == itsFrame) { // otherwise the frame has completed in the meantime
+        private void evict(long frameNumber) {
+            if (frame == frameNumber) { // otherwise the frame has completed in the meantime
                 close("this peer has no room for more unfinished frames; this one has been incomplete for longest");
                 channel.pipeline().fireChannelRead(Unpooled.EMPTY_BUFFER); // lets the decoder discard its buffer
             }

@@ -35,11 +35,11 @@ import org.slf4j.LoggerFactory;
  * Authenticates users by password or token. Accounts are read with a linearizable read, so a removed user cannot log in
  * on any peer.
  */
-public final class UserProofs {
-    private static final Logger LOG = LoggerFactory.getLogger(UserProofs.class);
+public final class Authenticator {
+    private static final Logger LOG = LoggerFactory.getLogger(Authenticator.class);
 
     /** Longer credentials are rejected unparsed, so that anonymous clients cannot make this peer hash large inputs. */
-    private static final int PROOF_BYTES_MAX = 1_024;
+    private static final int CREDENTIAL_BYTES_MAX = 1_024;
 
     /** The minimum duration of a rejection. It hides that reading an account takes longer than finding none. */
     private static final long REFUSAL_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
@@ -51,35 +51,35 @@ public final class UserProofs {
     private final boolean plain;
     private final long number;
     private final PasswordChecks passwords = new PasswordChecks();
-    private final KnownAccounts accounts;
+    private final RevocationWatcher accounts;
 
     /** Whether the ensemble's semantics version supports users. Once true, it stays true. */
-    private volatile boolean haveBegun;
+    private volatile boolean usersEnabled;
 
     /** @param plain whether passwords and tokens may come from other machines without encryption */
-    UserProofs(Mailbox mailbox, FrontPort port, boolean plain) {
+    Authenticator(Mailbox mailbox, FrontPort port, boolean plain) {
         this.mailbox = mailbox;
         this.plain = plain;
         this.number = port.nextNumber();
-        this.accounts = new KnownAccounts(mailbox, port);
+        this.accounts = new RevocationWatcher(mailbox, port);
     }
 
     /**
      * Authenticates a connection. Call on its event loop, one attempt at a time.
      *
-     * @param proof {@code NAME:PASSWORD} or {@code NAME:TOKEN}
+     * @param credentialBytes {@code NAME:PASSWORD} or {@code NAME:TOKEN}
      * @param then called on the event loop with the error, or with null once the connection has the user's identity
      */
-    public void judge(FrontConnection connection, byte[] proof, Consumer<@Nullable Refused> then) {
-        judge(connection, proof, true, then);
+    public void authenticate(FrontConnection connection, byte[] credentialBytes, Consumer<@Nullable Refused> then) {
+        authenticate(connection, credentialBytes, true, then);
     }
 
     /**
-     * Like {@link #judge}, but accepts only {@code NAME:TOKEN}. Tokens are cheap to verify, which suits clients that
+     * Like {@link #authenticate}, but accepts only {@code NAME:TOKEN}. Tokens are cheap to verify, which suits clients that
      * authenticate with every request.
      */
-    public void judgeToken(FrontConnection connection, byte[] proof, Consumer<@Nullable Refused> then) {
-        judge(connection, proof, false, then);
+    public void authenticateToken(FrontConnection connection, byte[] credentialBytes, Consumer<@Nullable Refused> then) {
+        authenticate(connection, credentialBytes, false, then);
     }
 
     /**
@@ -92,20 +92,20 @@ public final class UserProofs {
         return accounts.register(connection);
     }
 
-    private void judge(
-            FrontConnection connection, byte[] proof, boolean takesPassword, Consumer<@Nullable Refused> then) {
-        String text = proof.length <= PROOF_BYTES_MAX ? new String(proof, StandardCharsets.UTF_8) : "";
+    private void authenticate(
+            FrontConnection connection, byte[] credentialBytes, boolean takesPassword, Consumer<@Nullable Refused> then) {
+        String text = credentialBytes.length <= CREDENTIAL_BYTES_MAX ? new String(credentialBytes, StandardCharsets.UTF_8) : "";
         int colon = text.indexOf(':');
         InetAddress address = ((InetSocketAddress) connection.channel().remoteAddress()).getAddress();
         if (colon < 0 || Users.validateName(text.substring(0, colon)) != null) {
-            then.accept(Refusals.noAuth("a credential of the scheme user must be NAME:PASSWORD or NAME:TOKEN"));
+            then.accept(AuthErrors.noAuth("a credential of the scheme user must be NAME:PASSWORD or NAME:TOKEN"));
         } else if (!plain && !address.isLoopbackAddress() && !isEncrypted(connection.channel())) {
             then.accept(
-                    Refusals.noAuth("this connection is not encrypted, so users can authenticate from the peer's own"
+                    AuthErrors.noAuth("this connection is not encrypted, so users can authenticate from the peer's own"
                             + " machine only, unless its configuration sets access.plain"));
         } else {
-            accounts.follow();
-            new Judgement(connection, text.substring(0, colon), text.substring(colon + 1), takesPassword, then).begin();
+            accounts.startWatching();
+            new AuthAttempt(connection, text.substring(0, colon), text.substring(colon + 1), takesPassword, then).begin();
         }
     }
 
@@ -114,7 +114,7 @@ public final class UserProofs {
     }
 
     /** One authentication attempt. Confined to its connection's event loop. */
-    private final class Judgement {
+    private final class AuthAttempt {
         private final FrontConnection connection;
         private final String user;
         private final String secret;
@@ -122,7 +122,7 @@ public final class UserProofs {
         private final Consumer<@Nullable Refused> then;
         private final long startNanos = System.nanoTime();
 
-        Judgement(
+        AuthAttempt(
                 FrontConnection connection,
                 String user,
                 String secret,
@@ -137,32 +137,32 @@ public final class UserProofs {
 
         void begin() {
             ReadStamp newest = new ReadStamp(null, 0, null, true);
-            ask(new ClientRequest.GetData(new ZnodePath(Users.pathOf(user)), newest), this::found);
+            submit(new ClientRequest.GetData(new ZnodePath(Users.pathOf(user)), newest), this::onAccountRead);
         }
 
-        private void ask(ClientRequest request, Consumer<ServerReply> answered) {
-            ReplyHandle handle = (reply, applied) -> connection.outbox().gather(() -> {
+        private void submit(ClientRequest request, Consumer<ServerReply> answered) {
+            ReplyHandle handle = (reply, applied) -> connection.outbox().add(() -> {
                 mailbox.internal(new ReplicaInput.ResponsesSent(number, ResponseSize.counted(reply)));
                 answered.accept(reply);
             });
             if (!mailbox.client(
                     new ReplicaInput.Requested(number, handle, request, NO_PASSWORD, List.of(Identity.SUPER)))) {
-                then.accept(Refusals.busy());
+                then.accept(AuthErrors.busy());
             }
         }
 
-        private void found(ServerReply reply) {
+        private void onAccountRead(ServerReply reply) {
             if (reply instanceof Refused refused && refused.code() != ErrorCode.NO_NODE) {
                 then.accept(refused); // the client may succeed on another peer
-            } else if (haveBegun) {
+            } else if (usersEnabled) {
                 check(reply);
             } else {
-                ask(new ClientRequest.ListSettings(), settings -> {
-                    haveBegun = settings instanceof ServerReply.Settings known && hasUsers(known);
-                    if (haveBegun) {
+                submit(new ClientRequest.ListSettings(), settings -> {
+                    usersEnabled = settings instanceof ServerReply.Settings known && hasUsers(known);
+                    if (usersEnabled) {
                         check(reply);
                     } else { // before that version, any client could have created the account's znode
-                        then.accept(Refusals.noAuth("users require semantics version " + SemanticsVersion.USERS
+                        then.accept(AuthErrors.noAuth("users require semantics version " + SemanticsVersion.USERS
                                 + ", which this ensemble does not have yet"));
                     }
                 });
@@ -183,11 +183,11 @@ public final class UserProofs {
             Credential byPassword = new Credential(user, created, null, reply.zxid());
             String token = account.tokenHash(secret);
             if (token != null) {
-                proved(new Credential(user, created, token, reply.zxid()));
+                succeed(new Credential(user, created, token, reply.zxid()));
                 return;
             }
             if (!takesPassword) {
-                refuse();
+                reject();
                 return;
             }
 
@@ -198,12 +198,12 @@ public final class UserProofs {
                     channel::isActive,
                     right -> onLoop(() -> {
                         if (right) {
-                            proved(byPassword);
+                            succeed(byPassword);
                         } else {
-                            refuse();
+                            reject();
                         }
                     }),
-                    () -> onLoop(() -> then.accept(Refusals.busy())));
+                    () -> onLoop(() -> then.accept(AuthErrors.busy())));
         }
 
         private void onLoop(Runnable task) {
@@ -214,11 +214,11 @@ public final class UserProofs {
             }
         }
 
-        private void proved(Credential credential) {
-            if (accounts.isOver(credential)) { // revoked since the account was read
-                refuse();
+        private void succeed(Credential credential) {
+            if (accounts.isRevoked(credential)) { // revoked since the account was read
+                reject();
             } else if (!connection.identities().add(credential)) {
-                then.accept(Refusals.noAuth("this connection has reached its limit of identities"));
+                then.accept(AuthErrors.noAuth("this connection has reached its limit of identities"));
             } else {
                 LOG.info(
                         "the client at {} authenticated as user:{}",
@@ -228,12 +228,12 @@ public final class UserProofs {
             }
         }
 
-        private void refuse() {
+        private void reject() {
             LOG.warn(
                     "the client at {} failed to authenticate as user:{}: wrong password or token, or no such user",
                     connection.channel().remoteAddress(),
                     LogSanitizer.sanitize(user, LOGGED_CHARS_MAX));
-            Refused refused = Refusals.noAuth("there is no user with this name and password or token");
+            Refused refused = AuthErrors.noAuth("there is no user with this name and password or token");
             long wait = REFUSAL_NANOS_MIN - (System.nanoTime() - startNanos);
             Future<?> unused =
                     connection.channel().eventLoop().schedule(() -> then.accept(refused), wait, TimeUnit.NANOSECONDS);
@@ -247,7 +247,7 @@ public final class UserProofs {
     }
 
     /** The errors of failed authentication attempts. */
-    private static final class Refusals {
+    private static final class AuthErrors {
         static Refused noAuth(String why) {
             return Refused.of(Zxid.ZERO, ErrorCode.NO_AUTH, why);
         }

@@ -8,14 +8,14 @@ import java.security.SecureRandom;
  * Generates session passwords on event loops. The generator is seeded once by the system; after that it never reads
  * {@code /dev/urandom}, which would block (NIST SP 800-90A, Hash_DRBG).
  */
-public final class Passwords {
+public final class SessionPasswords {
     private final SecureRandom random;
 
-    public Passwords() {
+    public SessionPasswords() {
         try {
             random = SecureRandom.getInstance("DRBG");
-        } catch (NoSuchAlgorithmException everyJavaHasIt) {
-            throw new IllegalStateException("this JVM does not provide the DRBG SecureRandom algorithm", everyJavaHasIt);
+        } catch (NoSuchAlgorithmException impossible) {
+            throw new IllegalStateException("this JVM does not provide the DRBG SecureRandom algorithm", impossible);
         }
         random.nextBytes(new byte[1]); // forces seeding now
     }

@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
  * that sends one small request at a time is never rejected, and never touches shared state. Beyond that, a connection
  * borrows from the budget according to {@link FairShare}, and never more than it leaves free for others.
  */
-public final class UnansweredBytes {
+public final class RequestBudget {
     /** Enough for one request of 1 KiB. */
     public static final int ALLOWANCE_BYTES = 1_536;
 
@@ -34,14 +34,14 @@ public final class UnansweredBytes {
     private final long max;
     private final LongSupplier nanoTime;
     private final AtomicLong borrowed = new AtomicLong();
-    private final Set<OfConnection> open = ConcurrentHashMap.newKeySet();
+    private final Set<ConnectionShare> open = ConcurrentHashMap.newKeySet();
     private final AtomicLong sweptNanos;
 
-    public UnansweredBytes(long max) {
+    public RequestBudget(long max) {
         this(max, System::nanoTime);
     }
 
-    UnansweredBytes(long max, LongSupplier nanoTime) {
+    RequestBudget(long max, LongSupplier nanoTime) {
         this.max = max;
         this.nanoTime = nanoTime;
         this.sweptNanos = new AtomicLong(nanoTime.getAsLong() - SWEEP_NANOS);
@@ -53,8 +53,8 @@ public final class UnansweredBytes {
     }
 
     /** @param close closes the connection with a reason; called on the channel's event loop */
-    public OfConnection open(Channel channel, Consumer<String> close) {
-        OfConnection account = new OfConnection(channel, close);
+    public ConnectionShare open(Channel channel, Consumer<String> close) {
+        ConnectionShare account = new ConnectionShare(channel, close);
         open.add(account);
         return account;
     }
@@ -84,15 +84,15 @@ public final class UnansweredBytes {
             return;
         }
         boolean continues = now - before < STALL.toNanos() / 2;
-        List<OfConnection> stalled =
+        List<ConnectionShare> stalled =
                 open.stream().filter(each -> each.isStalled(now, continues)).toList();
         if (stalled.stream().mapToLong(each -> each.credit).sum() >= max / 4) {
-            stalled.stream().max(Comparator.comparingLong(each -> each.credit)).ifPresent(OfConnection::evict);
+            stalled.stream().max(Comparator.comparingLong(each -> each.credit)).ifPresent(ConnectionShare::evict);
         }
     }
 
     /** One connection's share of the budget. Confined to its event loop. */
-    public final class OfConnection {
+    public final class ConnectionShare {
         private final Channel channel;
         private final Consumer<String> close;
 
@@ -110,7 +110,7 @@ public final class UnansweredBytes {
 
         private boolean closed;
 
-        private OfConnection(Channel channel, Consumer<String> close) {
+        private ConnectionShare(Channel channel, Consumer<String> close) {
             this.channel = channel;
             this.close = close;
         }
@@ -119,7 +119,7 @@ public final class UnansweredBytes {
          * @param outlives whether the replica executes the request even if its connection ends
          * @return whether there was room
          */
-        public boolean take(long cost, boolean outlives) {
+        public boolean tryAcquire(long cost, boolean outlives) {
             long size = capped(cost);
             long missing = held + size - ALLOWANCE_BYTES - credit;
             if (closed || (missing > 0 && !borrow(missing))) {
@@ -131,16 +131,16 @@ public final class UnansweredBytes {
         }
 
         /**
-         * Like {@link #take}, for a connection that can wait. It leaves a quarter of the budget to clients that would
+         * Like {@link #tryAcquire}, for a connection that can wait. It leaves a quarter of the budget to clients that would
          * be rejected instead.
          */
-        public boolean takePatiently(long cost) {
+        public boolean tryAcquireLowPriority(long cost) {
             long needed = held + capped(cost) - ALLOWANCE_BYTES;
             if (needed > credit && needed > FairShare.smallHolding(max) && borrowed.get() >= max - max / 4) {
                 closeStalledBorrower();
                 return false;
             }
-            return take(cost, false);
+            return tryAcquire(cost, false);
         }
 
         private boolean borrow(long missing) {
@@ -161,7 +161,7 @@ public final class UnansweredBytes {
         }
 
         /** Releases the cost of a request that has been answered or did not reach the replica. */
-        public void giveBack(long cost, boolean outlives) {
+        public void release(long cost, boolean outlives) {
             if (closed && !outlives) {
                 return; // released by close()
             }

@@ -30,14 +30,14 @@ import org.slf4j.LoggerFactory;
  * Watches the ensemble's accounts, and closes connections whose user or token is removed. The watch starts when the
  * first user authenticates on this peer.
  */
-final class KnownAccounts implements FrontStream {
-    private static final Logger LOG = LoggerFactory.getLogger(KnownAccounts.class);
+final class RevocationWatcher implements FrontStream {
+    private static final Logger LOG = LoggerFactory.getLogger(RevocationWatcher.class);
     private static final ZnodePath USERS = new ZnodePath(Users.PATH);
 
     /** How long to wait before subscribing again after the subscription has ended. */
     private static final long RETRY_MILLIS = 500;
 
-    private record Known(Zxid created, Account account) {
+    private record CachedAccount(Zxid created, Account account) {
         boolean has(Credential credential) {
             String token = credential.token();
             return created.equals(credential.created())
@@ -47,26 +47,26 @@ final class KnownAccounts implements FrontStream {
 
     private final Mailbox mailbox;
     private final FrontPort port;
-    private final AtomicBoolean following = new AtomicBoolean();
+    private final AtomicBoolean watching = new AtomicBoolean();
     private volatile long number;
 
     /** Further connections to check, which are not registered with the port. */
     private final Set<FrontConnection> registered = ConcurrentHashMap.newKeySet();
 
     /** Written on the replica's thread, read by event loops. */
-    private final Map<String, Known> byName = new ConcurrentHashMap<>();
+    private final Map<String, CachedAccount> byName = new ConcurrentHashMap<>();
 
     /** {@link #byName} is current at least up to this zxid. Null while the accounts are being loaded. */
-    private volatile @Nullable Zxid shownAt;
+    private volatile @Nullable Zxid currentAsOf;
 
-    KnownAccounts(Mailbox mailbox, FrontPort port) {
+    RevocationWatcher(Mailbox mailbox, FrontPort port) {
         this.mailbox = mailbox;
         this.port = port;
     }
 
     /** Starts the watch unless it is running. Thread-safe. */
-    void follow() {
-        if (!following.compareAndSet(false, true)) {
+    void startWatching() {
+        if (!watching.compareAndSet(false, true)) {
             return;
         }
         number = port.nextNumber();
@@ -87,12 +87,12 @@ final class KnownAccounts implements FrontStream {
     }
 
     /** Whether the credential's user or token has been removed since it was verified. */
-    boolean isOver(Credential credential) {
-        Zxid at = shownAt;
-        if (at == null || credential.judgedAt().isAfter(at)) {
+    boolean isRevoked(Credential credential) {
+        Zxid at = currentAsOf;
+        if (at == null || credential.verifiedAt().isAfter(at)) {
             return false; // the watch is behind, and will report any later removal
         }
-        Known known = byName.get(credential.user());
+        CachedAccount known = byName.get(credential.user());
         return known == null || !known.has(credential);
     }
 
@@ -106,7 +106,7 @@ final class KnownAccounts implements FrontStream {
         boolean removed = false;
         for (WatchItem item : items) {
             if (item instanceof WatchItem.Reset) {
-                shownAt = null;
+                currentAsOf = null;
                 byName.clear();
             } else if (item instanceof WatchItem.Present present) {
                 put(present.path(), present.stat(), present.data());
@@ -115,15 +115,15 @@ final class KnownAccounts implements FrontStream {
                         ? byName.remove(changed.path().name()) != null
                         : put(changed.path(), changed.stat(), changed.data());
             } else if (item instanceof WatchItem.Exact exact) {
-                shownAt = exact.zxid();
+                currentAsOf = exact.zxid();
                 removed = true; // a removal may have been missed before the watch started
             }
         }
-        if (shownAt != null) {
-            shownAt = items.get(items.size() - 1).zxid();
+        if (currentAsOf != null) {
+            currentAsOf = items.get(items.size() - 1).zxid();
         }
         if (removed) {
-            connections().forEach(connection -> connection.outbox().gather(() -> review(connection)));
+            connections().forEach(connection -> connection.outbox().add(() -> closeIfRevoked(connection)));
         }
     }
 
@@ -139,7 +139,7 @@ final class KnownAccounts implements FrontStream {
             LOG.warn("{} is not a valid account: {}", path, unreadable.getMessage());
             account = new Account(null, new TreeMap<>());
         }
-        Known before = byName.put(path.name(), new Known(stat.czxid(), account));
+        CachedAccount before = byName.put(path.name(), new CachedAccount(stat.czxid(), account));
         SortedMap<String, String> tokens = account.tokens();
         return before != null
                 && (!before.created().equals(stat.czxid())
@@ -147,8 +147,8 @@ final class KnownAccounts implements FrontStream {
                                 .containsAll(before.account().tokens().values()));
     }
 
-    private void review(FrontConnection connection) {
-        if (connection.identities().isOver(this)) {
+    private void closeIfRevoked(FrontConnection connection) {
+        if (connection.identities().isRevoked(this)) {
             connection.close("the user or token that this client authenticated with has been removed");
         }
     }
@@ -157,14 +157,14 @@ final class KnownAccounts implements FrontStream {
     @Override
     public void end(ServerReply.Refused why) {
         LOG.debug("the watch on the accounts has ended: {}", why.message());
-        shownAt = null;
+        currentAsOf = null;
         port.remove(this);
-        following.set(false);
+        watching.set(false);
         connections()
                 .findAny()
                 .map(FrontConnection::outbox)
-                .ifPresent(outbox -> outbox.gather(() -> {
-                    Future<?> unused = outbox.loop().schedule(this::follow, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+                .ifPresent(outbox -> outbox.add(() -> {
+                    Future<?> unused = outbox.loop().schedule(this::startWatching, RETRY_MILLIS, TimeUnit.MILLISECONDS);
                 }));
     }
 }
