@@ -19,7 +19,7 @@ import io.fluxkeeper.server.loop.ReplicaExecutor;
 import io.fluxkeeper.server.loop.ReplicaSteps;
 import io.fluxkeeper.server.loop.StateSize;
 import io.fluxkeeper.server.loop.StoreTasks;
-import io.fluxkeeper.server.loop.ValueTasks;
+import io.fluxkeeper.server.loop.BlobTasks;
 import io.fluxkeeper.server.repair.RepairThread;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -89,7 +89,7 @@ interface PeerComponents {
             Opened opened,
             Mailbox mailbox,
             StoreTasks store,
-            ValueTasks values,
+            BlobTasks values,
             LongSupplier ensembleId,
             PeerMeters meters,
             RequestObservers oversight,

@@ -19,7 +19,7 @@ import io.fluxkeeper.server.loop.EffectExecutor;
 import io.fluxkeeper.server.loop.JournalThread;
 import io.fluxkeeper.server.loop.PauseMonitor;
 import io.fluxkeeper.server.loop.PeerMeters;
-import io.fluxkeeper.server.loop.PlainThread;
+import io.fluxkeeper.server.loop.WorkerThread;
 import io.fluxkeeper.server.loop.ReplicaExecutor;
 import io.fluxkeeper.server.loop.ReplicaListener;
 import io.fluxkeeper.server.loop.ReplicaLoop;
@@ -27,7 +27,7 @@ import io.fluxkeeper.server.loop.ReplicaMailbox;
 import io.fluxkeeper.server.loop.ScrubSchedule;
 import io.fluxkeeper.server.loop.StateSize;
 import io.fluxkeeper.server.loop.StoreThread;
-import io.fluxkeeper.server.loop.ValueThread;
+import io.fluxkeeper.server.loop.BlobThread;
 import io.fluxkeeper.server.repair.RepairThread;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -180,13 +180,13 @@ final class RunningPeer implements ReplicaListener {
                 this::failed);
         journal.start();
         closeLater(crash -> crash ? journal.kill() : journal.stop());
-        store.cleanAfterCommitsWhile(journal::isDiskLow);
-        PlainThread pauses = PauseMonitor.start(inputs, this::failed);
+        store.compactAfterCommitsWhile(journal::isDiskLow);
+        WorkerThread pauses = PauseMonitor.start(inputs, this::failed);
         closeLater(crash -> {
             pauses.stop();
             return pauses.ended();
         });
-        ValueThread values = new ValueThread(opened.values(), inputs, meters, this::failed);
+        BlobThread values = new BlobThread(opened.values(), inputs, meters, this::failed);
         values.start();
         closeLater(crash -> values.stop());
         ScrubSchedule scrubber =

@@ -1,7 +1,7 @@
 package io.fluxkeeper.server.audit;
 
 import io.fluxkeeper.core.memory.MemoryBudgets;
-import io.fluxkeeper.server.loop.PlainThread;
+import io.fluxkeeper.server.loop.WorkerThread;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * backlog (see {@link AuditTrail#hasRoom}), so their lines are dropped only if the disk hangs. Dropped lines are
  * counted and reported.
  */
-public final class LogThread implements PlainThread.Work {
+public final class LogThread implements WorkerThread.Work {
     private static final Logger LOG = LoggerFactory.getLogger(LogThread.class);
 
     /** The backlog at which clients get back-pressure, or at which lines are dropped if the disk hangs. */
@@ -48,7 +48,7 @@ public final class LogThread implements PlainThread.Work {
     private final long hangsAfterNanos;
     private final AtomicLong dropped = new AtomicLong();
     private final LongConsumer whenDropped;
-    private final PlainThread thread;
+    private final WorkerThread thread;
     private final AtomicBoolean started = new AtomicBoolean();
 
     private volatile long lineStartNanos = IDLE;
@@ -66,7 +66,7 @@ public final class LogThread implements PlainThread.Work {
     LogThread(LongConsumer whenDropped, Duration hangsAfter) {
         this.hangsAfterNanos = hangsAfter.toNanos();
         this.whenDropped = whenDropped;
-        this.thread = new PlainThread(
+        this.thread = new WorkerThread(
                 "fluxkeeper-log", this, (part, broken) -> LOG.error("thread {} has failed, and will write no more log lines", part, broken));
     }
 
@@ -121,7 +121,7 @@ public final class LogThread implements PlainThread.Work {
 
     /** Writes a bounded number of lines, so that drops are still reported while the disk stays behind. */
     @Override
-    public long turn() {
+    public long runOnce() {
         for (int left = LINES_PER_TURN; left > 0; left--) {
             QueuedLine line = lines.poll();
             if (line == null) {
@@ -148,7 +148,7 @@ public final class LogThread implements PlainThread.Work {
     private long reportDropped(boolean last) {
         long count = dropped.get() - reportedDrops;
         if (count == 0) {
-            return PlainThread.UNTIL_WOKEN;
+            return WorkerThread.UNTIL_WOKEN;
         }
         long since = System.nanoTime() - reportedAtNanos;
         if (since < REPORT_INTERVAL_NANOS && !last) {
@@ -157,13 +157,13 @@ public final class LogThread implements PlainThread.Work {
         reportedDrops += count;
         reportedAtNanos = System.nanoTime();
         whenDropped.accept(count);
-        return PlainThread.UNTIL_WOKEN;
+        return WorkerThread.UNTIL_WOKEN;
     }
 
     @Override
     public void end() {
         for (int left = lines.size(); left > 0; left -= LINES_PER_TURN) {
-            long unused = turn();
+            long unused = runOnce();
         }
         reportDropped(true);
     }

@@ -74,7 +74,7 @@ public final class FrontPort implements ClientPort {
     }
 
     @Override
-    public void endOfDrain() {
+    public void endOfBatch() {
         filled.forEach(Outbox::submit);
         filled.clear();
     }

@@ -20,5 +20,5 @@ public interface ClientPort {
     void close(long connection, String reason);
 
     /** Called after the last effect of a batch, to flush the output collected for each event loop. */
-    void endOfDrain();
+    void endOfBatch();
 }

@@ -6,8 +6,8 @@ package io.fluxkeeper.server.loop;
  * @param turns slow iterations of the replica loop, each measured from when it was scheduled
  * @param appends slow journal appends, including their fsync
  */
-public record Delays(LongSpans turns, LongSpans appends) {
+public record Delays(StallHistory turns, StallHistory appends) {
     public Delays() {
-        this(new LongSpans(), new LongSpans());
+        this(new StallHistory(), new StallHistory());
     }
 }

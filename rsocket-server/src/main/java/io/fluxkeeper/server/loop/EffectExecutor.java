@@ -11,16 +11,16 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
     private final ClientPort clients;
     private final JournalThread journal;
     private final StoreThread store;
-    private final ValueThread values;
+    private final BlobThread values;
     private final ReplicaListener listener;
-    private final Performed performed = new Performed();
+    private final Dispatcher dispatcher = new Dispatcher();
 
     public EffectExecutor(
             PeerPort peers,
             ClientPort clients,
             JournalThread journal,
             StoreThread store,
-            ValueThread values,
+            BlobThread values,
             ReplicaListener listener) {
         this.peers = peers;
         this.clients = clients;
@@ -33,12 +33,12 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
     @Override
     public void accept(List<ReplicaEffect> effects) {
         for (ReplicaEffect effect : effects) {
-            effect.handledBy(performed);
+            effect.handledBy(dispatcher);
         }
-        clients.endOfDrain();
+        clients.endOfBatch();
     }
 
-    private final class Performed implements ReplicaEffect.Handler {
+    private final class Dispatcher implements ReplicaEffect.Handler {
         @Override
         public void onPersist(ReplicaEffect.Persist effect) {
             journal.append(effect.batch());
@@ -56,7 +56,7 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
 
         @Override
         public void onVersionNeeded(ReplicaEffect.VersionNeeded effect) {
-            peers.needVersion(effect.semanticsVersion());
+            peers.requireVersion(effect.semanticsVersion());
         }
 
         @Override
@@ -122,7 +122,7 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
 
         @Override
         public void onFlushRows(ReplicaEffect.FlushRows effect) {
-            store.fold(effect.delta());
+            store.applyDelta(effect.delta());
         }
 
         @Override

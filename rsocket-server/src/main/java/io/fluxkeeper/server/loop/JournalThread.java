@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * delivered only once it is durable here. A follower receives a bounded synchronization, and then at most one window
  * beyond what it has acknowledged as durable. So neither client load nor a slow disk can grow the queue further.
  */
-public final class JournalThread implements PlainThread.Work {
+public final class JournalThread implements WorkerThread.Work {
     private static final Logger LOG = LoggerFactory.getLogger(JournalThread.class);
 
     /**
@@ -48,9 +48,9 @@ public final class JournalThread implements PlainThread.Work {
     private final Settings settings;
     private final Timer fsyncs;
     private final RecentTimes appends;
-    private final DistributionSummary batchesAnFsync;
-    private final PlainThread thread;
-    private final LongSpans longAppends = new LongSpans();
+    private final DistributionSummary batchesPerFsync;
+    private final WorkerThread thread;
+    private final StallHistory longAppends = new StallHistory();
 
     /** Filled by the replica thread and drained by this thread. */
     private final ConcurrentLinkedQueue<JournalBatch> queue = new ConcurrentLinkedQueue<>();
@@ -75,7 +75,7 @@ public final class JournalThread implements PlainThread.Work {
     private boolean failed;
 
     /** Written by this thread, read by any. */
-    private volatile DiskSpaceLevel room = DiskSpaceLevel.PLENTY;
+    private volatile DiskSpaceLevel diskSpace = DiskSpaceLevel.PLENTY;
 
     private boolean idleDue = true;
     private long idleAtNanos;
@@ -101,10 +101,10 @@ public final class JournalThread implements PlainThread.Work {
         this.fsyncs = meters.timer("fluxkeeper.journal.append", "Time to write and fsync the queued batches");
         this.appends = meters.journalAppends();
         this.freeBytes = meters.diskFreeBytes();
-        this.batchesAnFsync = meters.summary("fluxkeeper.journal.batches", "Batches made durable by one fsync");
+        this.batchesPerFsync = meters.summary("fluxkeeper.journal.batches", "Batches made durable by one fsync");
         meters.gauge("fluxkeeper.journal.waiting", "Batches waiting for the journal thread", waiting::get);
         meters.gauge("fluxkeeper.disk.free.bytes", "Free space on the journal's file system", freeBytes::get);
-        thread = new PlainThread("fluxkeeper-journal", this, failure);
+        thread = new WorkerThread("fluxkeeper-journal", this, failure);
     }
 
     public void start() {
@@ -118,7 +118,7 @@ public final class JournalThread implements PlainThread.Work {
     }
 
     /** Recent slow appends, including their fsync. */
-    public LongSpans longAppends() {
+    public StallHistory longAppends() {
         return longAppends;
     }
 
@@ -158,9 +158,9 @@ public final class JournalThread implements PlainThread.Work {
     }
 
     @Override
-    public long turn() throws IOException {
+    public long runOnce() throws IOException {
         if (killed) {
-            return PlainThread.UNTIL_WOKEN;
+            return WorkerThread.UNTIL_WOKEN;
         }
         try {
             return appendOrIdle();
@@ -171,10 +171,10 @@ public final class JournalThread implements PlainThread.Work {
     }
 
     private long appendOrIdle() throws IOException {
-        Zxid wrongAt = divergedAt;
-        if (wrongAt != null) {
+        Zxid diverged = divergedAt;
+        if (diverged != null) {
             journal.distrustState();
-            throw new StateDivergedException(wrongAt);
+            throw new StateDivergedException(diverged);
         }
         List<JournalBatch> batches = takeAll();
         if (!batches.isEmpty()) {
@@ -193,7 +193,7 @@ public final class JournalThread implements PlainThread.Work {
             journal.idle(committed);
             idleDue = false;
         }
-        return restNanos(now);
+        return parkNanos(now);
     }
 
     private boolean isEarlyCheckDue(long now) {
@@ -222,7 +222,7 @@ public final class JournalThread implements PlainThread.Work {
         noteMembership(batches);
         fsyncs.record(Duration.ofNanos(end - start));
         appends.add(end - start);
-        batchesAnFsync.record(batches.size());
+        batchesPerFsync.record(batches.size());
         idleDue = true;
         idleAtNanos = end + settings.idleAfter().toNanos();
     }
@@ -244,17 +244,17 @@ public final class JournalThread implements PlainThread.Work {
 
     /** Whether free space is below {@code journal.freeBytesMin}. */
     public boolean isDiskLow() {
-        return room != DiskSpaceLevel.PLENTY;
+        return diskSpace != DiskSpaceLevel.PLENTY;
     }
 
     private void checkSpace() throws IOException {
         long free = journal.freeBytes();
         freeBytes.set(free);
-        DiskSpaceLevel now = roomIn(free);
-        if (now == room) {
+        DiskSpaceLevel now = classifyFreeSpace(free);
+        if (now == diskSpace) {
             return;
         }
-        room = now;
+        diskSpace = now;
         mailbox.internal(new ReplicaInput.DiskSpace(now));
         long floor = settings.freeBytesMin();
         switch (now) {
@@ -275,16 +275,16 @@ public final class JournalThread implements PlainThread.Work {
     }
 
     /** Applies hysteresis to avoid flapping: a level is left only when free space is 25% above its threshold. */
-    private DiskSpaceLevel roomIn(long free) {
+    private DiskSpaceLevel classifyFreeSpace(long free) {
         long floor = settings.freeBytesMin();
         long half = floor / 2;
-        if (free < (room == DiskSpaceLevel.NONE ? half + half / 4 : half)) {
+        if (free < (diskSpace == DiskSpaceLevel.NONE ? half + half / 4 : half)) {
             return DiskSpaceLevel.NONE;
         }
-        return free < (room == DiskSpaceLevel.PLENTY ? floor : floor + floor / 4) ? DiskSpaceLevel.LOW : DiskSpaceLevel.PLENTY;
+        return free < (diskSpace == DiskSpaceLevel.PLENTY ? floor : floor + floor / 4) ? DiskSpaceLevel.LOW : DiskSpaceLevel.PLENTY;
     }
 
-    private long restNanos(long now) {
+    private long parkNanos(long now) {
         long untilSpaceCheck = spaceCheckAtNanos - now;
         long rest = idleDue ? Math.min(idleAtNanos - now, untilSpaceCheck) : untilSpaceCheck;
         return Math.max(1, rest);

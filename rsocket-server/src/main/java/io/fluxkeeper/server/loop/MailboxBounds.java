@@ -6,17 +6,17 @@ package io.fluxkeeper.server.loop;
  *
  * @param liveInputsMax the capacity of the live lane; on overflow, the sending link is closed
  * @param clientInputsMax the capacity of the clients' lane; on overflow, requests get {@code TOO_BUSY}
- * @param drainInputsMax the inputs handled per batch before its effects are performed, unless a tick needs more (see
+ * @param batchInputsMax the inputs handled per batch before its effects are performed, unless a tick needs more (see
  *     ReplicaMailbox)
  * @param laneQuota the inputs handled from one lane before the next lane is served
  */
-public record MailboxBounds(int liveInputsMax, int clientInputsMax, int drainInputsMax, int laneQuota) {
+public record MailboxBounds(int liveInputsMax, int clientInputsMax, int batchInputsMax, int laneQuota) {
     public static final MailboxBounds DEFAULT = new MailboxBounds(10_000, 10_000, 4_096, 256);
 
     public MailboxBounds {
         requirePositive(liveInputsMax, "liveInputsMax");
         requirePositive(clientInputsMax, "clientInputsMax");
-        requirePositive(drainInputsMax, "drainInputsMax");
+        requirePositive(batchInputsMax, "drainInputsMax");
         requirePositive(laneQuota, "laneQuota");
     }
 

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
  * system schedules such a thread promptly even when the other threads are busy, so unlike lost ticks this tells a
  * stopped or throttled process from one under full load.
  */
-public final class PauseMonitor implements PlainThread.Work {
+public final class PauseMonitor implements WorkerThread.Work {
 
     /**
      * Waking up 50 times a second costs a busy peer one percent of its CPU time, so this is used only after a late
@@ -41,14 +41,14 @@ public final class PauseMonitor implements PlainThread.Work {
     }
 
     /** Starts a monitor on a new thread, which the caller must stop. */
-    public static PlainThread start(Mailbox mailbox, PeerFailure failure) {
-        PlainThread thread = new PlainThread("fluxkeeper-pauses", new PauseMonitor(mailbox, System::nanoTime), failure);
+    public static WorkerThread start(Mailbox mailbox, PeerFailure failure) {
+        WorkerThread thread = new WorkerThread("fluxkeeper-pauses", new PauseMonitor(mailbox, System::nanoTime), failure);
         thread.start();
         return thread;
     }
 
     @Override
-    public long turn() {
+    public long runOnce() {
         long now = nanoTime.getAsLong();
         long elapsed = now - lastWakeUp;
         lastWakeUp = now;

@@ -24,7 +24,7 @@ public final class PeerMeters implements AutoCloseable {
     /** Guarded by this object, as are the next two. */
     private final List<Meter> meters = new ArrayList<>();
     /** Keeps the suppliers of function counters alive, because the registry references them only weakly. */
-    private final List<Supplier<Number>> asked = new ArrayList<>();
+    private final List<Supplier<Number>> counterSources = new ArrayList<>();
 
     private boolean closed;
 
@@ -41,7 +41,7 @@ public final class PeerMeters implements AutoCloseable {
     }
 
     /** Creates a separate set of meters for a component that may end before the peer does. The caller must close it. */
-    public PeerMeters part() {
+    public PeerMeters child() {
         return new PeerMeters(registry, tags);
     }
 
@@ -59,7 +59,7 @@ public final class PeerMeters implements AutoCloseable {
 
     /** Creates a timer that publishes its median and 99th percentile. */
     public Timer timer(String name, String description) {
-        return keep(Timer.builder(name)
+        return track(Timer.builder(name)
                 .description(description)
                 .tags(tags)
                 .publishPercentiles(0.5, 0.99)
@@ -68,21 +68,21 @@ public final class PeerMeters implements AutoCloseable {
 
     /** Creates a timer without percentiles. There is one per route and outcome, and percentiles cost memory. */
     public Timer requestTimer(String name, String description, String... moreTags) {
-        return keep(Timer.builder(name)
+        return track(Timer.builder(name)
                 .description(description)
                 .tags(tags.and(moreTags))
                 .register(registry));
     }
 
     public DistributionSummary summary(String name, String description) {
-        return keep(DistributionSummary.builder(name)
+        return track(DistributionSummary.builder(name)
                 .description(description)
                 .tags(tags)
                 .register(registry));
     }
 
     public void gauge(String name, String description, Supplier<Number> value, String... moreTags) {
-        keep(Gauge.builder(name, value)
+        track(Gauge.builder(name, value)
                 .description(description)
                 .tags(tags.and(moreTags))
                 .strongReference(true)
@@ -91,8 +91,8 @@ public final class PeerMeters implements AutoCloseable {
 
     /** Registers a counter whose value comes from the supplier. */
     public synchronized void counter(String name, String description, Supplier<Number> value, String... moreTags) {
-        asked.add(value);
-        keep(FunctionCounter.builder(name, value, v -> v.get().doubleValue())
+        counterSources.add(value);
+        track(FunctionCounter.builder(name, value, v -> v.get().doubleValue())
                 .description(description)
                 .tags(tags.and(moreTags))
                 .register(registry));
@@ -100,13 +100,13 @@ public final class PeerMeters implements AutoCloseable {
 
     /** Creates a counter that the caller increments. */
     public Counter counter(String name, String description, String... moreTags) {
-        return keep(Counter.builder(name)
+        return track(Counter.builder(name)
                 .description(description)
                 .tags(tags.and(moreTags))
                 .register(registry));
     }
 
-    private synchronized <M extends Meter> M keep(M meter) {
+    private synchronized <M extends Meter> M track(M meter) {
         if (closed) {
             registry.remove(meter);
         } else {
@@ -120,6 +120,6 @@ public final class PeerMeters implements AutoCloseable {
         closed = true;
         meters.forEach(registry::remove);
         meters.clear();
-        asked.clear();
+        counterSources.clear();
     }
 }

@@ -12,7 +12,7 @@ public interface PeerPort {
     void disconnect(PeerId peer, long link, String reason);
 
     /** From now on, rejects peers that do not support this semantics version. */
-    default void needVersion(int semanticsVersion) {}
+    default void requireVersion(int semanticsVersion) {}
 
     /**
      * Replaces the set of peers to keep links to.

@@ -23,7 +23,7 @@ public final class ReplicaLoop {
     private final ReplicaMailbox mailbox;
     private final Executor executor;
     private final LongSupplier clockMillis;
-    private final IntConsumer drainSizes;
+    private final IntConsumer batchSizes;
     private final PeerFailure failure;
     private final List<ReplicaEffect> effects = new ArrayList<>();
 
@@ -39,7 +39,7 @@ public final class ReplicaLoop {
     /** When the last iteration ended, by {@link System#nanoTime}. Written by the replica thread, read by any. */
     private final AtomicLong lastTurnNanos = new AtomicLong(System.nanoTime());
 
-    private final LongSpans longTurns = new LongSpans();
+    private final StallHistory longTurns = new StallHistory();
 
     /**
      * The start of the busy period that is not recorded in the stall history yet. Also written by the thread that
@@ -52,20 +52,20 @@ public final class ReplicaLoop {
     /**
      * @param executor runs one task at a time, in order
      * @param clockMillis the wall clock, read once per batch
-     * @param drainSizes receives the size of each non-empty batch, for metrics
+     * @param batchSizes receives the size of each non-empty batch, for metrics
      */
     public ReplicaLoop(
             ReplicaSteps replica,
             MailboxBounds bounds,
             Executor executor,
             LongSupplier clockMillis,
-            IntConsumer drainSizes,
+            IntConsumer batchSizes,
             PeerFailure failure) {
         this.replica = replica;
         this.mailbox = new ReplicaMailbox(bounds, this::wakeUp);
         this.executor = executor;
         this.clockMillis = clockMillis;
-        this.drainSizes = drainSizes;
+        this.batchSizes = batchSizes;
         this.failure = failure;
     }
 
@@ -78,7 +78,7 @@ public final class ReplicaLoop {
     }
 
     /** Recent slow iterations, each measured from when it was scheduled. */
-    public LongSpans longTurns() {
+    public StallHistory longTurns() {
         return longTurns;
     }
 
@@ -94,7 +94,7 @@ public final class ReplicaLoop {
     public void start(Consumer<List<ReplicaEffect>> effectExecutor) {
         this.effectExecutor = effectExecutor;
         dueNanos = System.nanoTime();
-        executor.execute(this::turn);
+        executor.execute(this::runIteration);
     }
 
     /** Stops the loop after the current iteration. Queued inputs stay in the mailbox. */
@@ -105,24 +105,24 @@ public final class ReplicaLoop {
     private void wakeUp() {
         if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
             dueNanos = System.nanoTime();
-            executor.execute(this::turn);
+            executor.execute(this::runIteration);
         }
     }
 
-    private void turn() {
+    private void runIteration() {
         if (stopped) {
             return;
         }
         boolean moreToDo;
         try {
-            moreToDo = drainOnce();
+            moreToDo = processBatch();
         } catch (Throwable broken) { // a replica in an unknown state must not continue
             stopped = true;
             failure.failed("fluxkeeper-replica", broken);
             return;
         }
         if (moreToDo || !mailbox.isEmpty()) {
-            executor.execute(this::turn);
+            executor.execute(this::runIteration);
             return;
         }
         scheduled.set(false);
@@ -131,22 +131,22 @@ public final class ReplicaLoop {
         }
     }
 
-    private boolean drainOnce() {
+    private boolean processBatch() {
         nowMillis = clockMillis.getAsLong();
         int inputs = mailbox.drain(this::handle);
-        replica.endOfDrain(effects);
-        noteTime(); // before the responses, so that the slow request log sees this stall
+        replica.endOfBatch(effects);
+        recordStall(); // before the responses, so that the slow request log sees this stall
         effectExecutor.accept(effects);
         effects.clear();
         mailbox.releaseFrames();
         if (inputs > 0) {
-            drainSizes.accept(inputs);
+            batchSizes.accept(inputs);
         }
-        lastTurnNanos.lazySet(noteTime());
+        lastTurnNanos.lazySet(recordStall());
         return replica.hasMoreToDo();
     }
 
-    private long noteTime() {
+    private long recordStall() {
         long now = System.nanoTime();
         longTurns.add(dueNanos, now);
         dueNanos = now;

@@ -31,7 +31,7 @@ public final class ReplicaMailbox implements Mailbox {
     static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
 
     /** The number of inputs that a connection may queue even when the clients' lane is full. */
-    static final int INPUTS_ALWAYS_TAKEN = 2;
+    static final int INPUTS_ALWAYS_ACCEPTED = 2;
 
     /** The number of client inputs handled between clock reads. */
     private static final int INPUTS_PER_CLOCK_READ = 16;
@@ -50,7 +50,7 @@ public final class ReplicaMailbox implements Mailbox {
     /**
      * Set by the timer and cleared when the tick is handled, so the ticks that a paused replica missed count as one.
      */
-    private final AtomicBoolean tickWaits = new AtomicBoolean();
+    private final AtomicBoolean tickPending = new AtomicBoolean();
 
     /** @param wakeUp called on any thread after an input is added; must be cheap and must not block */
     public ReplicaMailbox(MailboxBounds bounds, Runnable wakeUp) {
@@ -68,7 +68,7 @@ public final class ReplicaMailbox implements Mailbox {
 
     /** Signals that one tick time has passed. */
     public void tick() {
-        if (tickWaits.compareAndSet(false, true)) {
+        if (tickPending.compareAndSet(false, true)) {
             wakeUp.run();
         }
     }
@@ -97,7 +97,7 @@ public final class ReplicaMailbox implements Mailbox {
 
     @Override
     public boolean client(ClientSource source, ReplicaInput input) {
-        return offer(source, input, source.waiting() < INPUTS_ALWAYS_TAKEN);
+        return offer(source, input, source.waiting() < INPUTS_ALWAYS_ACCEPTED);
     }
 
     @Override
@@ -130,9 +130,9 @@ public final class ReplicaMailbox implements Mailbox {
         boolean moved;
         clients.beginSlice();
         do {
-            if (tickWaits.compareAndSet(true, false)) {
+            if (tickPending.compareAndSet(true, false)) {
                 for (Lane lane : lanes) {
-                    lane.owed = lane.owedWithTick();
+                    lane.required = lane.requiredAfterTick();
                 }
                 handler.accept(TICK);
                 handled++;
@@ -143,7 +143,7 @@ public final class ReplicaMailbox implements Mailbox {
                 moved |= count > 0;
                 handled += count;
             }
-        } while (moved && ((handled < bounds.drainInputsMax() && !clients.sliceIsOver) || owes()));
+        } while (moved && ((handled < bounds.batchInputsMax() && !clients.sliceIsOver) || hasRequiredInputs()));
         return handled;
     }
 
@@ -156,9 +156,9 @@ public final class ReplicaMailbox implements Mailbox {
         log.handled.clear();
     }
 
-    private boolean owes() {
+    private boolean hasRequiredInputs() {
         for (Lane lane : lanes) {
-            if (lane.owed > 0) {
+            if (lane.required > 0) {
                 return true;
             }
         }
@@ -166,7 +166,7 @@ public final class ReplicaMailbox implements Mailbox {
     }
 
     boolean isEmpty() {
-        if (tickWaits.get()) {
+        if (tickPending.get()) {
             return false;
         }
         for (Lane lane : lanes) {
@@ -200,20 +200,20 @@ public final class ReplicaMailbox implements Mailbox {
         final AtomicInteger size = new AtomicInteger();
         final AtomicLong refused = new AtomicLong();
         /** Inputs that must be handled before this batch may end. Confined to the replica thread. */
-        int owed;
+        int required;
 
         int size() {
             return size.get();
         }
 
-        int owedWithTick() {
+        int requiredAfterTick() {
             return size();
         }
 
         void tookOne() {
             size.decrementAndGet();
-            if (owed > 0) {
-                owed--;
+            if (required > 0) {
+                required--;
             }
         }
 
@@ -303,7 +303,7 @@ public final class ReplicaMailbox implements Mailbox {
         }
 
         @Override
-        int owedWithTick() {
+        int requiredAfterTick() {
             if (backlog.sources() == 0) {
                 return size();
             }
@@ -314,7 +314,7 @@ public final class ReplicaMailbox implements Mailbox {
         @Override
         int serve(int quota, Consumer<ReplicaInput> handler) {
             int count = 0;
-            while (count < quota && (!sliceIsOver || owed > 0)) {
+            while (count < quota && (!sliceIsOver || required > 0)) {
                 ClientInput input = backlog.sources() > 0 ? backlog.poll() : arrived.poll();
                 if (input == null) {
                     break; // a producer that has counted its input but not yet added it will wake us
@@ -339,7 +339,7 @@ public final class ReplicaMailbox implements Mailbox {
         private void endSlice() {
             sliceIsOver = true;
             moveToBacklog();
-            owed = Math.min(owed, backlog.sources());
+            required = Math.min(required, backlog.sources());
         }
     }
 

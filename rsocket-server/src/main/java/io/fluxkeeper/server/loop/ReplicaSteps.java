@@ -9,7 +9,7 @@ import java.util.List;
 public interface ReplicaSteps {
     void handle(ReplicaInput input, long nowMillis, List<ReplicaEffect> effects);
 
-    void endOfDrain(List<ReplicaEffect> effects);
+    void endOfBatch(List<ReplicaEffect> effects);
 
     boolean hasMoreToDo();
 
@@ -26,7 +26,7 @@ public interface ReplicaSteps {
             }
 
             @Override
-            public void endOfDrain(List<ReplicaEffect> effects) {
+            public void endOfBatch(List<ReplicaEffect> effects) {
                 replica.endOfBatch(effects);
                 warning.check(replica);
                 members.check(replica);

@@ -10,12 +10,12 @@ public final class ReplicaThread implements ReplicaExecutor {
     /** The loop's next iteration; at most one is pending. Set by the thread that wakes the loop. */
     private final AtomicReference<@Nullable Runnable> next = new AtomicReference<>();
 
-    private final PlainThread thread;
+    private final WorkerThread thread;
     /** Written by the threads that start and stop the peer; null while there are no ticks. */
     private volatile @Nullable Ticks ticks;
 
     public ReplicaThread(PeerFailure failure) {
-        thread = new PlainThread("fluxkeeper-replica", this::turn, failure);
+        thread = new WorkerThread("fluxkeeper-replica", this::turn, failure);
     }
 
     @Override
@@ -48,7 +48,7 @@ public final class ReplicaThread implements ReplicaExecutor {
 
     private long turn() {
         Ticks started = ticks;
-        long untilTickNanos = started == null ? PlainThread.UNTIL_WOKEN : started.tickWhenDue();
+        long untilTickNanos = started == null ? WorkerThread.UNTIL_WOKEN : started.tickWhenDue();
         Runnable turn = next.getAndSet(null);
         if (turn == null) {
             return untilTickNanos;

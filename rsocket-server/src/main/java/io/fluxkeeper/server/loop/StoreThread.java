@@ -25,14 +25,14 @@ import org.slf4j.LoggerFactory;
  * Applies delivered changes to the state store in the background, commits them periodically as a checkpoint, and runs
  * all other tasks that need the store. A store failure ends this thread and stops the peer.
  */
-public final class StoreThread implements StoreTasks, PlainThread.Work {
+public final class StoreThread implements StoreTasks, WorkerThread.Work {
     private static final Logger LOG = LoggerFactory.getLogger(StoreThread.class);
 
     private final StateStores files;
     private final Mailbox mailbox;
     private final Settings settings;
     private final Timer commits;
-    private final PlainThread thread;
+    private final WorkerThread thread;
 
     /** The checkpoint interval is at least this many times the duration of the last checkpoint. */
     private static final int COMMIT_SHARE = 50;
@@ -40,10 +40,10 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
     private static final int INTERVAL_STRETCH_MAX = 10;
 
     /** Compaction looks for unreferenced blobs at least this often, however little is written. */
-    private static final Duration CLEAN_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration COMPACTION_INTERVAL = Duration.ofMinutes(1);
 
     /** On a full disk, compaction runs this soon after each checkpoint, by which time the journal has been trimmed. */
-    private static final Duration CLEAN_AFTER_COMMIT = Duration.ofMillis(300);
+    private static final Duration COMPACTION_AFTER_COMMIT = Duration.ofMillis(300);
 
     private volatile BooleanSupplier diskLow = () -> false;
 
@@ -69,7 +69,7 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
     /** The journal size of the transactions since the last checkpoint. */
     private long loggedBytes;
 
-    private long cleanAtNanos = System.nanoTime();
+    private long compactAtNanos = System.nanoTime();
 
     public StoreThread(
             StateStore store,
@@ -87,7 +87,7 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
         this.commits = meters.timer("fluxkeeper.store.commit", "Time to write and fsync a checkpoint");
         meters.gauge("fluxkeeper.store.waiting", "Changes waiting to be applied to the store", waitingChanges::get);
         meters.gauge("fluxkeeper.store.waiting.bytes", "Bytes of the changes waiting to be applied to the store", waitingBytes::get);
-        thread = new PlainThread("fluxkeeper-store", this, failure);
+        thread = new WorkerThread("fluxkeeper-store", this, failure);
     }
 
     public void start() {
@@ -95,7 +95,7 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
     }
 
     /** While the condition holds, writers are waiting for disk space, so compaction runs after every checkpoint. */
-    public void cleanAfterCommitsWhile(BooleanSupplier condition) {
+    public void compactAfterCommitsWhile(BooleanSupplier condition) {
         diskLow = condition;
     }
 
@@ -103,8 +103,8 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
      * Queues a delta, and signals back-pressure to the replica at either queue limit. Called on the replica thread;
      * never blocks.
      */
-    public void fold(StateDelta delta) {
-        Fold fold = Fold.of(delta);
+    public void applyDelta(StateDelta delta) {
+        PendingDelta fold = PendingDelta.of(delta);
         int changes = waitingChanges.addAndGet(fold.changes());
         long bytes = waitingBytes.addAndGet(fold.bytes());
         queue.add(fold);
@@ -124,17 +124,17 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
 
     @Override
     public void install(String fileName, boolean keepOld) {
-        execute((inUse, ignored) -> replaceBy(fileName, keepOld));
+        execute((inUse, ignored) -> replaceWith(fileName, keepOld));
     }
 
     /** Reads the change log rows that the replica has requested. */
-    public void readChanges(ReplicaEffect.ReadChanges asked) {
+    public void readChanges(ReplicaEffect.ReadChanges request) {
         execute((inUse, ignored) -> mailbox.internal(
-                ReplicaInput.ChangesRead.of(inUse.read(StateTable.CHANGES, asked.fromKey(), asked.bytesMax()))));
+                ReplicaInput.ChangesRead.of(inUse.read(StateTable.CHANGES, request.fromKey(), request.bytesMax()))));
     }
 
     /** Switches to a new state file. Uncommitted changes of the old store are discarded unless that store is kept. */
-    private void replaceBy(String fileName, boolean keepOld) throws IOException {
+    private void replaceWith(String fileName, boolean keepOld) throws IOException {
         StateStore old = store;
         if (keepOld) {
             old.commit();
@@ -167,7 +167,7 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
     }
 
     @Override
-    public long turn() throws IOException {
+    public long runOnce() throws IOException {
         try {
             while (!killed) {
                 Work work = queue.poll();
@@ -176,10 +176,10 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
                 }
                 perform(work);
                 commitIfDue();
-                clean(); // compaction must progress even if the queue never empties
+                compact(); // compaction must progress even if the queue never empties
             }
-            goOnIfDrained();
-            return killed ? PlainThread.UNTIL_WOKEN : restNanos();
+            releaseBackPressure();
+            return killed ? WorkerThread.UNTIL_WOKEN : parkNanos();
         } catch (IOException | RuntimeException | Error broken) {
             failed = true; // after this the store must not be written again
             throw broken;
@@ -187,14 +187,14 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
     }
 
     private void perform(Work work) throws IOException {
-        if (work instanceof Fold fold) {
-            fold(fold);
+        if (work instanceof PendingDelta fold) {
+            applyDelta(fold);
         } else if (work instanceof Task task) {
             task.task().run(store, files);
         }
     }
 
-    private void fold(Fold fold) throws IOException {
+    private void applyDelta(PendingDelta fold) throws IOException {
         if (uncommitted && store.uncommittedBytes() + fold.bytes() > settings.commitBytes()) {
             commit(); // a commit goes through a single buffer of limited size
         }
@@ -211,14 +211,14 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
         }
         waitingChanges.addAndGet(-fold.changes());
         waitingBytes.addAndGet(-fold.bytes());
-        goOnIfDrained();
+        releaseBackPressure();
     }
 
     /**
      * Releases back-pressure once the queue is at most half full. Must also be called on an empty queue: it may have
      * drained just before the replica set the flag, and a throttled replica sends no further deltas.
      */
-    private void goOnIfDrained() {
+    private void releaseBackPressure() {
         if (behind
                 && waitingChanges.get() <= settings.changesMax() / 2
                 && waitingBytes.get() <= settings.bytesMax() / 2) {
@@ -251,22 +251,22 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
         lastCommitNanos = System.nanoTime() - start;
         commits.record(Duration.ofNanos(lastCommitNanos));
         uncommitted = store.needsCompaction();
-        long soon = System.nanoTime() + CLEAN_AFTER_COMMIT.toNanos();
-        if (diskLow.getAsBoolean() && soon - cleanAtNanos < 0) {
-            cleanAtNanos = soon;
+        long soon = System.nanoTime() + COMPACTION_AFTER_COMMIT.toNanos();
+        if (diskLow.getAsBoolean() && soon - compactAtNanos < 0) {
+            compactAtNanos = soon;
         }
         commitAtNanos = System.nanoTime() + intervalNanos();
         mailbox.internal(
                 new ReplicaInput.Consensus(new Input.Checkpointed(store.meta().applied())));
     }
 
-    private long restNanos() throws IOException {
+    private long parkNanos() throws IOException {
         commitIfDue();
-        if (clean()) {
+        if (compact()) {
             return 0;
         }
         long now = System.nanoTime();
-        return Math.max(1, Math.min(cleanAtNanos - now, uncommitted ? commitAtNanos - now : Long.MAX_VALUE));
+        return Math.max(1, Math.min(compactAtNanos - now, uncommitted ? commitAtNanos - now : Long.MAX_VALUE));
     }
 
     /**
@@ -274,12 +274,12 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
      *
      * @return whether more steps remain
      */
-    private boolean clean() throws IOException {
-        boolean anyway = System.nanoTime() - cleanAtNanos >= 0;
-        if (anyway) {
-            cleanAtNanos = System.nanoTime() + CLEAN_INTERVAL.toNanos();
+    private boolean compact() throws IOException {
+        boolean force = System.nanoTime() - compactAtNanos >= 0;
+        if (force) {
+            compactAtNanos = System.nanoTime() + COMPACTION_INTERVAL.toNanos();
         }
-        return store.reclaimStep(anyway);
+        return store.reclaimStep(force);
     }
 
     @Override
@@ -296,14 +296,14 @@ public final class StoreThread implements StoreTasks, PlainThread.Work {
 
     private sealed interface Work {}
 
-    private record Fold(StateDelta delta, int changes, long bytes) implements Work {
-        static Fold of(StateDelta delta) {
+    private record PendingDelta(StateDelta delta, int changes, long bytes) implements Work {
+        static PendingDelta of(StateDelta delta) {
             long bytes = 0;
             for (StateChange change : delta.changes()) {
                 bytes += change.key().length() + change.bytes();
             }
             int changes = Math.max(1, delta.changes().size()); // an empty delta still takes a queue slot
-            return new Fold(delta, changes, bytes);
+            return new PendingDelta(delta, changes, bytes);
         }
     }
 

@@ -149,7 +149,7 @@ final class Partners {
     }
 
     private void add(PeerId peer) {
-        PeerMeters own = meters.part();
+        PeerMeters own = meters.child();
         PeerSlot slot = new PeerSlot(
                 peer,
                 shared.mailbox(),

@@ -13,7 +13,7 @@ import io.fluxkeeper.server.loop.Mailbox;
 import io.fluxkeeper.server.loop.PeerMeters;
 import io.fluxkeeper.server.loop.PeerPort;
 import io.fluxkeeper.server.loop.StoreTasks;
-import io.fluxkeeper.server.loop.ValueTasks;
+import io.fluxkeeper.server.loop.BlobTasks;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -62,7 +62,7 @@ public final class PeerLinks implements PeerPort {
             PeerFrameCodec codec,
             Mailbox mailbox,
             StoreTasks storeThread,
-            ValueTasks valueThread,
+            BlobTasks valueThread,
             Function<byte[], Mono<byte[]>> repairResponder,
             Function<Zxid, StateMachine.Loader> loaders,
             LoopResources loops,
@@ -129,7 +129,7 @@ public final class PeerLinks implements PeerPort {
     }
 
     @Override
-    public void needVersion(int semanticsVersion) {
+    public void requireVersion(int semanticsVersion) {
         versions.need(semanticsVersion);
     }
 

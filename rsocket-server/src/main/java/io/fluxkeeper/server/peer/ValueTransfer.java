@@ -8,7 +8,7 @@ import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.server.loop.Mailbox;
-import io.fluxkeeper.server.loop.ValueTasks;
+import io.fluxkeeper.server.loop.BlobTasks;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
 import io.rsocket.util.DefaultPayload;
@@ -41,7 +41,7 @@ final class ValueTransfer {
     /** A peer that sends nothing for this long is assumed to have no copy. */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
 
-    private final ValueTasks values;
+    private final BlobTasks values;
     private final Mailbox mailbox;
 
     /**
@@ -49,7 +49,7 @@ final class ValueTransfer {
      */
     private final Scheduler valueThread;
 
-    ValueTransfer(ValueTasks values, Mailbox mailbox) {
+    ValueTransfer(BlobTasks values, Mailbox mailbox) {
         this.values = values;
         this.mailbox = mailbox;
         this.valueThread = Schedulers.fromExecutor(values);

@@ -12,7 +12,7 @@ import io.fluxkeeper.core.repair.LossyRepair;
 import io.fluxkeeper.core.repair.RepairSource;
 import io.fluxkeeper.core.repair.RepairResult;
 import io.fluxkeeper.server.loop.PeerFailure;
-import io.fluxkeeper.server.loop.PlainThread;
+import io.fluxkeeper.server.loop.WorkerThread;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ import reactor.core.publisher.Mono;
  * Decides when to repair damage to the state file or the journal, and runs {@link DirectoryRepair}. Every repair ends
  * with an in-process restart, so that recovery stays the only code that validates a data directory.
  */
-public final class RepairThread implements PlainThread.Work {
+public final class RepairThread implements WorkerThread.Work {
 
     private static final Logger LOG = LoggerFactory.getLogger(RepairThread.class);
 
@@ -75,7 +75,7 @@ public final class RepairThread implements PlainThread.Work {
     private final Peer peer;
     private final RepairSource own;
     private final Supplier<SortedMap<PeerId, Function<byte[], Mono<byte[]>>>> links;
-    private final PlainThread thread;
+    private final WorkerThread thread;
 
     private volatile boolean stopping;
     private volatile @Nullable CompletableFuture<byte[]> pendingCall;
@@ -99,7 +99,7 @@ public final class RepairThread implements PlainThread.Work {
         this.peer = peer;
         this.own = source(responder);
         this.links = links;
-        this.thread = new PlainThread("fluxkeeper-repair", this, failure);
+        this.thread = new WorkerThread("fluxkeeper-repair", this, failure);
     }
 
     public void start() {
@@ -117,7 +117,7 @@ public final class RepairThread implements PlainThread.Work {
     }
 
     @Override
-    public long turn() {
+    public long runOnce() {
         try {
             if (!stopping) {
                 check();

@@ -103,7 +103,7 @@ final class ReplicaHost implements ReplicaEffect.Handler {
         for (ReplicaEffect effect : effects) {
             effect.handledBy(this);
         }
-        clients.endOfDrain();
+        clients.endOfBatch();
     }
 
     private void failed(Throwable why) {

@@ -22,7 +22,7 @@ class PauseMonitorTest {
     /** @param wakeUpAt maps the requested wake-up time to the actual one, in milliseconds */
     private void run(int seconds, LongUnaryOperator wakeUpAt) {
         for (long end = nanos + TimeUnit.SECONDS.toNanos(seconds); nanos < end; wakeUps++) {
-            long wanted = TimeUnit.NANOSECONDS.toMillis(nanos + monitor.turn());
+            long wanted = TimeUnit.NANOSECONDS.toMillis(nanos + monitor.runOnce());
             nanos = TimeUnit.MILLISECONDS.toNanos(wakeUpAt.applyAsLong(wanted));
         }
     }

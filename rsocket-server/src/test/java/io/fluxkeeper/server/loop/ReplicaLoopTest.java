@@ -140,7 +140,7 @@ class ReplicaLoopTest {
                     }
 
                     @Override
-                    public void endOfDrain(List<ReplicaEffect> effects) {}
+                    public void endOfBatch(List<ReplicaEffect> effects) {}
 
                     @Override
                     public boolean hasMoreToDo() {
@@ -209,7 +209,7 @@ class ReplicaLoopTest {
         }
 
         @Override
-        public void endOfDrain(List<ReplicaEffect> effects) {
+        public void endOfBatch(List<ReplicaEffect> effects) {
             story.add("end of drain");
             whenEnding.run();
             effects.add(new ReplicaEffect.CloseConnection(0, "drained"));

@@ -200,7 +200,7 @@ class ReplicaMailboxTest {
         assertThat(IntStream.range(0, 9).filter(i -> mailbox.client(flood, input(i))))
                 .hasSize(5);
         assertThat(IntStream.range(0, 9).filter(i -> mailbox.client(other, input(i))))
-                .hasSize(ReplicaMailbox.INPUTS_ALWAYS_TAKEN);
+                .hasSize(ReplicaMailbox.INPUTS_ALWAYS_ACCEPTED);
     }
 
     @Test

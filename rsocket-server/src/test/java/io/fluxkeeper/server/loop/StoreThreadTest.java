@@ -37,10 +37,10 @@ class StoreThreadTest {
     @Test
     void commitsWhenEnoughBytesAreFoldedAndSaysUpToWhere() {
         start(new StoreThread.Settings(1_000, NEVER, 100, 1L << 40));
-        thread.fold(delta(1, 4));
-        thread.fold(delta(2, 4));
-        thread.fold(delta(3, 4));
-        thread.fold(delta(4, 4));
+        thread.applyDelta(delta(1, 4));
+        thread.applyDelta(delta(2, 4));
+        thread.applyDelta(delta(3, 4));
+        thread.applyDelta(delta(4, 4));
 
         await().until(() -> store.calls.contains("fold 1:4"));
 
@@ -52,8 +52,8 @@ class StoreThreadTest {
     @Test
     void commitsBeforeItFoldsWhatWouldBeTooMuchAtOnce() {
         start(new StoreThread.Settings(1_000, NEVER, 100, 1L << 40));
-        thread.fold(delta(1, 4));
-        thread.fold(large(2, 601));
+        thread.applyDelta(delta(1, 4));
+        thread.applyDelta(large(2, 601));
 
         await().until(() -> store.calls.contains("fold 1:2"));
 
@@ -63,8 +63,8 @@ class StoreThreadTest {
     @Test
     void commitsWhatIsFoldedAfterAWhileAndOnlyOnce() {
         start(new StoreThread.Settings(1_000, Duration.ofMillis(20), 100, 1L << 40));
-        thread.fold(delta(1, 1));
-        thread.fold(delta(2, 1));
+        thread.applyDelta(delta(1, 1));
+        thread.applyDelta(delta(2, 1));
 
         await().until(() -> !mailbox.inputs().isEmpty());
         await().during(Duration.ofMillis(60)).until(() -> mailbox.inputs().size() == 1);
@@ -76,10 +76,10 @@ class StoreThreadTest {
     void tellsTheReplicaToHoldBackAtTheBoundAndToGoOnBelowHalfOfIt() {
         start(new StoreThread.Settings(1L << 40, NEVER, 10, 1L << 40));
         store.foldsAllowed.drainPermits();
-        thread.fold(delta(1, 5));
+        thread.applyDelta(delta(1, 5));
         assertThat(mailbox.inputs()).isEmpty();
-        thread.fold(delta(2, 5));
-        thread.fold(delta(3, 5));
+        thread.applyDelta(delta(2, 5));
+        thread.applyDelta(delta(3, 5));
         assertThat(mailbox.inputs()).containsExactly(new ReplicaInput.StoreBehind(true));
 
         store.foldsAllowed.release(1);
@@ -96,9 +96,9 @@ class StoreThreadTest {
     void tellsTheReplicaToHoldBackAtTheBoundOfBytesAndToGoOnBelowHalfOfBoth() {
         start(new StoreThread.Settings(1L << 40, NEVER, 4, 1_000));
         store.foldsAllowed.drainPermits();
-        thread.fold(large(1, 999));
+        thread.applyDelta(large(1, 999));
         assertThat(mailbox.inputs()).isEmpty();
-        thread.fold(large(2, 501));
+        thread.applyDelta(large(2, 501));
         assertThat(mailbox.inputs()).containsExactly(new ReplicaInput.StoreBehind(true));
 
         store.foldsAllowed.release(1);
@@ -120,7 +120,7 @@ class StoreThreadTest {
         };
         start(new StoreThread.Settings(1L << 40, NEVER, 10, 1L << 40));
 
-        thread.fold(delta(1, 10));
+        thread.applyDelta(delta(1, 10));
 
         mailbox.whenInternal = input -> {};
         await().until(() -> mailbox.inputs().size() == 2);
@@ -131,9 +131,9 @@ class StoreThreadTest {
     @Test
     void runsATaskAfterWhatWasFoldedBeforeIt() {
         start(new StoreThread.Settings(1L << 40, NEVER, 10, 1L << 40));
-        thread.fold(delta(1, 1));
+        thread.applyDelta(delta(1, 1));
         thread.execute((inUse, files) -> store.calls.add("task on " + inUse.fileName()));
-        thread.fold(delta(2, 1));
+        thread.applyDelta(delta(2, 1));
 
         await().until(() -> store.calls.size() == 3);
 
@@ -143,9 +143,9 @@ class StoreThreadTest {
     @Test
     void putsAnInstalledStateInThePlaceOfTheOneInUseAndDeletesThat() {
         start(new StoreThread.Settings(1L << 40, NEVER, 10, 1L << 40));
-        thread.fold(delta(1, 1));
+        thread.applyDelta(delta(1, 1));
         thread.install("state-9", false);
-        thread.fold(delta(10, 1));
+        thread.applyDelta(delta(10, 1));
         thread.execute((inUse, files) -> store.calls.add("task on " + inUse.fileName()));
 
         await().until(() -> store.calls.contains("task on state-9"));
@@ -164,10 +164,10 @@ class StoreThreadTest {
     @Test
     void endsAtTheFirstFailureAndNeverCommitsAgain() {
         start(new StoreThread.Settings(1L << 40, NEVER, 10, 1L << 40));
-        thread.fold(delta(1, 1));
+        thread.applyDelta(delta(1, 1));
         await().until(() -> store.calls.contains("fold 1:1"));
         store.fails = true;
-        thread.fold(delta(2, 1));
+        thread.applyDelta(delta(2, 1));
         await().until(() -> !failures.isEmpty());
         await().until(thread.stop()::isDone);
 
@@ -189,8 +189,8 @@ class StoreThreadTest {
     @Test
     void foldsAndCommitsWhatWaitsBeforeItStops() {
         start(new StoreThread.Settings(1L << 40, NEVER, 10, 1L << 40));
-        thread.fold(delta(1, 1));
-        thread.fold(delta(2, 1));
+        thread.applyDelta(delta(1, 1));
+        thread.applyDelta(delta(2, 1));
 
         await().until(thread.stop()::isDone);
 
@@ -200,7 +200,7 @@ class StoreThreadTest {
     @Test
     void readsChangesForTheReplicaBehindWhatItWasToldBefore() {
         start(new StoreThread.Settings(1L << 40, NEVER, 10, 1L << 40));
-        thread.fold(delta(1, 1));
+        thread.applyDelta(delta(1, 1));
         thread.readChanges(new ReplicaEffect.ReadChanges("0007", 100));
 
         await().until(() -> mailbox.inputs().stream().anyMatch(ReplicaInput.ChangesRead.class::isInstance));
@@ -212,7 +212,7 @@ class StoreThreadTest {
     @Test
     void commitsNothingWhenItIsKilled() {
         start(new StoreThread.Settings(1L << 40, NEVER, 10, 1L << 40));
-        thread.fold(delta(1, 1));
+        thread.applyDelta(delta(1, 1));
         await().until(() -> store.calls.contains("fold 1:1"));
 
         await().until(thread.kill()::isDone);

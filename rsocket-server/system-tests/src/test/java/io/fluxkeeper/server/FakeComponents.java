@@ -119,7 +119,7 @@ final class FakeComponents implements PeerComponents {
         }
 
         @Override
-        public void endOfDrain(List<ReplicaEffect> effects) {}
+        public void endOfBatch(List<ReplicaEffect> effects) {}
 
         @Override
         public boolean hasMoreToDo() {
@@ -141,6 +141,6 @@ final class FakeComponents implements PeerComponents {
         public void close(long connection, String reason) {}
 
         @Override
-        public void endOfDrain() {}
+        public void endOfBatch() {}
     }
 }

@@ -112,8 +112,8 @@ final class StallingComponents implements PeerComponents {
         }
 
         @Override
-        public void endOfDrain(List<ReplicaEffect> effects) {
-            steps.endOfDrain(effects);
+        public void endOfBatch(List<ReplicaEffect> effects) {
+            steps.endOfBatch(effects);
         }
 
         @Override

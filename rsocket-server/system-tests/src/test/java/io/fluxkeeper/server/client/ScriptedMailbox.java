@@ -65,7 +65,7 @@ final class ScriptedMailbox implements Mailbox, AutoCloseable {
     void drain(Consumer<Drain> effects) {
         replica.execute(() -> {
             effects.accept(new Drain(port));
-            port.endOfDrain();
+            port.endOfBatch();
         });
     }
 

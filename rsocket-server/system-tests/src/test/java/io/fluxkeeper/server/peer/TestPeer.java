@@ -14,7 +14,7 @@ import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.link.HostsFile;
 import io.fluxkeeper.server.loop.PeerMeters;
-import io.fluxkeeper.server.loop.ValueTasks;
+import io.fluxkeeper.server.loop.BlobTasks;
 import io.fluxkeeper.server.tls.PeerTls;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.InetSocketAddress;
@@ -167,7 +167,7 @@ final class TestPeer implements AutoCloseable {
     }
 
     /** These peers have no large values. */
-    private static final class NoValues implements ValueTasks {
+    private static final class NoValues implements BlobTasks {
         @Override
         public void execute(Runnable task) {
             task.run();

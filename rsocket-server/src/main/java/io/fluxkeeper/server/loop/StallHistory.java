@@ -8,14 +8,14 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * One thread adds and any thread reads; a reader may miss an entry that is being replaced. Times come from
  * {@link System#nanoTime}.
  */
-public final class LongSpans {
+public final class StallHistory {
     /** Enough to cover at least ten seconds. */
-    private static final int KEPT = 1_024;
+    private static final int CAPACITY = 1_024;
 
     private static final long NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** A ring buffer of (start, end) pairs. */
-    private final AtomicLongArray times = new AtomicLongArray(2 * KEPT);
+    private final AtomicLongArray times = new AtomicLongArray(2 * CAPACITY);
 
     /** Used only by the adding thread. */
     private int next;

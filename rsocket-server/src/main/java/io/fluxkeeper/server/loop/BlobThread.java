@@ -18,18 +18,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads blobs from disk for the replica and for other peers, and stores repaired blobs. */
-public final class ValueThread implements ValueTasks, PlainThread.Work {
-    private static final Logger LOG = LoggerFactory.getLogger(ValueThread.class);
+public final class BlobThread implements BlobTasks, WorkerThread.Work {
+    private static final Logger LOG = LoggerFactory.getLogger(BlobThread.class);
 
     private final BlobFiles values;
     private final BlobReader reader;
     private final Timer reads;
-    private final PlainThread thread;
+    private final WorkerThread thread;
 
     /** Bounded by the demand of one fetch per link, in each direction. */
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
-    public ValueThread(BlobFiles values, Mailbox mailbox, PeerMeters meters, PeerFailure failure) {
+    public BlobThread(BlobFiles values, Mailbox mailbox, PeerMeters meters, PeerFailure failure) {
         this.values = values;
         this.reads = meters.timer("fluxkeeper.values.read", "Reading a large value that was not in the cache");
         meters.gauge(
@@ -49,7 +49,7 @@ public final class ValueThread implements ValueTasks, PlainThread.Work {
                 "fluxkeeper.values.repaired",
                 "Damaged large values that were replaced by a copy",
                 damage::repairedCount);
-        thread = new PlainThread("fluxkeeper-values", this, failure);
+        thread = new WorkerThread("fluxkeeper-values", this, failure);
         reader = new BlobReader(values, mailbox::internal, thread::wake);
     }
 
@@ -102,7 +102,7 @@ public final class ValueThread implements ValueTasks, PlainThread.Work {
     }
 
     @Override
-    public long turn() throws IOException {
+    public long runOnce() throws IOException {
         Runnable task = tasks.poll();
         if (task != null) {
             task.run();
@@ -112,6 +112,6 @@ public final class ValueThread implements ValueTasks, PlainThread.Work {
         if (hasRead) {
             reads.record(System.nanoTime() - start, TimeUnit.NANOSECONDS);
         }
-        return hasRead || task != null ? 0 : PlainThread.UNTIL_WOKEN;
+        return hasRead || task != null ? 0 : WorkerThread.UNTIL_WOKEN;
     }
 }

@@ -6,10 +6,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class LongSpansTest {
+class StallHistoryTest {
     private static final long MILLI = 1_000_000;
 
-    private final LongSpans spans = new LongSpans();
+    private final StallHistory spans = new StallHistory();
 
     /** The clock has an arbitrary origin and may overflow. */
     @ParameterizedTest

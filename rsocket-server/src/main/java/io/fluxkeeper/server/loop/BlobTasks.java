@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Access to the blob files, for repairs between peers. Any thread may submit a task; only tasks may call the other
  * methods.
  */
-public interface ValueTasks extends Executor {
+public interface BlobTasks extends Executor {
     /** Null if this peer has no intact copy. */
     byte @Nullable [] readForPeer(BlobRef name) throws IOException;
 

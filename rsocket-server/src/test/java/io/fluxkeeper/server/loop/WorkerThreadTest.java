@@ -9,7 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-class PlainThreadTest {
+class WorkerThreadTest {
     /** The race window is only a few instructions wide. */
     private static final int TRIES = 1_000;
 
@@ -19,11 +19,11 @@ class PlainThreadTest {
         for (int i = 0; i < TRIES; i++) {
             CountDownLatch busy = new CountDownLatch(1);
             AtomicBoolean done = new AtomicBoolean();
-            PlainThread thread = new PlainThread(
+            WorkerThread thread = new WorkerThread(
                     "stopped",
                     () -> {
                         busy.countDown();
-                        return done.get() ? PlainThread.UNTIL_WOKEN : 0;
+                        return done.get() ? WorkerThread.UNTIL_WOKEN : 0;
                     },
                     (part, cause) -> failures.add(cause));
             thread.start();

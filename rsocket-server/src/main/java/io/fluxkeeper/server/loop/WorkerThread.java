@@ -9,12 +9,12 @@ import java.util.concurrent.locks.LockSupport;
  * the file channel that it writes to. It does not spin: on few cores, spinning takes CPU time from the threads that it
  * is waiting for.
  */
-public final class PlainThread {
+public final class WorkerThread {
     /** Returned by an iteration to park the thread until it is woken. */
     public static final long UNTIL_WOKEN = Long.MAX_VALUE;
 
     private static final int RUNNING = 0;
-    private static final int RESTING = 1;
+    private static final int PARKED = 1;
     private static final int WOKEN = 2;
 
     private final Thread thread;
@@ -27,7 +27,7 @@ public final class PlainThread {
     /** Set once, by {@link #stop}. */
     private volatile boolean stopping;
 
-    public PlainThread(String name, Work work, PeerFailure failure) {
+    public WorkerThread(String name, Work work, PeerFailure failure) {
         this.work = work;
         this.failure = failure;
         thread = new Thread(this::run, name);
@@ -40,7 +40,7 @@ public final class PlainThread {
 
     /** Signals that there is work to do. Thread-safe, and cheap while the thread is awake. */
     public void wake() {
-        if (state.get() != WOKEN && state.getAndSet(WOKEN) == RESTING) {
+        if (state.get() != WOKEN && state.getAndSet(WOKEN) == PARKED) {
             LockSupport.unpark(thread);
         }
     }
@@ -62,9 +62,9 @@ public final class PlainThread {
             do {
                 state.set(RUNNING); // must come first, or it could erase the wake-up of an unseen stop
                 last = stopping;
-                long restNanos = work.turn();
-                if (!last && restNanos > 0) {
-                    rest(restNanos);
+                long parkNanos = work.runOnce();
+                if (!last && parkNanos > 0) {
+                    park(parkNanos);
                 }
             } while (!last);
         } catch (Throwable broken) { // any failure is fatal to this part of the peer
@@ -80,13 +80,13 @@ public final class PlainThread {
         }
     }
 
-    private void rest(long nanos) {
-        if (!state.compareAndSet(RUNNING, RESTING)) {
+    private void park(long nanos) {
+        if (!state.compareAndSet(RUNNING, PARKED)) {
             return;
         }
         long start = System.nanoTime();
         long left = nanos;
-        while (left > 0 && state.get() == RESTING) {
+        while (left > 0 && state.get() == PARKED) {
             LockSupport.parkNanos(this, left);
             left = nanos - (System.nanoTime() - start);
         }
@@ -99,7 +99,7 @@ public final class PlainThread {
          *
          * @return the nanoseconds to park unless woken, or 0 to run again immediately
          */
-        long turn() throws Exception;
+        long runOnce() throws Exception;
 
         /** Cleans up when the thread ends, even after a failure. */
         default void end() throws Exception {}
