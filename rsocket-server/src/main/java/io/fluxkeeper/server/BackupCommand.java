@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.link.tls.TlsFiles;
-import io.fluxkeeper.server.migration.NewFile;
+import io.fluxkeeper.server.migration.AtomicNewFile;
 import io.fluxkeeper.server.migration.Tool;
 import io.netty.handler.ssl.JdkSslContext;
 import java.io.IOException;
@@ -81,9 +81,9 @@ final class BackupCommand extends Tool {
     /** Blocks until the backup is written, verified and durable. The file has a temporary name until then. */
     @Override
     public void run(TerminalOutput out) throws IOException, InterruptedException {
-        NewFile.requireNone(file);
+        AtomicNewFile.requireNone(file);
         AtomicReference<StateMeta> meta = new AtomicReference<>();
-        NewFile.write(file, unfinished -> {
+        AtomicNewFile.write(file, unfinished -> {
             fetch(unfinished);
             meta.set(new BackupFile(unfinished).check());
         });

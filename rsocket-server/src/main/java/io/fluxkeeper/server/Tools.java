@@ -1,7 +1,7 @@
 package io.fluxkeeper.server;
 
 import io.fluxkeeper.core.TerminalOutput;
-import io.fluxkeeper.server.migration.ImportCommand;
+import io.fluxkeeper.server.migration.ImportZooKeeperCommand;
 import io.fluxkeeper.server.migration.Tool;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -20,8 +20,8 @@ final class Tools {
             BackupCommand::new,
             ExtractCommand.NAME,
             ExtractCommand::new,
-            ImportCommand.NAME,
-            ImportCommand::new,
+            ImportZooKeeperCommand.NAME,
+            ImportZooKeeperCommand::new,
             InspectCommand.NAME,
             InspectCommand::new,
             VerifyCommand.NAME,

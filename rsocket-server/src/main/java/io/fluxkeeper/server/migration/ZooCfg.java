@@ -33,7 +33,7 @@ final class ZooCfg {
     private static final int SESSION_TICKS_MAX = 20;
 
     /** Maps the prefix of a ZooKeeper key to a note on its Fluxkeeper equivalent. */
-    private static final Map<String, String> INSTEAD = instead();
+    private static final Map<String, String> EQUIVALENTS = instead();
 
     private final TreeMap<String, String> given = new TreeMap<>();
     private final List<String> notes = new ArrayList<>();
@@ -128,7 +128,7 @@ final class ZooCfg {
         limits(lines);
         sessions();
         secure(lines);
-        given.forEach((name, value) -> notes.add(name + ": " + wordOn(name)));
+        given.forEach((name, value) -> notes.add(name + ": " + noteFor(name)));
         notes.forEach(note -> lines.add("# " + note));
         return lines;
     }
@@ -208,8 +208,8 @@ final class ZooCfg {
         }
     }
 
-    private static String wordOn(String name) {
-        for (Map.Entry<String, String> each : INSTEAD.entrySet()) {
+    private static String noteFor(String name) {
+        for (Map.Entry<String, String> each : EQUIVALENTS.entrySet()) {
             if (name.startsWith(each.getKey())) {
                 return each.getValue();
             }

@@ -80,10 +80,10 @@ final class ZooKeeperData {
      *
      * @param notes receives a line for each file or entry that was skipped
      */
-    OldTree read(List<String> notes) throws IOException {
+    ZooKeeperTree read(List<String> notes) throws IOException {
         for (int i = snapshots.size() - 1; i >= 0; i--) {
             Path snapshot = snapshots.get(i);
-            OldTree tree;
+            ZooKeeperTree tree;
             try {
                 tree = readSnapshot(snapshot);
             } catch (DamagedFileException | EOFException | ZipException damaged) {
@@ -91,7 +91,7 @@ final class ZooKeeperData {
                 continue;
             }
             replay(tree, zxidOf(snapshot, SNAPSHOT), notes);
-            long known = Math.max(tree.newestTrace(), zxidOf(snapshots.get(snapshots.size() - 1), SNAPSHOT));
+            long known = Math.max(tree.highestZxid(), zxidOf(snapshots.get(snapshots.size() - 1), SNAPSHOT));
             if (known > tree.last && (int) known != 0) { // counter 0 of an epoch is not a transaction
                 throw missing(tree.last, known);
             }
@@ -100,10 +100,10 @@ final class ZooKeeperData {
         throw new IOException("no intact snapshot found; the newest is " + snapshots.get(snapshots.size() - 1));
     }
 
-    private static OldTree readSnapshot(Path file) throws IOException {
+    private static ZooKeeperTree readSnapshot(Path file) throws IOException {
         Adler32 sum = new Adler32();
         try (InputStream in = open(file)) {
-            RecordReader reader = new RecordReader(new CheckedInputStream(in, sum));
+            JuteFileReader reader = new JuteFileReader(new CheckedInputStream(in, sum));
             requireHeader(reader, SNAPSHOT_MAGIC);
             for (int sessions = reader.readCount(); sessions > 0; sessions--) {
                 reader.readLong();
@@ -113,7 +113,7 @@ final class ZooKeeperData {
             for (int left = reader.readCount(); left > 0; left--) {
                 acls.put(reader.readLong(), reader.readAcl());
             }
-            OldTree tree = new OldTree();
+            ZooKeeperTree tree = new ZooKeeperTree();
             tree.last = zxidOf(file, SNAPSHOT);
             for (String path = reader.readText(); !path.equals("/"); path = reader.readText()) {
                 tree.put(path.isEmpty() ? "/" : path, readZnode(reader, acls));
@@ -126,8 +126,8 @@ final class ZooKeeperData {
         }
     }
 
-    private static OldZnode readZnode(RecordReader reader, Map<Long, @Nullable List<Acl>> acls) throws IOException {
-        OldZnode znode = new OldZnode();
+    private static ZooKeeperZnode readZnode(JuteFileReader reader, Map<Long, @Nullable List<Acl>> acls) throws IOException {
+        ZooKeeperZnode znode = new ZooKeeperZnode();
         znode.data = reader.readBytes();
         long acl = reader.readLong();
         znode.acl = acl == OPEN_ACL ? null : acls.getOrDefault(acl, List.of());
@@ -144,7 +144,7 @@ final class ZooKeeperData {
     }
 
     /** Replays the logs, starting with the last one that begins at or before the snapshot. */
-    private void replay(OldTree tree, long snapshot, List<String> notes) throws IOException {
+    private void replay(ZooKeeperTree tree, long snapshot, List<String> notes) throws IOException {
         int first = 0;
         for (int i = 0; i < logs.size(); i++) {
             first = zxidOf(logs.get(i), LOG) <= snapshot ? i : first;
@@ -175,8 +175,8 @@ final class ZooKeeperData {
     }
 
     /** @return false if the last transaction is torn, as after a crash */
-    private static boolean replay(OldTree tree, InputStream log, long snapshot) throws IOException {
-        RecordReader reader = new RecordReader(log);
+    private static boolean replay(ZooKeeperTree tree, InputStream log, long snapshot) throws IOException {
+        JuteFileReader reader = new JuteFileReader(log);
         try {
             requireHeader(reader, LOG_MAGIC);
             while (log.available() > 0) {
@@ -186,8 +186,8 @@ final class ZooKeeperData {
                     requireOnlyZeros(log);
                     return true;
                 }
-                LogEntry entry = LogEntry.read(log, sum, length);
-                if (!entry.isWhole()) {
+                TxnLogEntry entry = TxnLogEntry.read(log, sum, length);
+                if (!entry.isIntact()) {
                     entry.requireTorn();
                     requireOnlyZeros(log);
                     return false;
@@ -211,7 +211,7 @@ final class ZooKeeperData {
         }
     }
 
-    private static void apply(OldTree tree, RecordReader entry, long snapshot) throws IOException {
+    private static void apply(ZooKeeperTree tree, JuteFileReader entry, long snapshot) throws IOException {
         try {
             long session = entry.readLong();
             entry.readInt();
@@ -226,7 +226,7 @@ final class ZooKeeperData {
         }
     }
 
-    private static void requireHeader(RecordReader reader, int magic) throws IOException {
+    private static void requireHeader(JuteFileReader reader, int magic) throws IOException {
         if (reader.readInt() != magic || reader.readInt() != FORMAT) {
             throw new DamagedFileException("its header is invalid");
         }

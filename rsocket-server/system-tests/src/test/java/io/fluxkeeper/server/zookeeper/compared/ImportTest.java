@@ -10,7 +10,7 @@ import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.Main;
 import io.fluxkeeper.server.RestoredPeers;
 import io.fluxkeeper.server.config.ConfigKey;
-import io.fluxkeeper.server.migration.ImportCommand;
+import io.fluxkeeper.server.migration.ImportZooKeeperCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -228,7 +228,7 @@ class ImportTest {
     static String importing(Object... args) throws IOException, InterruptedException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         CommandLine.populateCommand(
-                        new ImportCommand(),
+                        new ImportZooKeeperCommand(),
                         Stream.of(args).map(Object::toString).toArray(String[]::new))
                 .run(new TerminalOutput(new PrintStream(out, true, UTF_8)));
         return out.toString(UTF_8);

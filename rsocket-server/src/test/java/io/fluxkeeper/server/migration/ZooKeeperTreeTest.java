@@ -12,17 +12,17 @@ import org.apache.zookeeper.txn.DeleteTxn;
 import org.junit.jupiter.api.Test;
 
 /** Covers cases that a real ZooKeeper snapshot contains only by chance. */
-class OldTreeTest {
-    private static RecordReader written(org.apache.jute.Record record) throws IOException {
+class ZooKeeperTreeTest {
+    private static JuteFileReader written(org.apache.jute.Record record) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         record.serialize(BinaryOutputArchive.getArchive(bytes), "txn");
-        return new RecordReader(bytes.toByteArray());
+        return new JuteFileReader(bytes.toByteArray());
     }
 
     @Test
     void aParentLearnsOfDeletionsThatTheSnapshotHasAlready() throws IOException {
-        OldTree tree = new OldTree();
-        OldZnode parent = OldZnode.created(null, null, 1, 0, 0);
+        ZooKeeperTree tree = new ZooKeeperTree();
+        ZooKeeperZnode parent = ZooKeeperZnode.created(null, null, 1, 0, 0);
         tree.znodes.put("/a", parent);
         tree.apply(5, 0, 77, ZooDefs.OpCode.delete, written(new DeleteTxn("/a/b")));
         assertThat(parent.pzxid).isEqualTo(5);
@@ -32,9 +32,9 @@ class OldTreeTest {
 
     @Test
     void aSessionOfServer255IsNoTimeToLive() {
-        assertThat(OldZnode.created(null, null, 1, 0, 0xff00_2a3b_4c5d_0001L).isEphemeral())
+        assertThat(ZooKeeperZnode.created(null, null, 1, 0, 0xff00_2a3b_4c5d_0001L).isEphemeral())
                 .isTrue();
-        assertThat(OldZnode.created(null, null, 1, 0, 0xff00_0000_0000_03e8L).ttl())
+        assertThat(ZooKeeperZnode.created(null, null, 1, 0, 0xff00_0000_0000_03e8L).ttl())
                 .isEqualTo(1_000);
     }
 }

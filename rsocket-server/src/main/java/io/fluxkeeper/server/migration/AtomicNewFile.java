@@ -12,13 +12,13 @@ import java.nio.file.StandardOpenOption;
  * Creates a file atomically: it gets its name only once it is complete and durable. Only its owner can read it.
  * {@link #requireNone} guards against overwriting.
  */
-public final class NewFile {
+public final class AtomicNewFile {
     /** Writes the contents to a temporary file and verifies them. */
-    public interface Filling {
+    public interface ContentWriter {
         void fill(Path unfinished) throws IOException, InterruptedException;
     }
 
-    private NewFile() {}
+    private AtomicNewFile() {}
 
     public static void requireNone(Path file) throws IOException {
         if (Files.exists(file)) {
@@ -26,7 +26,7 @@ public final class NewFile {
         }
     }
 
-    public static void write(Path file, Filling filling) throws IOException, InterruptedException {
+    public static void write(Path file, ContentWriter filling) throws IOException, InterruptedException {
         Path directory = file.toAbsolutePath().resolveSibling("");
         if (!Files.isDirectory(directory)) {
             throw new NoSuchFileException(directory.toString());

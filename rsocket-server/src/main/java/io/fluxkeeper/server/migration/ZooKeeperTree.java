@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * A ZooKeeper tree, rebuilt from a snapshot and the transactions after it. ZooKeeper's snapshots are fuzzy: they may
  * already contain some of those transactions, so replay must be idempotent.
  */
-final class OldTree {
+final class ZooKeeperTree {
     private static final int CREATE = 1;
     private static final int DELETE = 2;
     private static final int SET_DATA = 5;
@@ -28,7 +28,7 @@ final class OldTree {
     private static final int CLOSE_SESSION = -11;
     private static final int ERROR = -1;
 
-    final Map<String, OldZnode> znodes = new HashMap<>();
+    final Map<String, ZooKeeperZnode> znodes = new HashMap<>();
 
     /** For each session, the paths at which it has ever owned an ephemeral znode. */
     private final Map<Long, Set<String>> owned = new HashMap<>();
@@ -36,7 +36,7 @@ final class OldTree {
     /** The zxid of the last transaction applied. */
     long last;
 
-    void put(String path, OldZnode znode) {
+    void put(String path, ZooKeeperZnode znode) {
         znodes.put(path, znode);
         if (znode.isEphemeral()) {
             owned.computeIfAbsent(znode.owner, session -> new HashSet<>()).add(path);
@@ -44,7 +44,7 @@ final class OldTree {
     }
 
     /** Returns the highest zxid in any znode's stat. */
-    long newestTrace() {
+    long highestZxid() {
         return znodes.values().stream()
                 .mapToLong(znode -> Math.max(znode.mzxid, znode.pzxid))
                 .max()
@@ -52,7 +52,7 @@ final class OldTree {
     }
 
     /** Applies one transaction from the log. */
-    void apply(long zxid, long timeMillis, long session, int type, RecordReader record) throws IOException {
+    void apply(long zxid, long timeMillis, long session, int type, JuteFileReader record) throws IOException {
         last = Math.max(last, zxid);
         if (type == MULTI) {
             multi(zxid, timeMillis, session, record);
@@ -64,9 +64,9 @@ final class OldTree {
     }
 
     /** Closes a session. Since ZooKeeper 3.6, the record lists its ephemeral znodes, which the snapshot may lack. */
-    private void close(long session, long zxid, RecordReader record) throws IOException {
+    private void close(long session, long zxid, JuteFileReader record) throws IOException {
         for (String path : Objects.requireNonNullElse(owned.remove(session), Set.<String>of())) {
-            OldZnode znode = znodes.get(path);
+            ZooKeeperZnode znode = znodes.get(path);
             if (znode != null && znode.owner == session) {
                 delete(path, zxid);
             }
@@ -77,7 +77,7 @@ final class OldTree {
     }
 
     /** Applies a multi. ZooKeeper also logs a failed multi, with an error in place of the failed operation. */
-    private void multi(long zxid, long timeMillis, long session, RecordReader record) throws IOException {
+    private void multi(long zxid, long timeMillis, long session, JuteFileReader record) throws IOException {
         int count = record.readCount();
         int[] types = new int[count];
         byte[][] parts = new byte[count][];
@@ -90,30 +90,30 @@ final class OldTree {
             }
         }
         for (int i = 0; i < count; i++) {
-            operation(zxid, timeMillis, session, types[i], new RecordReader(parts[i]));
+            operation(zxid, timeMillis, session, types[i], new JuteFileReader(parts[i]));
         }
     }
 
-    private void operation(long zxid, long timeMillis, long session, int type, RecordReader record) throws IOException {
+    private void operation(long zxid, long timeMillis, long session, int type, JuteFileReader record) throws IOException {
         switch (type) {
             case CREATE, CREATE_2 -> {
                 String path = record.readText();
                 byte[] data = record.readBytes();
                 List<Acl> acl = record.readAcl();
                 long owner = record.readBoolean() ? session : 0;
-                create(path, OldZnode.created(data, acl, zxid, timeMillis, owner), record.readInt());
+                create(path, ZooKeeperZnode.created(data, acl, zxid, timeMillis, owner), record.readInt());
             }
             case CREATE_CONTAINER, CREATE_TTL -> {
                 String path = record.readText();
                 byte[] data = record.readBytes();
                 List<Acl> acl = record.readAcl();
                 int parentCreates = record.readInt();
-                long owner = type == CREATE_TTL ? OldZnode.ownerOfTtl(record.readLong()) : OldZnode.ownerOfContainer();
-                create(path, OldZnode.created(data, acl, zxid, timeMillis, owner), parentCreates);
+                long owner = type == CREATE_TTL ? ZooKeeperZnode.ownerOfTtl(record.readLong()) : ZooKeeperZnode.ownerOfContainer();
+                create(path, ZooKeeperZnode.created(data, acl, zxid, timeMillis, owner), parentCreates);
             }
             case DELETE, DELETE_CONTAINER -> delete(record.readText(), zxid);
             case SET_DATA, RECONFIG -> {
-                OldZnode znode = znodes.get(record.readText());
+                ZooKeeperZnode znode = znodes.get(record.readText());
                 byte[] data = record.readBytes();
                 if (znode != null) {
                     znode.data = data;
@@ -123,7 +123,7 @@ final class OldTree {
                 }
             }
             case SET_ACL -> {
-                OldZnode znode = znodes.get(record.readText());
+                ZooKeeperZnode znode = znodes.get(record.readText());
                 List<Acl> acl = record.readAcl();
                 if (znode != null) {
                     znode.acl = acl;
@@ -134,8 +134,8 @@ final class OldTree {
         }
     }
 
-    private void create(String path, OldZnode created, int parentCreates) {
-        OldZnode parent = znodes.get(parentOf(path));
+    private void create(String path, ZooKeeperZnode created, int parentCreates) {
+        ZooKeeperZnode parent = znodes.get(parentOf(path));
         if (parent == null) {
             return; // the fuzzy snapshot already reflects the parent's later deletion
         }
@@ -150,7 +150,7 @@ final class OldTree {
     /** Updates the parent even if the znode is missing: a fuzzy snapshot may have the old parent without the child. */
     private void delete(String path, long zxid) {
         znodes.remove(path);
-        OldZnode parent = znodes.get(parentOf(path));
+        ZooKeeperZnode parent = znodes.get(parentOf(path));
         if (parent != null) {
             parent.pzxid = Math.max(parent.pzxid, zxid);
         }

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.zip.Adler32;
 
 /** One entry of a ZooKeeper transaction log, read with the length in its header. No checksum covers that length. */
-final class LogEntry {
+final class TxnLogEntry {
     private static final int END = 'B';
 
     /** The header consists of a checksum and a length. */
@@ -22,26 +22,26 @@ final class LogEntry {
     /** The body and the end marker; shorter if the file is truncated. */
     private final byte[] bytes;
 
-    private LogEntry(long sum, int length, byte[] bytes) {
+    private TxnLogEntry(long sum, int length, byte[] bytes) {
         this.sum = sum;
         this.length = length;
         this.bytes = bytes;
     }
 
     /** @param log positioned just after the header that gave {@code sum} and {@code length} */
-    static LogEntry read(InputStream log, long sum, int length) throws IOException {
-        if (length > RecordReader.BYTES_MAX) {
+    static TxnLogEntry read(InputStream log, long sum, int length) throws IOException {
+        if (length > JuteFileReader.BYTES_MAX) {
             throw new DamagedFileException("it has a transaction of " + length + " bytes");
         }
-        return new LogEntry(sum, length, log.readNBytes(length + 1));
+        return new TxnLogEntry(sum, length, log.readNBytes(length + 1));
     }
 
-    boolean isWhole() {
+    boolean isIntact() {
         return isBody(0, length, sum);
     }
 
-    RecordReader body() {
-        return new RecordReader(Arrays.copyOf(bytes, length));
+    JuteFileReader body() {
+        return new JuteFileReader(Arrays.copyOf(bytes, length));
     }
 
     /**

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A mutable ZooKeeper znode, used during log replay. */
-final class OldZnode {
+final class ZooKeeperZnode {
     /** The special ephemeralOwner value that marks a container. */
     private static final long CONTAINER = Long.MIN_VALUE;
 
@@ -32,8 +32,8 @@ final class OldZnode {
     /** ZooKeeper's ephemeralOwner; 0 for a plain persistent znode. */
     long owner;
 
-    static OldZnode created(byte @Nullable [] data, @Nullable List<Acl> acl, long zxid, long timeMillis, long owner) {
-        OldZnode znode = new OldZnode();
+    static ZooKeeperZnode created(byte @Nullable [] data, @Nullable List<Acl> acl, long zxid, long timeMillis, long owner) {
+        ZooKeeperZnode znode = new ZooKeeperZnode();
         znode.data = data;
         znode.acl = acl;
         znode.czxid = zxid;

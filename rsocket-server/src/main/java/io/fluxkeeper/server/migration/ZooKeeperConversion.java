@@ -31,7 +31,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Converts a ZooKeeper tree into a Fluxkeeper backup. Sessions and their ephemeral znodes are not imported. */
-final class Conversion {
+final class ZooKeeperConversion {
     private static final int CHUNK_BYTES = 256 << 10;
     private static final String CONFIG = "/zookeeper/config";
     private static final long NO_ENSEMBLE = 1;
@@ -46,27 +46,27 @@ final class Conversion {
     int ephemerals;
 
     /** The imported znodes, sorted by storage key. */
-    private final TreeMap<String, OldZnode> kept = new TreeMap<>();
+    private final TreeMap<String, ZooKeeperZnode> kept = new TreeMap<>();
 
     private final Map<String, Integer> children = new HashMap<>();
     private final long last;
     private long bytes;
     private long newest;
 
-    Conversion(OldTree tree) {
+    ZooKeeperConversion(ZooKeeperTree tree) {
         last = tree.last;
         for (String path : ZnodeTree.BUILT_IN) {
-            tree.znodes.computeIfAbsent(path, missing -> new OldZnode());
+            tree.znodes.computeIfAbsent(path, missing -> new ZooKeeperZnode());
         }
-        new TreeMap<>(tree.znodes).forEach(this::take); // parents first
+        new TreeMap<>(tree.znodes).forEach(this::convert); // parents first
     }
 
-    private void take(String path, OldZnode znode) {
+    private void convert(String path, ZooKeeperZnode znode) {
         if (znode.isEphemeral()) {
             ephemerals++;
             return;
         }
-        String why = whyNot(path, znode);
+        String why = importProblem(path, znode);
         if (why == null) {
             keep(path, znode);
         } else if (ZnodeTree.BUILT_IN.contains(path)) {
@@ -76,9 +76,9 @@ final class Conversion {
         }
     }
 
-    private void keep(String path, OldZnode znode) {
+    private void keep(String path, ZooKeeperZnode znode) {
         kept.put(StateTable.ZNODES.storedKey(path), znode);
-        String parent = OldTree.parentOf(path);
+        String parent = ZooKeeperTree.parentOf(path);
         if (parent != null) {
             children.merge(parent, 1, Integer::sum);
         }
@@ -87,8 +87,8 @@ final class Conversion {
     }
 
     /** Returns the reason why the znode cannot be imported, or null if it can. */
-    private @Nullable String whyNot(String path, OldZnode znode) {
-        String parent = OldTree.parentOf(path);
+    private @Nullable String importProblem(String path, ZooKeeperZnode znode) {
+        String parent = ZooKeeperTree.parentOf(path);
         if (parent != null && !kept.containsKey(StateTable.ZNODES.storedKey(parent))) {
             return "its parent is not imported";
         }
@@ -121,7 +121,7 @@ final class Conversion {
     /** Estimates the tree's heap use, as counted against {@code replica.treeBytesMax}. */
     long heapBytes() {
         long sum = 0;
-        for (Map.Entry<String, OldZnode> each : kept.entrySet()) {
+        for (Map.Entry<String, ZooKeeperZnode> each : kept.entrySet()) {
             String path = StateTable.ZNODES.keyOf(each.getKey());
             sum += ZnodeTree.heapBytesOf(path, znode(path, each.getValue()));
         }
@@ -137,7 +137,7 @@ final class Conversion {
         StateDigest digest = new StateDigest();
         out.write(backup.header(NO_ENSEMBLE));
         Rows rows = new Rows(StateTable.ZNODES);
-        for (Map.Entry<String, OldZnode> each : kept.entrySet()) {
+        for (Map.Entry<String, ZooKeeperZnode> each : kept.entrySet()) {
             String path = StateTable.ZNODES.keyOf(each.getKey());
             BinaryWriter row = new BinaryWriter();
             znode(path, each.getValue()).writeTo(row);
@@ -155,7 +155,7 @@ final class Conversion {
         out.write(backup.end(new StateMeta(last(), 0, digest.value())));
     }
 
-    private Znode znode(String path, OldZnode old) {
+    private Znode znode(String path, ZooKeeperZnode old) {
         int count = children.getOrDefault(path, 0);
         // Peers regenerate the member list and the quota usage, so the old data is dropped.
         boolean madeUpHere = path.equals(CONFIG) || QuotaPaths.usedIn(path) != null;

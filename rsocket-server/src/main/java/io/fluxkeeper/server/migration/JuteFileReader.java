@@ -13,17 +13,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads ZooKeeper's Jute encoding: big-endian numbers, and length-prefixed strings, arrays and lists. */
-final class RecordReader {
+final class JuteFileReader {
     /** The maximum length of an array; a larger one indicates corruption. */
     static final int BYTES_MAX = 256 << 20;
 
     private final DataInputStream in;
 
-    RecordReader(InputStream in) {
+    JuteFileReader(InputStream in) {
         this.in = new DataInputStream(in);
     }
 
-    RecordReader(byte[] bytes) {
+    JuteFileReader(byte[] bytes) {
         this(new ByteArrayInputStream(bytes));
     }
 

@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
             ""
         },
         footer = {"", "Exit codes: 0 done, 1 failed, 2 wrong usage."})
-public final class ImportCommand extends Tool {
+public final class ImportZooKeeperCommand extends Tool {
     public static final String NAME = "import-zookeeper";
 
     private static final int SHOWN_MAX = 20;
@@ -60,33 +60,33 @@ public final class ImportCommand extends Tool {
     private boolean skip;
 
     @Override
-    public void run(TerminalOutput told) throws IOException, InterruptedException {
+    public void run(TerminalOutput console) throws IOException, InterruptedException {
         if (Files.isRegularFile(data)) {
             if (out != null) {
                 throw new IOException(data + " is a file: to write a backup, name the dataDir of ZooKeeper");
             }
-            new ZooCfg(data).lines().forEach(told::println);
+            new ZooCfg(data).lines().forEach(console::println);
             return;
         }
         if (out == null && !dryRun) {
             throw new IOException("no output file: pass --out FILE, or use --dry-run");
         }
         if (out != null) {
-            NewFile.requireNone(out);
+            AtomicNewFile.requireNone(out);
         }
         List<String> notes = new ArrayList<>();
-        Conversion conversion = new Conversion(new ZooKeeperData(data, logs).read(notes));
-        notes.forEach(told::println);
-        told.println(conversion.znodes() + " znodes with " + conversion.bytes() + " bytes, as of zxid 0x"
+        ZooKeeperConversion conversion = new ZooKeeperConversion(new ZooKeeperData(data, logs).read(notes));
+        notes.forEach(console::println);
+        console.println(conversion.znodes() + " znodes with " + conversion.bytes() + " bytes, as of zxid 0x"
                 + Long.toHexString(conversion.last().value()));
-        told.println(conversion.ephemerals + " ephemeral znodes and their sessions are not imported");
+        console.println(conversion.ephemerals + " ephemeral znodes and their sessions are not imported");
         long tree = conversion.heapBytes();
-        told.println("the tree takes " + mebibytes(tree) + " MiB of the heap: each peer needs -Xmx"
+        console.println("the tree takes " + mebibytes(tree) + " MiB of the heap: each peer needs -Xmx"
                 + mebibytes(ReplicaConfig.Bounds.heapFor(tree)) + "m, and more for the tree to grow");
         List<String> problems = conversion.problems;
-        problems.stream().limit(SHOWN_MAX).forEach(problem -> told.println("cannot import: " + problem));
+        problems.stream().limit(SHOWN_MAX).forEach(problem -> console.println("cannot import: " + problem));
         if (problems.size() > SHOWN_MAX) {
-            told.println("and " + (problems.size() - SHOWN_MAX) + " more");
+            console.println("and " + (problems.size() - SHOWN_MAX) + " more");
         }
         Path file = out;
         if (dryRun || file == null) {
@@ -95,7 +95,7 @@ public final class ImportCommand extends Tool {
         if (!problems.isEmpty() && !skip) {
             throw new IOException(problems.size() + " znodes cannot be imported; use --skip to omit them");
         }
-        NewFile.write(file, unfinished -> {
+        AtomicNewFile.write(file, unfinished -> {
             try (OutputStream to = new BufferedOutputStream(Files.newOutputStream(unfinished), BUFFER_BYTES)) {
                 conversion.writeTo(to);
             }
@@ -103,7 +103,7 @@ public final class ImportCommand extends Tool {
                 new BackupReader(written).read(chunk -> {});
             }
         });
-        told.println(file + " is written and checked: restore it with fluxkeeper server restore " + file);
+        console.println(file + " is written and checked: restore it with fluxkeeper server restore " + file);
     }
 
     private static long mebibytes(long bytes) {
