@@ -48,12 +48,12 @@ public final class ForeignPeers {
     }
 
     /** Records that a configured peer has reported an ensemble id that differs from ours. */
-    void heard(PeerId peer, long itsEnsembleId) {
+    void recordForeign(PeerId peer, long remoteEnsembleId) {
         SortedSet<PeerId> agreeing = new TreeSet<>();
         synchronized (this) {
-            ensembles.put(peer, itsEnsembleId);
+            ensembles.put(peer, remoteEnsembleId);
             ensembles.forEach((other, id) -> {
-                if (id == itsEnsembleId) {
+                if (id == remoteEnsembleId) {
                     agreeing.add(other);
                 }
             });
@@ -63,7 +63,7 @@ public final class ForeignPeers {
             outvoted = true;
         }
         whenOutvoted.accept("belongs to the ensemble " + Long.toHexString(ensembleId()) + ", and the peers " + agreeing
-                + " to the ensemble " + Long.toHexString(itsEnsembleId)
+                + " to the ensemble " + Long.toHexString(remoteEnsembleId)
                 + ": correct the ensemble or the data directory.");
     }
 

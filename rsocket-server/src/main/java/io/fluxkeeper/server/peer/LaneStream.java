@@ -44,7 +44,7 @@ final class LaneStream implements CoreSubscriber<Payload> {
     private final LongMessages longMessages = new LongMessages();
     private final @Nullable Publisher<Payload> incoming;
     private @Nullable Lane lane;
-    private boolean greeted;
+    private boolean helloReceived;
     private @Nullable Subscription subscription;
     /** Handled frames whose credit has not been returned yet. */
     private int handled;
@@ -108,11 +108,11 @@ final class LaneStream implements CoreSubscriber<Payload> {
         if (outgoing.queuedBytes <= bytesMax) {
             return false;
         }
-        long ofParts = outgoing.waiting.stream()
+        long partBytes = outgoing.waiting.stream()
                 .filter(LongMessages::isPart)
                 .mapToLong(ByteBuf::readableBytes)
                 .sum();
-        return outgoing.queuedBytes - Math.min(ofParts, 2L * LongMessages.BYTES_MAX) > bytesMax;
+        return outgoing.queuedBytes - Math.min(partBytes, 2L * LongMessages.BYTES_MAX) > bytesMax;
     }
 
     /** Releases the queued frames after the link has closed. */
@@ -153,10 +153,10 @@ final class LaneStream implements CoreSubscriber<Payload> {
     public void onNext(Payload payload) {
         try {
             BinaryReader in = link.frameReader(payload);
-            if (greeted) {
+            if (helloReceived) {
                 link.received(this, longMessages.messagesOf(in));
             } else {
-                welcome(in, payload);
+                readHello(in, payload);
             }
         } catch (RuntimeException broken) {
             link.close("the peer sent a malformed frame: " + broken.getMessage());
@@ -165,7 +165,7 @@ final class LaneStream implements CoreSubscriber<Payload> {
         }
     }
 
-    private void welcome(BinaryReader in, Payload hello) {
+    private void readHello(BinaryReader in, Payload hello) {
         Lane named = in.readInt() == HELLO_MAGIC ? laneOf(in.readByte()) : null;
         in.requireEnd();
         if (named == null || lane != null && lane != named) {
@@ -173,10 +173,10 @@ final class LaneStream implements CoreSubscriber<Payload> {
             return;
         }
         if (lane != null) { // The dialling side learns the other peer's versions from this hello.
-            link.said(PeerVersions.of(hello));
+            link.onRemoteVersions(PeerVersions.of(hello));
         }
         lane = named;
-        greeted = true;
+        helloReceived = true;
         link.opened(this);
     }
 
@@ -271,7 +271,7 @@ final class LaneStream implements CoreSubscriber<Payload> {
                     .writeInt(HELLO_MAGIC)
                     .writeByte(named.ordinal())
                     .toByteArray();
-            return DefaultPayload.create(hello, link.ours().toBytes());
+            return DefaultPayload.create(hello, link.localVersions().toBytes());
         }
     }
 }

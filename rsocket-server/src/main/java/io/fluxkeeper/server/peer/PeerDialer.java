@@ -38,13 +38,13 @@ final class PeerDialer {
     private final PeerLink.Shared shared;
     private final EventLoop loop;
     private final SingleLoopResources loops;
-    private final Map<PeerId, InetSocketAddress> places;
+    private final Map<PeerId, InetSocketAddress> addresses;
     private final HostResolver names;
     private final SplittableRandom jitter = new SplittableRandom();
 
     // Confined to the event loop.
-    private long pauseMillis;
-    private final LinkTrouble trouble = new LinkTrouble();
+    private long backoffMillis;
+    private final DialFailureLog failureLog = new DialFailureLog();
     /** Whether the other peer ended the attempt, so that the failure reason came from that peer. */
     private boolean answered;
 
@@ -58,10 +58,10 @@ final class PeerDialer {
     private boolean refusedByHost;
     private boolean stopped;
 
-    /** @param places peer addresses, looked up for each attempt; must contain the slot's peer */
+    /** @param addresses peer addresses, looked up for each attempt; must contain the slot's peer */
     PeerDialer(
             PeerLinksConfig config,
-            Map<PeerId, InetSocketAddress> places,
+            Map<PeerId, InetSocketAddress> addresses,
             ForeignPeers foreign,
             PeerSlot slot,
             PeerLink.Shared shared,
@@ -73,7 +73,7 @@ final class PeerDialer {
         this.shared = shared;
         this.loop = loops.onClient(LoopResources.DEFAULT_NATIVE).next();
         this.loops = new SingleLoopResources(loops, loop);
-        this.places = places;
+        this.addresses = addresses;
         this.names = names;
     }
 
@@ -104,14 +104,14 @@ final class PeerDialer {
         deadline = loop.schedule(() -> closeUnlessOpen(next, millis), millis, TimeUnit.MILLISECONDS);
         connecting = RSocketConnector.create()
                 .setupPayload(Mono.fromSupplier(() -> DefaultPayload.create(
-                        introduction().toBytes(), PeerVersions.ours().toBytes())))
+                        introduction().toBytes(), PeerVersions.local().toBytes())))
                 .dataMimeType("application/vnd.fluxkeeper.peer")
                 .keepAlive(LiveConnection.OFF, LiveConnection.OFF)
                 .maxInboundPayloadSize(PeerLink.TRANSPORT_FRAME_MAX)
                 .payloadDecoder(PayloadDecoder.ZERO_COPY)
                 .acceptor((setup, requester) -> Mono.just(next.responder(true)))
                 .connect(new LinkTransport(
-                        Objects.requireNonNull(places.get(slot.peer())),
+                        Objects.requireNonNull(addresses.get(slot.peer())),
                         name -> names.addressesOf(name, loop),
                         loop,
                         loops,
@@ -123,8 +123,8 @@ final class PeerDialer {
                 .subscribe(rsocket -> connected(next, rsocket), error -> failed(next, error));
     }
 
-    private Introduction introduction() {
-        return new Introduction(
+    private PeerHandshake introduction() {
+        return new PeerHandshake(
                 config.self().value(),
                 slot.peer().value(),
                 foreign.ensembleId(),
@@ -171,31 +171,31 @@ final class PeerDialer {
             return;
         }
         if (wasUp) {
-            trouble.isOver();
+            failureLog.reset();
             attempts = 0;
-            pauseMillis = 0;
+            backoffMillis = 0;
         } else {
-            String line = trouble.ofFailure(reason, answered, System.nanoTime());
+            String line = failureLog.messageFor(reason, answered, System.nanoTime());
             if (line != null) {
                 log.warn("peer {}: {}", slot.peer(), line);
             }
         }
-        long itsEnsembleId = Introduction.ensembleOfRefusing(reason);
-        if (itsEnsembleId != 0) {
-            foreign.heard(slot.peer(), itsEnsembleId);
-            slot.foreign(itsEnsembleId);
+        long remoteEnsembleId = PeerHandshake.ensembleIdInRejection(reason);
+        if (remoteEnsembleId != 0) {
+            foreign.recordForeign(slot.peer(), remoteEnsembleId);
+            slot.reportForeignEnsemble(remoteEnsembleId);
         }
-        if (Introduction.isOfSecondProcess(reason)) {
-            slot.runsTwice(reason);
+        if (PeerHandshake.isDuplicateProcessRejection(reason)) {
+            slot.reportDuplicateProcess(reason);
         }
-        retry = loop.schedule(this::attempt, nextPauseMillis(), TimeUnit.MILLISECONDS);
+        retry = loop.schedule(this::attempt, nextBackoffMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Exponential backoff. Half of the delay is jitter, so that disconnected peers do not retry in lockstep. */
-    private long nextPauseMillis() {
+    private long nextBackoffMillis() {
         PeerLinksConfig.Timing timing = config.timing();
         long max = (refusedByHost ? timing.refusedRetryMax() : timing.retryMax()).toMillis();
-        pauseMillis = Math.min(max, Math.max(timing.retryMin().toMillis(), 2 * pauseMillis));
-        return pauseMillis / 2 + jitter.nextLong(pauseMillis / 2 + 1);
+        backoffMillis = Math.min(max, Math.max(timing.retryMin().toMillis(), 2 * backoffMillis));
+        return backoffMillis / 2 + jitter.nextLong(backoffMillis / 2 + 1);
     }
 }

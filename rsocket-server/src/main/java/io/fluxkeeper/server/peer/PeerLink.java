@@ -46,8 +46,8 @@ final class PeerLink implements LiveConnection.Listener {
             PeerFrameCodec codec,
             Mailbox mailbox,
             PeerLinksConfig.Bounds bounds,
-            StateGiver giver,
-            ValueTransfer values,
+            SnapshotSender snapshotSender,
+            BlobTransfer values,
             RepairTransfer repair,
             VersionCheck versions) {}
 
@@ -58,7 +58,7 @@ final class PeerLink implements LiveConnection.Listener {
     private final String remote;
     private final Consumer<String> whenClosed;
 
-    private final Sinks.Empty<Void> gone = Sinks.empty();
+    private final Sinks.Empty<Void> onClosed = Sinks.empty();
 
     // Written by the replica thread, read by the loop.
     private final Queue<SendFrame> inbox = new ConcurrentLinkedQueue<>();
@@ -68,7 +68,7 @@ final class PeerLink implements LiveConnection.Listener {
     /** 0 until the link is up. Written under the slot's lock. */
     private volatile long number;
     /** The other peer's versions, known by the time both lanes are open. Also read under the slot's lock. */
-    private volatile PeerVersions theirs = PeerVersions.FIRST;
+    private volatile PeerVersions remoteVersions = PeerVersions.FIRST;
     /** Also read by the replica thread, so that it can drop frames for a closed link. */
     private volatile boolean closed;
 
@@ -109,19 +109,19 @@ final class PeerLink implements LiveConnection.Listener {
         return remote;
     }
 
-    PeerVersions theirs() {
-        return theirs;
+    PeerVersions remoteVersions() {
+        return remoteVersions;
     }
 
     /** The versions that this side sends in each lane's hello. */
-    PeerVersions ours() {
+    PeerVersions localVersions() {
         return shared.versions.ours();
     }
 
     /** Records the other peer's versions, and closes the link if they are incompatible. */
-    void said(PeerVersions versions) {
-        theirs = versions;
-        String refusal = shared.versions.refusal(slot.peer().value(), versions);
+    void onRemoteVersions(PeerVersions versions) {
+        remoteVersions = versions;
+        String refusal = shared.versions.rejectionReason(slot.peer().value(), versions);
         if (refusal != null) {
             close(refusal);
         }
@@ -222,12 +222,12 @@ final class PeerLink implements LiveConnection.Listener {
         int seen = wakeups.get();
         do {
             sendQueued();
-            askForMore();
+            returnCredit();
             seen = wakeups.addAndGet(-seen);
         } while (seen != 0);
     }
 
-    private void askForMore() {
+    private void returnCredit() {
         if (handledLogFrames.get() >= LaneStream.LOG_PREFETCH / 2 && !closed && logLane != null) {
             logLane.request(handledLogFrames.getAndSet(0)); // return all credit: no later wake-up is due
         }
@@ -338,7 +338,7 @@ final class PeerLink implements LiveConnection.Listener {
                 return;
             }
             closed = true;
-            slot.gone(this, reason);
+            slot.onLinkClosed(this, reason);
             if (rsocket != null) {
                 rsocket.dispose();
             }
@@ -346,7 +346,7 @@ final class PeerLink implements LiveConnection.Listener {
             discard(logLane);
             discard(liveLane);
             whenClosed.accept(reason);
-            gone.tryEmitEmpty();
+            onClosed.tryEmitEmpty();
         });
     }
 
@@ -357,8 +357,8 @@ final class PeerLink implements LiveConnection.Listener {
     }
 
     /** Completes when the link is closed. */
-    Mono<Void> gone() {
-        return gone.asMono();
+    Mono<Void> onClosed() {
+        return onClosed.asMono();
     }
 
     /** Handles the other peer's requests on this connection. */
@@ -374,13 +374,13 @@ final class PeerLink implements LiveConnection.Listener {
 
             @Override
             public Flux<Payload> requestStream(Payload payload) {
-                boolean ofValues = ValueTransfer.isRequest(payload);
+                boolean ofValues = BlobTransfer.isRequest(payload);
                 boolean ofRepair = RepairTransfer.isRequest(payload);
                 BinaryReader request = copyAndRelease(payload);
                 if (ofRepair) {
                     return shared.repair.respond(request);
                 }
-                return ofValues ? shared.values.send(request) : shared.giver.fetch(number, request);
+                return ofValues ? shared.values.send(request) : shared.snapshotSender.fetch(number, request);
             }
 
             @Override

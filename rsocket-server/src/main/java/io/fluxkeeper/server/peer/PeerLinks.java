@@ -40,12 +40,12 @@ public final class PeerLinks implements PeerPort {
     private final PeerLinksConfig config;
     private final LoopResources loops;
     private final StoreTasks storeThread;
-    private final Partners partners;
+    private final RemotePeers remotePeers;
     private final PeerListener listener;
-    private final StateGiver giver;
-    private final ValueTransfer values;
+    private final SnapshotSender snapshotSender;
+    private final BlobTransfer values;
     private final VersionCheck versions;
-    private final StateFetch.Shared fetching;
+    private final SnapshotReceiver.Shared receiverServices;
     private final HostResolver names;
     /** Set once by {@link #start} and read by {@link #stop}, possibly on another thread. */
     private volatile @Nullable DisposableServer server;
@@ -70,28 +70,28 @@ public final class PeerLinks implements PeerPort {
         this.config = config;
         this.loops = loops;
         this.storeThread = storeThread;
-        this.giver = new StateGiver(
+        this.snapshotSender = new SnapshotSender(
                 storeThread,
                 mailbox,
                 config.timing().stateTransferMax(),
                 loops.onServer(LoopResources.DEFAULT_NATIVE).next(),
                 (peer, link) -> link(peer, link) != null);
-        this.fetching = new StateFetch.Shared(
+        this.receiverServices = new SnapshotReceiver.Shared(
                 storeThread, mailbox, loaders, config.timing().stateTransferMax());
-        this.values = new ValueTransfer(valueThread, mailbox);
+        this.values = new BlobTransfer(valueThread, mailbox);
         this.versions = new VersionCheck(config.self());
         PeerLink.Shared shared = new PeerLink.Shared(
-                codec, mailbox, config.bounds(), giver, values, new RepairTransfer(repairResponder), versions);
+                codec, mailbox, config.bounds(), snapshotSender, values, new RepairTransfer(repairResponder), versions);
         this.names = HostResolver.of(config.hosts(), loops);
-        this.partners = new Partners(config, foreign, shared, loops, names, meters);
-        this.listener = new PeerListener(config, foreign, partners, shared);
+        this.remotePeers = new RemotePeers(config, foreign, shared, loops, names, meters);
+        this.listener = new PeerListener(config, foreign, remotePeers, shared);
     }
 
     /** Starts listening and dialling on subscription. Emits the bound address, or fails with the bind error. */
     public Mono<InetSocketAddress> start() {
         return listener.bind(loops).map(bound -> {
             server = bound;
-            partners.start();
+            remotePeers.start();
             SocketAddress address = bound.address();
             log.info("peer {} listens for peers at {}", config.self(), address);
             return (InetSocketAddress) address;
@@ -101,13 +101,13 @@ public final class PeerLinks implements PeerPort {
     /** Closes everything on subscription. Completes when the listener is closed and all links are down. */
     public Mono<Void> stop() {
         return Mono.defer(() -> {
-            List<Mono<Void>> ends = new ArrayList<>(List.of(partners.stop()));
+            List<Mono<Void>> ends = new ArrayList<>(List.of(remotePeers.stop()));
             DisposableServer bound = server;
             if (bound != null) {
                 bound.dispose();
                 ends.add(bound.onDispose());
             }
-            giver.releaseAll("this peer is stopping");
+            snapshotSender.releaseAll("this peer is stopping");
             return Mono.when(ends).doFinally(ended -> names.close());
         });
     }
@@ -130,12 +130,12 @@ public final class PeerLinks implements PeerPort {
 
     @Override
     public void requireVersion(int semanticsVersion) {
-        versions.need(semanticsVersion);
+        versions.require(semanticsVersion);
     }
 
     @Override
     public void linkWith(SortedMap<PeerId, String> peers) {
-        partners.set(peers);
+        remotePeers.set(peers);
     }
 
     @Override
@@ -151,10 +151,10 @@ public final class PeerLinks implements PeerPort {
     /** For each linked peer that supports repair, a function that sends it a request. From any thread. */
     public SortedMap<PeerId, Function<byte[], Mono<byte[]>>> repairSources() {
         SortedMap<PeerId, Function<byte[], Mono<byte[]>>> sources = new TreeMap<>();
-        for (PeerId peer : partners.peers()) {
-            PeerSlot slot = partners.slot(peer);
+        for (PeerId peer : remotePeers.peers()) {
+            PeerSlot slot = remotePeers.slot(peer);
             PeerLink link = slot == null ? null : slot.current();
-            if (link != null && link.theirs().knows() >= SemanticsVersion.REPAIR) {
+            if (link != null && link.remoteVersions().semanticsMax() >= SemanticsVersion.REPAIR) {
                 sources.put(peer, request -> RepairTransfer.request(link, request));
             }
         }
@@ -171,17 +171,17 @@ public final class PeerLinks implements PeerPort {
 
         @Override
         public void onPinSnapshot(Effect.PinSnapshot offer) {
-            giver.offer(offer);
+            snapshotSender.offer(offer);
         }
 
         @Override
         public void onReleaseSnapshot(Effect.ReleaseSnapshot release) {
-            giver.release(release.transfer(), "the replica cancelled it");
+            snapshotSender.release(release.transfer(), "the replica cancelled it");
         }
 
         @Override
         public void onFetchSnapshot(Effect.FetchSnapshot fetch) {
-            StateFetch.start(fetching, fetch, lastChange, link(fetch.from(), fetch.link()));
+            SnapshotReceiver.start(receiverServices, fetch, lastChange, link(fetch.from(), fetch.link()));
         }
 
         @Override
@@ -192,7 +192,7 @@ public final class PeerLinks implements PeerPort {
         @Override
         public void onInstallSnapshot(Effect.InstallSnapshot install) {
             // A pin must not outlive its store.
-            giver.releaseAll("the state is being replaced");
+            snapshotSender.releaseAll("the state is being replaced");
             storeThread.install(install.file(), install.keepOld());
         }
     }
@@ -207,7 +207,7 @@ public final class PeerLinks implements PeerPort {
     }
 
     private @Nullable PeerLink link(PeerId peer, long number) {
-        PeerSlot slot = partners.slot(peer);
+        PeerSlot slot = remotePeers.slot(peer);
         return slot == null ? null : slot.link(number);
     }
 }

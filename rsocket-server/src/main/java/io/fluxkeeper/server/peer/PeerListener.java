@@ -41,7 +41,7 @@ final class PeerListener {
 
     private final PeerLinksConfig config;
     private final ForeignPeers foreign;
-    private final Partners partners;
+    private final RemotePeers remotePeers;
     private final PeerLink.Shared shared;
     private final AtomicInteger connections = new AtomicInteger();
     /** The last logged rejection for each claimed id (0 to 255), so that retries do not repeat it. */
@@ -49,10 +49,10 @@ final class PeerListener {
 
     private record Logged(String reason, long atNanos) {}
 
-    PeerListener(PeerLinksConfig config, ForeignPeers foreign, Partners partners, PeerLink.Shared shared) {
+    PeerListener(PeerLinksConfig config, ForeignPeers foreign, RemotePeers remotePeers, PeerLink.Shared shared) {
         this.config = config;
         this.foreign = foreign;
-        this.partners = partners;
+        this.remotePeers = remotePeers;
         this.shared = shared;
     }
 
@@ -92,17 +92,17 @@ final class PeerListener {
 
         void serve() {
             // Each side uses its own keep-alive configuration and ignores the values in the SETUP.
-            LiveConnection living = LiveConnection.accepted(
+            LiveConnection monitored = LiveConnection.accepted(
                     new TcpDuplexConnection("peer", connection),
                     connection.channel(),
-                    wished -> config.timing().keepAlive(),
+                    requested -> config.timing().keepAlive(),
                     this);
             RSocketServer.create(this::accept)
                     .maxTimeToFirstFrame(config.timing().connectTimeout())
                     .maxInboundPayloadSize(PeerLink.TRANSPORT_FRAME_MAX)
                     .payloadDecoder(PayloadDecoder.ZERO_COPY)
                     .asConnectionAcceptor(PeerLink.TRANSPORT_FRAME_MAX)
-                    .apply(living)
+                    .apply(monitored)
                     .subscribe(nothing -> {}, error -> {
                         log.debug("a connection ended before its SETUP was accepted", error);
                         connection.dispose();
@@ -117,37 +117,37 @@ final class PeerListener {
         }
 
         private Mono<RSocket> accept(ConnectionSetupPayload setup, RSocket requester) {
-            Introduction introduction;
+            PeerHandshake handshake;
             try {
-                introduction = Introduction.read(PeerLink.reader(setup));
+                handshake = PeerHandshake.read(PeerLink.reader(setup));
             } catch (MalformedBytesException malformed) {
-                return refuse(UNKNOWN, Objects.requireNonNull(malformed.getMessage()));
+                return reject(UNKNOWN, Objects.requireNonNull(malformed.getMessage()));
             }
-            String refusal = introduction.refusal(config.self(), partners.peers(), config.consensus());
-            PeerSlot slot = refusal == null ? partners.slot(new PeerId(introduction.peer())) : null;
+            String refusal = handshake.rejectionReason(config.self(), remotePeers.peers(), config.consensus());
+            PeerSlot slot = refusal == null ? remotePeers.slot(new PeerId(handshake.peer())) : null;
             if (slot == null) {
-                if (reportClaim(introduction, connection.channel()) && introduction.isForeign(foreign.ensembleId())) {
-                    refusal = introduction.foreignRefusal(foreign.ensembleId());
+                if (reportClaim(handshake, connection.channel()) && handshake.isForeign(foreign.ensembleId())) {
+                    refusal = handshake.foreignEnsembleRejection(foreign.ensembleId());
                 }
-                return refuse(
-                        introduction.peer(), refusal == null ? "peer " + introduction.peer() + " has been removed" : refusal);
+                return reject(
+                        handshake.peer(), refusal == null ? "peer " + handshake.peer() + " has been removed" : refusal);
             }
-            refusal = refusal(setup, introduction, slot);
+            refusal = rejectionReason(setup, handshake, slot);
             if (refusal == null) {
-                refusal = config.tls().whyNot(connection.channel(), partners.hostOf(slot.peer()));
+                refusal = config.tls().whyNot(connection.channel(), remotePeers.hostOf(slot.peer()));
             }
             if (refusal != null) {
-                return refuse(introduction.peer(), refusal);
+                return reject(handshake.peer(), refusal);
             }
-            refusals.remove(introduction.peer());
+            refusals.remove(handshake.peer());
             PeerLink accepted = new PeerLink(
                     shared,
                     slot,
                     connection.channel().eventLoop(),
-                    introduction.incarnation(),
+                    handshake.incarnation(),
                     " at " + connection.channel().remoteAddress(),
-                    reason -> log.debug("a connection of peer {} is closed: {}", introduction.peer(), reason));
-            accepted.said(PeerVersions.of(setup));
+                    reason -> log.debug("a connection of peer {} is closed: {}", handshake.peer(), reason));
+            accepted.onRemoteVersions(PeerVersions.of(setup));
             link = accepted;
             accepted.accept(requester);
             closeUnlessOpen(accepted, connection);
@@ -155,23 +155,23 @@ final class PeerListener {
         }
     }
 
-    private @Nullable String refusal(ConnectionSetupPayload setup, Introduction introduction, PeerSlot slot) {
-        String refusal = shared.versions().refusal(introduction.peer(), PeerVersions.of(setup));
+    private @Nullable String rejectionReason(ConnectionSetupPayload setup, PeerHandshake handshake, PeerSlot slot) {
+        String refusal = shared.versions().rejectionReason(handshake.peer(), PeerVersions.of(setup));
         if (refusal != null) {
             return refusal;
         }
         PeerLink current = slot.current();
         long ours = foreign.ensembleId();
-        if (introduction.isForeign(ours)) {
+        if (handshake.isForeign(ours)) {
             if (current == null) { // otherwise the real peer is linked and this caller is a duplicate
-                foreign.heard(slot.peer(), introduction.ensembleId());
-                slot.foreign(introduction.ensembleId());
+                foreign.recordForeign(slot.peer(), handshake.ensembleId());
+                slot.reportForeignEnsemble(handshake.ensembleId());
             }
-            return introduction.foreignRefusal(ours);
+            return handshake.foreignEnsembleRejection(ours);
         }
-        if (current != null && current.incarnation() != introduction.incarnation()) {
+        if (current != null && current.incarnation() != handshake.incarnation()) {
             // If the linked process is dead, its link will go down shortly and the caller's retry will succeed.
-            return introduction.secondProcessRefusal(current.remote());
+            return handshake.duplicateProcessRejection(current.remote());
         }
         return null;
     }
@@ -183,11 +183,11 @@ final class PeerListener {
      *
      * @return whether the replica was notified
      */
-    private boolean reportClaim(Introduction caller, Channel channel) {
+    private boolean reportClaim(PeerHandshake caller, Channel channel) {
         long ours = foreign.ensembleId();
         if (caller.target() != config.self().value()
                 || caller.peer() <= caller.target()
-                || partners.peers().contains(new PeerId(caller.peer()))
+                || remotePeers.peers().contains(new PeerId(caller.peer()))
                 || caller.ensembleId() == 0
                 || caller.ensembleId() == ours
                 || config.tls().isMissing(channel)) {
@@ -201,7 +201,7 @@ final class PeerListener {
         return true;
     }
 
-    private Mono<RSocket> refuse(int claimedPeer, String reason) {
+    private Mono<RSocket> reject(int claimedPeer, String reason) {
         logOnce(claimedPeer, reason);
         return Mono.error(new RejectedSetupException(reason));
     }

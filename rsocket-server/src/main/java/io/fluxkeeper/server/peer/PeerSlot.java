@@ -102,22 +102,22 @@ final class PeerSlot {
             return Mono.empty();
         }
         last.close(why);
-        return last.gone();
+        return last.onClosed();
     }
 
     /** Reports that the other peer rejected the link because it is linked to another process with this peer's id. */
-    void runsTwice(String why) {
+    void reportDuplicateProcess(String why) {
         mailbox.internal(new ReplicaInput.Consensus(new Input.DuplicateId(peer, why)));
     }
 
     /** Reports that the other peer belongs to a different ensemble. */
-    void foreign(long ensembleId) {
+    void reportForeignEnsemble(long ensembleId) {
         // The live lane is bounded. A dropped report is repeated on the next connection attempt.
         boolean unused = mailbox.live(new ReplicaInput.ForeignPeer(peer, ensembleId, false));
     }
 
     /** Called when a connection has closed, whether or not it ever came up. */
-    synchronized void gone(PeerLink link, String reason) {
+    synchronized void onLinkClosed(PeerLink link, String reason) {
         if (successor == link) {
             successor = null;
         }
@@ -147,7 +147,7 @@ final class PeerSlot {
             whenUp.run();
             log.info("link {} with peer {} is up", number, peer);
             mailbox.internal(new ReplicaInput.Consensus(new Input.LinkUp(
-                    peer, number, next.theirs().knows(), next.theirs().greet())));
+                    peer, number, next.remoteVersions().semanticsMax(), next.remoteVersions().sendsMembershipState())));
         }
     }
 }

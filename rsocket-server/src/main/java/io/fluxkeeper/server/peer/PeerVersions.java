@@ -12,11 +12,11 @@ import java.nio.ByteBuffer;
  * each lane's hello. The first release neither reads nor writes this metadata, so it can still link with newer
  * releases.
  *
- * @param speaksMin the oldest supported version of the peer protocol
- * @param speaksMax the newest supported version; two peers use the newest that both support
- * @param knows the newest semantics version that the peer can execute
+ * @param protocolMin the oldest supported version of the peer protocol
+ * @param protocolMax the newest supported version; two peers use the newest that both support
+ * @param semanticsMax the newest semantics version that the peer can execute
  */
-record PeerVersions(int speaksMin, int speaksMax, int knows) {
+record PeerVersions(int protocolMin, int protocolMax, int semanticsMax) {
     /** The versions of a peer that does not state any. */
     static final PeerVersions FIRST = new PeerVersions(1, 1, SemanticsVersion.FOUNDING);
 
@@ -27,20 +27,20 @@ record PeerVersions(int speaksMin, int speaksMax, int knows) {
     private static final int GREETING = 3;
 
     /** The versions of this program. Version 2 is version 1 with this metadata. */
-    static PeerVersions ours() {
+    static PeerVersions local() {
         return new PeerVersions(1, GREETING, SemanticsVersion.known());
     }
 
-    boolean greet() {
-        return speaksMax >= GREETING;
+    boolean sendsMembershipState() {
+        return protocolMax >= GREETING;
     }
 
     byte[] toBytes() {
         return new BinaryWriter(BYTES)
                 .writeInt(MAGIC)
-                .writeInt(speaksMin)
-                .writeInt(speaksMax)
-                .writeInt(knows)
+                .writeInt(protocolMin)
+                .writeInt(protocolMax)
+                .writeInt(semanticsMax)
                 .toByteArray();
     }
 

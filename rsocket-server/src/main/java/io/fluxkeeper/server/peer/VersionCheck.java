@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class VersionCheck {
     private final PeerId self;
-    private final PeerVersions ours = PeerVersions.ours();
+    private final PeerVersions ours = PeerVersions.local();
 
     /** The semantics version that this peer's log requires. Written by the replica thread. */
     private volatile int needed;
@@ -18,7 +18,7 @@ final class VersionCheck {
         this.self = self;
     }
 
-    void need(int semanticsVersion) {
+    void require(int semanticsVersion) {
         needed = semanticsVersion;
     }
 
@@ -27,14 +27,14 @@ final class VersionCheck {
     }
 
     /** Returns why a peer with these versions must be rejected, or null if it is compatible. */
-    @Nullable String refusal(int peer, PeerVersions theirs) {
-        if (theirs.speaksMin() > ours.speaksMax() || theirs.speaksMax() < ours.speaksMin()) {
-            return "peer " + peer + " speaks versions " + theirs.speaksMin() + " to " + theirs.speaksMax()
-                    + " of the peer protocol, peer " + self + " versions " + ours.speaksMin() + " to "
-                    + ours.speaksMax();
+    @Nullable String rejectionReason(int peer, PeerVersions theirs) {
+        if (theirs.protocolMin() > ours.protocolMax() || theirs.protocolMax() < ours.protocolMin()) {
+            return "peer " + peer + " speaks versions " + theirs.protocolMin() + " to " + theirs.protocolMax()
+                    + " of the peer protocol, peer " + self + " versions " + ours.protocolMin() + " to "
+                    + ours.protocolMax();
         }
-        return theirs.knows() < needed
-                ? "peer " + peer + " knows semantics version " + theirs.knows()
+        return theirs.semanticsMax() < needed
+                ? "peer " + peer + " knows semantics version " + theirs.semanticsMax()
                         + ", and the data of this ensemble need " + needed + ": start a newer version of peer " + peer
                 : null;
     }

@@ -23,7 +23,7 @@ import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.front.ClientLimits;
-import io.fluxkeeper.server.peer.LeakWatch;
+import io.fluxkeeper.server.peer.LeakCollector;
 import io.netty.buffer.Unpooled;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
@@ -503,7 +503,7 @@ class ClientListenerTest {
 
     @Test
     void noBufferIsLeftBehindByAnswersRefusalsCancelsAndClosedConnections() {
-        LeakWatch.requireNoLeak();
+        LeakCollector.requireNoLeak();
         server.mailbox.script((input, out) -> {
             if (input instanceof ReplicaInput.Requested requested) {
                 out.reply(requested.handle(), new ServerReply.Synced(ZXID));
@@ -531,7 +531,7 @@ class ClientListenerTest {
         }
         await().until(() ->
                 server.meters.get("fluxkeeper.client.subscriptions").gauge().value() == 0);
-        LeakWatch.requireNoLeak();
+        LeakCollector.requireNoLeak();
     }
 
     @Test

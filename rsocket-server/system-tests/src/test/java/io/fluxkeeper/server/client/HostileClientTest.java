@@ -18,7 +18,7 @@ import io.fluxkeeper.core.protocol.WatchItem;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.front.ClientLimits;
-import io.fluxkeeper.server.peer.LeakWatch;
+import io.fluxkeeper.server.peer.LeakCollector;
 import io.netty.buffer.Unpooled;
 import io.rsocket.RSocket;
 import java.time.Duration;
@@ -367,7 +367,7 @@ class HostileClientTest {
     void whoBeginLargeFramesAndLeaveThemHoldNoMoreThanTheBoundAndOthersAreServed() throws Exception {
         server.close();
         server = serve(new ApiServer(limits(0, 0, 100, SOON, 8 << 20), TWO_LOOPS));
-        LeakWatch.requireNoLeak();
+        LeakCollector.requireNoLeak();
         RSocket neighbour = server.connect();
         String large = "{\"path\":\"/" + "a".repeat(3_000) + "\"}";
         List<RawClient> clients = new ArrayList<>();
@@ -389,7 +389,7 @@ class HostileClientTest {
         }
         await().until(() -> gauge("unfinished.bytes") == 0);
         assertThat(ask(neighbour, "znode.exists", large)).contains("zxid");
-        LeakWatch.requireNoLeak();
+        LeakCollector.requireNoLeak();
     }
 
     @Test

@@ -22,7 +22,7 @@ import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.client.PipelineClient.Answer;
 import io.fluxkeeper.server.front.ClientLimits;
-import io.fluxkeeper.server.peer.LeakWatch;
+import io.fluxkeeper.server.peer.LeakCollector;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -670,7 +670,7 @@ class PipelineResponderTest {
 
     @Test
     void noBufferIsLost() {
-        LeakWatch.requireNoLeak();
+        LeakCollector.requireNoLeak();
         for (int i = 0; i < 20; i++) {
             RSocket own = server.connect();
             PipelineClient pipeline =
@@ -685,6 +685,6 @@ class PipelineResponderTest {
             }
             own.dispose();
         }
-        LeakWatch.requireNoLeak();
+        LeakCollector.requireNoLeak();
     }
 }

@@ -10,7 +10,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.server.peer.LeakWatch;
+import io.fluxkeeper.server.peer.LeakCollector;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -123,7 +123,7 @@ class WebSocketPortTest {
 
     @Test
     void aMessageInSeveralFramesIsPutTogetherAndServed() throws Exception {
-        LeakWatch.requireNoLeak();
+        LeakCollector.requireNoLeak();
         try (RawClient client = new RawClient(server.listening.webSocketAddress()).upgrade()) {
             client.setup().request(1, "znode.sync");
             await().until(() -> server.meters
@@ -134,12 +134,12 @@ class WebSocketPortTest {
             assertThat(client.keepAlive(300).readToTheEnd())
                     .contains("zxid", "a frame of type KEEPALIVE must have 14..256 bytes, not 314");
         }
-        LeakWatch.requireNoLeak();
+        LeakCollector.requireNoLeak();
     }
 
     @Test
     void aMessageInSeveralFramesIsNoLongerThanTheLongestFrame() throws Exception {
-        LeakWatch.requireNoLeak();
+        LeakCollector.requireNoLeak();
         try (RawClient client = new RawClient(server.listening.webSocketAddress()).upgrade()) {
             client.webSocketFrame(0x02, 9 << 20, new byte[9 << 20]).webSocketFrame(0x00, 9 << 20, new byte[9 << 20]);
             assertThat(client.readToTheEnd()).contains("a message must have at most 16777215 bytes");
@@ -149,7 +149,7 @@ class WebSocketPortTest {
                         .gauge()
                         .value())
                 .isZero();
-        LeakWatch.requireNoLeak();
+        LeakCollector.requireNoLeak();
     }
 
     private double handshakes() {

@@ -39,8 +39,8 @@ class ForeignPeersTest {
     void oneStrayOutvotesNobodyHoweverOftenItComes() {
         ForeignPeers foreign = peerOne(3);
 
-        foreign.heard(new PeerId(3), OTHER);
-        foreign.heard(new PeerId(3), OTHER);
+        foreign.recordForeign(new PeerId(3), OTHER);
+        foreign.recordForeign(new PeerId(3), OTHER);
 
         assertThat(outvoted).isEmpty();
     }
@@ -49,11 +49,11 @@ class ForeignPeersTest {
     void aQuorumOfOneOtherEnsembleOutvotesAPeerOnce() {
         ForeignPeers foreign = peerOne(5);
 
-        foreign.heard(new PeerId(3), OTHER);
-        foreign.heard(new PeerId(5), OTHER);
+        foreign.recordForeign(new PeerId(3), OTHER);
+        foreign.recordForeign(new PeerId(5), OTHER);
         assertThat(outvoted).isEmpty();
-        foreign.heard(new PeerId(4), OTHER);
-        foreign.heard(new PeerId(2), OTHER);
+        foreign.recordForeign(new PeerId(4), OTHER);
+        foreign.recordForeign(new PeerId(2), OTHER);
 
         assertThat(outvoted)
                 .containsExactly("belongs to the ensemble 7, and the peers [3, 4, 5] to the ensemble abc:"
@@ -64,8 +64,8 @@ class ForeignPeersTest {
     void straysOfSeveralEnsemblesDoNotAddUp() {
         ForeignPeers foreign = peerOne(3);
 
-        foreign.heard(new PeerId(2), OTHER);
-        foreign.heard(new PeerId(3), OTHER + 1);
+        foreign.recordForeign(new PeerId(2), OTHER);
+        foreign.recordForeign(new PeerId(3), OTHER + 1);
 
         assertThat(outvoted).isEmpty();
     }
@@ -74,9 +74,9 @@ class ForeignPeersTest {
     void aStrayThatWasCorrectedCountsNoMore() {
         ForeignPeers foreign = peerOne(3);
 
-        foreign.heard(new PeerId(2), OTHER);
+        foreign.recordForeign(new PeerId(2), OTHER);
         foreign.linked(new PeerId(2));
-        foreign.heard(new PeerId(3), OTHER);
+        foreign.recordForeign(new PeerId(3), OTHER);
 
         assertThat(outvoted).isEmpty();
     }

@@ -33,13 +33,13 @@ class PeerLinksTest {
 
     @BeforeAll
     static void openLoops() {
-        LeakWatch.requireNoLeak();
+        LeakCollector.requireNoLeak();
         loops = LoopResources.create("test-peer", 2, true);
     }
 
     @AfterAll
     static void closeLoops() {
-        LeakWatch.requireNoLeak();
+        LeakCollector.requireNoLeak();
         loops.disposeLater(Duration.ZERO, Duration.ofSeconds(5)).block(TestPeer.WAIT);
     }
 

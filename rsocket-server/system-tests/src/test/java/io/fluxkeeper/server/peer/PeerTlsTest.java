@@ -118,7 +118,7 @@ class PeerTlsTest {
 
     private static void assertRefused(TcpClient caller, String why) {
         RSocket socket = RSocketConnector.create()
-                .setupPayload(DefaultPayload.create(new Introduction(2, 1, 7, "zab", 1).toBytes()))
+                .setupPayload(DefaultPayload.create(new PeerHandshake(2, 1, 7, "zab", 1).toBytes()))
                 .connect(TcpClientTransport.create(caller))
                 .block(WAIT);
         assertThatThrownBy(() -> socket.onClose().block(WAIT))

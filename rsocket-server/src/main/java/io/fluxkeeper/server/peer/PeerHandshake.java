@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The handshake that a dialling peer sends in its SETUP frame.
  *
- * @param peer the id that the caller claims, 1 to 255; validated only by {@link #refusal}
+ * @param peer the id that the caller claims, 1 to 255; validated only by {@link #rejectionReason}
  * @param target the id of the peer that the caller meant to dial
  * @param ensembleId 0 if the caller has no ensemble id yet
  * @param consensus the name of the caller's consensus algorithm
  * @param incarnation identifies the caller's process
  */
-record Introduction(int peer, int target, long ensembleId, String consensus, long incarnation) {
+record PeerHandshake(int peer, int target, long ensembleId, String consensus, long incarnation) {
     /** Must be raised whenever the peer protocol changes. */
     static final int VERSION = 1;
 
@@ -48,7 +48,7 @@ record Introduction(int peer, int target, long ensembleId, String consensus, lon
     }
 
     /** @throws MalformedBytesException if this is not a handshake of our version; the message is sent to the caller */
-    static Introduction read(BinaryReader in) {
+    static PeerHandshake read(BinaryReader in) {
         if (in.remaining() > BYTES_MAX) {
             throw new MalformedBytesException("the peer handshake is longer than " + BYTES_MAX + " bytes");
         }
@@ -60,14 +60,14 @@ record Introduction(int peer, int target, long ensembleId, String consensus, lon
             throw new MalformedBytesException(
                     "the peer speaks version " + version + " of the peer protocol, this one version " + VERSION);
         }
-        Introduction introduction =
-                new Introduction(in.readByte(), in.readByte(), in.readLong(), in.readString(), in.readLong());
+        PeerHandshake introduction =
+                new PeerHandshake(in.readByte(), in.readByte(), in.readLong(), in.readString(), in.readLong());
         in.requireEnd();
         return introduction;
     }
 
     /** Returns why this peer rejects the link, or null if it is acceptable. Does not check the ensemble id. */
-    @Nullable String refusal(PeerId us, Set<PeerId> others, String ourConsensus) {
+    @Nullable String rejectionReason(PeerId us, Set<PeerId> others, String ourConsensus) {
         int self = us.value();
         if (target != self) {
             return "peer " + peer + " wanted peer " + target + ", but this is peer " + self;
@@ -93,23 +93,23 @@ record Introduction(int peer, int target, long ensembleId, String consensus, lon
         return ensembleId != 0 && ourEnsembleId != 0 && ensembleId != ourEnsembleId;
     }
 
-    /** The rejection message for a peer of another ensemble. {@link #ensembleOfRefusing} parses it. */
-    String foreignRefusal(long ourEnsembleId) {
+    /** The rejection message for a peer of another ensemble. {@link #ensembleIdInRejection} parses it. */
+    String foreignEnsembleRejection(long ourEnsembleId) {
         return "peer " + peer + " belongs to the ensemble " + Long.toHexString(ensembleId) + ", but peer " + target
                 + " to " + Long.toHexString(ourEnsembleId);
     }
 
-    /** The rejection message for a second process with the same peer id. {@link #isOfSecondProcess} recognizes it. */
-    String secondProcessRefusal(String whereFirst) {
+    /** The rejection message for a second process with the same peer id. {@link #isDuplicateProcessRejection} recognizes it. */
+    String duplicateProcessRejection(String whereFirst) {
         return "peer " + peer + " runs already: another process of it" + whereFirst + " is linked with peer " + target;
     }
 
-    static boolean isOfSecondProcess(String refusal) {
+    static boolean isDuplicateProcessRejection(String refusal) {
         return SECOND.matcher(refusal).matches();
     }
 
     /** Parses the rejecting peer's ensemble id from a rejection message. Returns 0 for any other kind of rejection. */
-    static long ensembleOfRefusing(String refusal) {
+    static long ensembleIdInRejection(String refusal) {
         Matcher foreign = FOREIGN.matcher(refusal);
         return foreign.matches() ? Long.parseUnsignedLong(foreign.group(1), 16) : 0;
     }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import reactor.netty.resources.LoopResources;
 
 /** Tests snapshot transfer from peer 1 to peer 2 and in reverse, since both directions share one connection. */
-class StateTransferTest {
+class SnapshotTransferTest {
     private static final Zxid APPLIED = Zxid.of(3, 20_000);
 
     private static LoopResources loops;
@@ -38,13 +38,13 @@ class StateTransferTest {
 
     @BeforeAll
     static void openLoops() {
-        LeakWatch.requireNoLeak();
+        LeakCollector.requireNoLeak();
         loops = LoopResources.create("test-transfer", 2, true);
     }
 
     @AfterAll
     static void closeLoops() {
-        LeakWatch.requireNoLeak();
+        LeakCollector.requireNoLeak();
         loops.disposeLater(Duration.ZERO, Duration.ofSeconds(5)).block(TestPeer.WAIT);
     }
 
@@ -159,7 +159,7 @@ class StateTransferTest {
 
     @Test
     void noMoreIsReadThanTheFollowerHasTaken() {
-        StateMeta meta = fillWithChunks(2 * FetchPace.PARTS_FIRST);
+        StateMeta meta = fillWithChunks(2 * SnapshotWindow.PARTS_FIRST);
         offer(one, two, 5);
         CountDownLatch held = two.stores.holdAfterNext();
         fetch(two, one, 5, meta);
@@ -169,10 +169,10 @@ class StateTransferTest {
         await().until(() -> two.mailbox.numbers(PeerMessage.Lane.LIVE).size() == 1);
         assertThat(one.stores.chunksRead.get())
                 .as("of two parts each, and more")
-                .isLessThanOrEqualTo(FetchPace.PARTS_FIRST / 2);
+                .isLessThanOrEqualTo(SnapshotWindow.PARTS_FIRST / 2);
         held.countDown();
         await().until(() -> fetched(two) != null);
-        assertThat(one.stores.chunksRead.get()).isGreaterThanOrEqualTo(2 * FetchPace.PARTS_FIRST);
+        assertThat(one.stores.chunksRead.get()).isGreaterThanOrEqualTo(2 * SnapshotWindow.PARTS_FIRST);
     }
 
     @Test
@@ -244,7 +244,7 @@ class StateTransferTest {
 
     /** Each chunk has one row. */
     private StateMeta fillWithChunks(int count) {
-        byte[] value = value(StateGiver.CHUNK_BYTES);
+        byte[] value = value(SnapshotSender.CHUNK_BYTES);
         SortedMap<String, byte[]> rows = new TreeMap<>();
         for (int row = 0; row < count; row++) {
             rows.put(String.format("/row/%03d", row), value);
@@ -254,7 +254,7 @@ class StateTransferTest {
 
     /** Starts a transfer. Peer 2 does not consume the first chunks until the latch is released. */
     private CountDownLatch beginAndHoldTransfer() {
-        StateMeta meta = fillWithChunks(2 * FetchPace.PARTS_FIRST);
+        StateMeta meta = fillWithChunks(2 * SnapshotWindow.PARTS_FIRST);
         offer(one, two, 5);
         CountDownLatch held = two.stores.holdAfterNext();
         fetch(two, one, 5, meta);

@@ -9,13 +9,13 @@ import java.util.concurrent.TimeUnit;
  * A fast link gets a large window, because the leader reads parts only between its checkpoints, and then reads all that
  * were requested.
  */
-final class FetchPace {
+final class SnapshotWindow {
     static final int PARTS_MIN = 4;
     static final int PARTS_MAX = 64;
     static final int PARTS_FIRST = 16;
 
     /** A fifth of the default time for which a peer may be silent. */
-    private static final long UNDER_WAY_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+    private static final long IN_FLIGHT_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     /**
      * The last few gaps between arrivals. Their median is used, because a checkpoint on the leader causes an occasional
@@ -42,7 +42,7 @@ final class FetchPace {
         }
         long[] sorted = gaps.clone();
         Arrays.sort(sorted);
-        long fitting = UNDER_WAY_NANOS / Math.max(1, sorted[gaps.length / 2]);
+        long fitting = IN_FLIGHT_NANOS / Math.max(1, sorted[gaps.length / 2]);
         return (int) Math.max(PARTS_MIN, Math.min(PARTS_MAX, fitting));
     }
 }

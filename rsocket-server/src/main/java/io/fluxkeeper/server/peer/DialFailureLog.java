@@ -7,37 +7,37 @@ import org.jspecify.annotations.Nullable;
  * Decides which failed connection attempts to log. An unreachable peer is normal during startup, so it is logged once,
  * after a grace period. A rejection by the other peer is logged immediately.
  */
-final class LinkTrouble {
+final class DialFailureLog {
     /** Long enough for a peer to start, even on a slow machine. */
-    static final Duration STARTING = Duration.ofSeconds(20);
+    static final Duration STARTUP_GRACE = Duration.ofSeconds(20);
 
     private @Nullable Long silentSince;
-    private boolean silenceSaid;
+    private boolean silenceLogged;
     private @Nullable String lastAnswer;
 
     /**
      * @param answered whether the reason came from the other peer
      * @return the line to log, or null if there is nothing to log
      */
-    @Nullable String ofFailure(String reason, boolean answered, long nowNanos) {
+    @Nullable String messageFor(String reason, boolean answered, long nowNanos) {
         if (answered) {
-            boolean isNews = !reason.equals(lastAnswer);
+            boolean changed = !reason.equals(lastAnswer);
             lastAnswer = reason;
-            return isNews ? "no link: " + reason : null;
+            return changed ? "no link: " + reason : null;
         }
         if (silentSince == null) {
             silentSince = nowNanos;
         }
-        if (silenceSaid || nowNanos - silentSince < STARTING.toNanos()) {
+        if (silenceLogged || nowNanos - silentSince < STARTUP_GRACE.toNanos()) {
             return null;
         }
-        silenceSaid = true;
-        return "no answer for " + STARTING.toSeconds() + " s: " + reason;
+        silenceLogged = true;
+        return "no answer for " + STARTUP_GRACE.toSeconds() + " s: " + reason;
     }
 
-    void isOver() {
+    void reset() {
         silentSince = null;
-        silenceSaid = false;
+        silenceLogged = false;
         lastAnswer = null;
     }
 }

@@ -30,7 +30,7 @@ import reactor.netty.resources.LoopResources;
 import reactor.netty.tcp.TcpClient;
 
 /** Tests that peer 2 rejects callers that have the wrong identity or violate the protocol. */
-class PeerRefusalTest {
+class PeerRejectionTest {
     private static LoopResources loops;
 
     private final Map<Integer, InetSocketAddress> addresses = TestPeer.addresses();
@@ -39,13 +39,13 @@ class PeerRefusalTest {
 
     @BeforeAll
     static void openLoops() {
-        LeakWatch.requireNoLeak();
+        LeakCollector.requireNoLeak();
         loops = LoopResources.create("test-refusal", 1, true);
     }
 
     @AfterAll
     static void closeLoops() {
-        LeakWatch.requireNoLeak();
+        LeakCollector.requireNoLeak();
         loops.disposeLater(Duration.ZERO, Duration.ofSeconds(5)).block(TestPeer.WAIT);
     }
 
@@ -62,35 +62,35 @@ class PeerRefusalTest {
 
     @Test
     void whoWantedAnotherPeerIsRefused() {
-        assertRefused(new Introduction(3, 1, 7, "zab", 1), "peer 3 wanted peer 1, but this is peer 2");
+        assertRefused(new PeerHandshake(3, 1, 7, "zab", 1), "peer 3 wanted peer 1, but this is peer 2");
     }
 
     @Test
     void whoIsNotInTheEnsembleIsRefused() {
         assertRefused(
-                new Introduction(9, 2, 7, "zab", 1), "peer 9 is not a member of the ensemble [1, 2, 3] known to peer 2");
+                new PeerHandshake(9, 2, 7, "zab", 1), "peer 9 is not a member of the ensemble [1, 2, 3] known to peer 2");
         assertRefused(
-                new Introduction(0, 2, 7, "zab", 1), "peer 0 is not a member of the ensemble [1, 2, 3] known to peer 2");
+                new PeerHandshake(0, 2, 7, "zab", 1), "peer 0 is not a member of the ensemble [1, 2, 3] known to peer 2");
     }
 
     @Test
     void whoseIdIsSmallerDoesNotDial() {
         assertRefused(
-                new Introduction(1, 2, 7, "zab", 1), "peer 1 does not dial peer 2: the one with the larger id dials");
+                new PeerHandshake(1, 2, 7, "zab", 1), "peer 1 does not dial peer 2: the one with the larger id dials");
     }
 
     @Test
     void whoRunsAnotherAlgorithmIsRefused() {
-        assertRefused(new Introduction(3, 2, 7, "multi-paxos", 1), "peer 3 runs multi-paxos, but peer 2 runs zab");
+        assertRefused(new PeerHandshake(3, 2, 7, "multi-paxos", 1), "peer 3 runs multi-paxos, but peer 2 runs zab");
         assertRefused(
-                new Introduction(3, 2, 7, "zab\nERROR all is lost", 1),
+                new PeerHandshake(3, 2, 7, "zab\nERROR all is lost", 1),
                 "peer 3 runs an algorithm that this version does not know, but peer 2 runs zab");
     }
 
     @Test
     void whoBelongsToAnotherEnsembleIsRefused() {
         assertRefused(
-                new Introduction(3, 2, 0xabc, "zab", 1).toBytes(),
+                new PeerHandshake(3, 2, 0xabc, "zab", 1).toBytes(),
                 "peer 3 belongs to the ensemble abc, but peer 2 to 7",
                 new ReplicaInput.ForeignPeer(new PeerId(3), 0xabc, false));
     }
@@ -98,7 +98,7 @@ class PeerRefusalTest {
     @Test
     void anUnknownCallerOfAnotherEnsembleClaimsThisPeer() {
         assertRefused(
-                new Introduction(9, 2, 0xabc, "zab", 1).toBytes(),
+                new PeerHandshake(9, 2, 0xabc, "zab", 1).toBytes(),
                 "peer 9 belongs to the ensemble abc, but peer 2 to 7",
                 new ReplicaInput.ForeignPeer(new PeerId(9), 0xabc, true));
     }
@@ -106,12 +106,12 @@ class PeerRefusalTest {
     @Test
     void anUnknownCallerWithoutAnEnsembleClaimsNothing() {
         assertRefused(
-                new Introduction(9, 2, 0, "zab", 1), "peer 9 is not a member of the ensemble [1, 2, 3] known to peer 2");
+                new PeerHandshake(9, 2, 0, "zab", 1), "peer 9 is not a member of the ensemble [1, 2, 3] known to peer 2");
     }
 
     @Test
     void whoSpeaksAnotherVersionOrNoneIsRefused() {
-        byte[] other = new Introduction(3, 2, 7, "zab", 1).toBytes();
+        byte[] other = new PeerHandshake(3, 2, 7, "zab", 1).toBytes();
         other[7] = 9;
         assertRefused(other, "the peer speaks version 9 of the peer protocol, this one version 1");
         assertRefused(
@@ -121,13 +121,13 @@ class PeerRefusalTest {
 
     @Test
     void noOtherProcessTakesTheLinkOfOneThatAnswersWhateverItsClockSays() {
-        RSocket first = connector(new Introduction(3, 2, 7, "zab", 9).toBytes())
+        RSocket first = connector(new PeerHandshake(3, 2, 7, "zab", 9).toBytes())
                 .connect(transport())
                 .block(TestPeer.WAIT);
         open(first, 0, Flux.never());
         open(first, 1, Flux.never());
         await().until(() -> two.mailbox.upLink(3) == 1);
-        RSocket second = connector(new Introduction(3, 2, 7, "zab", 99).toBytes())
+        RSocket second = connector(new PeerHandshake(3, 2, 7, "zab", 99).toBytes())
                 .connect(transport())
                 .block(TestPeer.WAIT);
         assertThatThrownBy(() -> second.onClose().block(TestPeer.WAIT))
@@ -236,12 +236,12 @@ class PeerRefusalTest {
     }
 
     private RSocket welcomeCaller() {
-        return connector(new Introduction(3, 2, 7, "zab", 1).toBytes())
+        return connector(new PeerHandshake(3, 2, 7, "zab", 1).toBytes())
                 .connect(transport())
                 .block(TestPeer.WAIT);
     }
 
-    private void assertRefused(Introduction introduction, String sentence) {
+    private void assertRefused(PeerHandshake introduction, String sentence) {
         assertRefused(introduction.toBytes(), sentence);
     }
 

@@ -34,11 +34,11 @@ import reactor.core.scheduler.Schedulers;
  * requests them. Offers are confined to the store thread. Each pin is closed there exactly once, by whichever comes
  * first: the end of the stream, {@link #release}, loss of the link, or {@code stateTransferMax}.
  */
-final class StateGiver {
+final class SnapshotSender {
     /** The target size of a chunk. A single larger row makes a larger chunk. */
     static final int CHUNK_BYTES = 256 << 10;
 
-    private static final Logger log = LoggerFactory.getLogger(StateGiver.class);
+    private static final Logger log = LoggerFactory.getLogger(SnapshotSender.class);
 
     /** Reports whether a link is up. */
     @FunctionalInterface
@@ -59,7 +59,7 @@ final class StateGiver {
     /** Offers by transfer number. Confined to the store thread. */
     private final SortedMap<Long, Offer> offers = new TreeMap<>();
 
-    StateGiver(StoreTasks storeThread, Mailbox mailbox, Duration transferMax, EventLoop timer, Links links) {
+    SnapshotSender(StoreTasks storeThread, Mailbox mailbox, Duration transferMax, EventLoop timer, Links links) {
         this.storeThread = storeThread;
         this.mailbox = mailbox;
         this.transferMax = transferMax;
@@ -84,7 +84,7 @@ final class StateGiver {
                     transferMax.toMillis(),
                     TimeUnit.MILLISECONDS);
             StateMeta meta = offer.pin.meta();
-            say(new Input.SnapshotPinned(wanted.transfer(), meta.applied(), meta.chain(), meta.digest()));
+            notifyReplica(new Input.SnapshotPinned(wanted.transfer(), meta.applied(), meta.chain(), meta.digest()));
         });
     }
 
@@ -126,7 +126,7 @@ final class StateGiver {
         } catch (MalformedBytesException malformed) {
             return Flux.error(malformed);
         }
-        return Flux.<Payload, Offer>generate(() -> begin(link, fetch), Offer::next, this::streamOver)
+        return Flux.<Payload, Offer>generate(() -> begin(link, fetch), Offer::next, this::onStreamEnded)
                 .subscribeOn(storeScheduler, true);
     }
 
@@ -147,7 +147,7 @@ final class StateGiver {
         return offer;
     }
 
-    private void streamOver(Offer offer) {
+    private void onStreamEnded(Offer offer) {
         release(offer.wanted.transfer(), "the stream ended");
     }
 
@@ -165,12 +165,12 @@ final class StateGiver {
                 "snapshot transfer {} to peer {} ended after {} chunks: {}",
                 transfer,
                 offer.wanted.to(),
-                offer.sent,
+                offer.chunksSent,
                 reason);
-        say(new Input.SnapshotReleased(transfer));
+        notifyReplica(new Input.SnapshotReleased(transfer));
     }
 
-    private void say(Input input) {
+    private void notifyReplica(Input input) {
         mailbox.internal(new ReplicaInput.Consensus(input));
     }
 
@@ -182,9 +182,9 @@ final class StateGiver {
         /** Null until it is fetched. */
         private @Nullable Iterator<StateChunk> chunks;
         /** The chunk that has been partly sent, if any. */
-        private ChunkParts.@Nullable Outgoing begun;
+        private ChunkParts.@Nullable Outgoing currentChunk;
         /** The number of complete chunks sent. */
-        private long sent;
+        private long chunksSent;
 
         private boolean closed;
 
@@ -196,20 +196,20 @@ final class StateGiver {
         Offer next(SynchronousSink<Payload> sink) {
             if (closed || chunks == null) {
                 sink.error(new TransferException("transfer " + wanted.transfer() + " was cancelled"));
-            } else if (begun != null || chunks.hasNext()) {
+            } else if (currentChunk != null || chunks.hasNext()) {
                 sink.next(DefaultPayload.create(nextPart(chunks).toBytes()));
             } else {
-                sink.next(DefaultPayload.create(new TransferFrame.End(pin.meta(), sent).toBytes()));
+                sink.next(DefaultPayload.create(new TransferFrame.End(pin.meta(), chunksSent).toBytes()));
                 sink.complete();
             }
             return this;
         }
 
         private TransferFrame.Part nextPart(Iterator<StateChunk> from) {
-            ChunkParts.Outgoing chunk = begun == null ? new ChunkParts.Outgoing(from.next()) : begun;
+            ChunkParts.Outgoing chunk = currentChunk == null ? new ChunkParts.Outgoing(from.next()) : currentChunk;
             TransferFrame.Part part = chunk.next();
-            begun = part.last() ? null : chunk;
-            sent += part.last() ? 1 : 0;
+            currentChunk = part.last() ? null : chunk;
+            chunksSent += part.last() ? 1 : 0;
             return part;
         }
     }

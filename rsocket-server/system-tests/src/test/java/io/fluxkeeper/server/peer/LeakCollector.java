@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Collects the reports of Netty's leak detector, which the build runs at the paranoid level. */
-public final class LeakWatch {
+public final class LeakCollector {
     private static final List<String> LEAKS = new CopyOnWriteArrayList<>();
 
     static {
         ByteBufUtil.setLeakListener((type, records) -> LEAKS.add(type + " " + records));
     }
 
-    private LeakWatch() {}
+    private LeakCollector() {}
 
     /**
      * Call once before the test to start listening, and once after it. Leaks appear only after a garbage collection.

@@ -27,7 +27,7 @@ import reactor.core.CoreSubscriber;
  * store thread. Each complete chunk is written to a new file and loaded into a new state machine before more parts are
  * requested. Ends with exactly one SnapshotFetched or SnapshotFetchFailed, and cleans up after a failure.
  */
-final class StateFetch implements CoreSubscriber<Payload> {
+final class SnapshotReceiver implements CoreSubscriber<Payload> {
     /** The services that all snapshot receivers share. */
     record Shared(
             StoreTasks storeThread,
@@ -42,9 +42,9 @@ final class StateFetch implements CoreSubscriber<Payload> {
     // Confined to the event loop.
     private @Nullable Subscription subscription;
     private @Nullable Future<?> deadline;
-    private final FetchPace pace = new FetchPace();
+    private final SnapshotWindow window = new SnapshotWindow();
     /** Parts that have been requested but not processed yet. */
-    private int underWay;
+    private int inFlight;
 
     // Confined to the store thread.
     private StateStores.@Nullable StateReceiver receiver;
@@ -52,9 +52,9 @@ final class StateFetch implements CoreSubscriber<Payload> {
     private final ChunkParts.Incoming incoming = new ChunkParts.Incoming(ChunkParts.CHUNK_BYTES_MAX);
     private TransferFrame.@Nullable End end;
     private long chunks;
-    private boolean over;
+    private boolean done;
 
-    private StateFetch(Shared shared, Effect.FetchSnapshot wanted, PeerLink link) {
+    private SnapshotReceiver(Shared shared, Effect.FetchSnapshot wanted, PeerLink link) {
         this.shared = shared;
         this.wanted = wanted;
         this.link = link;
@@ -70,7 +70,7 @@ final class StateFetch implements CoreSubscriber<Payload> {
                     new Input.SnapshotFetchFailed(wanted.transfer(), "the link to peer " + wanted.from() + " is gone")));
             return;
         }
-        StateFetch fetch = new StateFetch(shared, wanted, link);
+        SnapshotReceiver fetch = new SnapshotReceiver(shared, wanted, link);
         shared.storeThread.execute((inUse, files) -> fetch.open(files, lastChange));
     }
 
@@ -103,34 +103,34 @@ final class StateFetch implements CoreSubscriber<Payload> {
     @Override
     public void onSubscribe(Subscription s) {
         subscription = s;
-        ask(s);
+        requestMore(s);
     }
 
     /**
      * Requests at least half a window at a time, so that the leader reads the parts in one go. Runs on the event loop.
      */
-    private void ask(Subscription from) {
-        int parts = pace.parts();
-        if (underWay <= parts / 2) {
-            int more = parts - underWay;
-            underWay = parts;
+    private void requestMore(Subscription from) {
+        int parts = window.parts();
+        if (inFlight <= parts / 2) {
+            int more = parts - inFlight;
+            inFlight = parts;
             from.request(more);
         }
     }
 
-    private void taken() {
-        underWay--;
+    private void onPartConsumed() {
+        inFlight--;
         if (subscription != null) {
-            ask(subscription);
+            requestMore(subscription);
         }
     }
 
     @Override
     public void onNext(Payload payload) {
-        pace.arrived(System.nanoTime());
+        window.arrived(System.nanoTime());
         BinaryReader in = PeerLink.reader(payload);
         payload.release();
-        onStoreThread(() -> take(in));
+        onStoreThread(() -> consume(in));
     }
 
     @Override
@@ -143,8 +143,8 @@ final class StateFetch implements CoreSubscriber<Payload> {
         onStoreThread(this::finish);
     }
 
-    private void take(BinaryReader in) {
-        if (over || receiver == null || loader == null) {
+    private void consume(BinaryReader in) {
+        if (done || receiver == null || loader == null) {
             return;
         }
         try {
@@ -152,7 +152,7 @@ final class StateFetch implements CoreSubscriber<Payload> {
             if (end != null) {
                 fail("received a frame after the end of the snapshot");
             } else if (frame instanceof TransferFrame.Part part) {
-                takePart(part, receiver, loader);
+                consumePart(part, receiver, loader);
             } else {
                 end = (TransferFrame.End) frame;
             }
@@ -161,25 +161,25 @@ final class StateFetch implements CoreSubscriber<Payload> {
         }
     }
 
-    private void takePart(TransferFrame.Part part, StateStores.StateReceiver into, StateMachine.Loader also)
+    private void consumePart(TransferFrame.Part part, StateStores.StateReceiver into, StateMachine.Loader stateLoader)
             throws IOException {
         StateChunk chunk = incoming.add(part);
         if (chunk != null) {
-            takeChunk(chunk, into, also);
+            consumeChunk(chunk, into, stateLoader);
         }
-        link.onLoop(this::taken);
+        link.onLoop(this::onPartConsumed);
     }
 
-    private void takeChunk(StateChunk chunk, StateStores.StateReceiver into, StateMachine.Loader also)
+    private void consumeChunk(StateChunk chunk, StateStores.StateReceiver into, StateMachine.Loader stateLoader)
             throws IOException {
         // The receiver checks the CRC first, so that no unverified data reaches the state machine.
         into.accept(chunk);
-        chunk.forEachRow(also);
+        chunk.forEachRow(stateLoader);
         chunks++;
     }
 
     private void finish() {
-        if (over || receiver == null || loader == null) {
+        if (done || receiver == null || loader == null) {
             return;
         }
         TransferFrame.End last = end;
@@ -194,7 +194,7 @@ final class StateFetch implements CoreSubscriber<Payload> {
         try {
             StateMachine state = loader.finish(last.meta());
             String file = receiver.finish(last.meta());
-            over = true;
+            done = true;
             cancelDeadline();
             Input.SnapshotFetched fetched = new Input.SnapshotFetched(
                     wanted.transfer(), file, wanted.zxid(), last.meta().chain(), wanted.digest());
@@ -205,10 +205,10 @@ final class StateFetch implements CoreSubscriber<Payload> {
     }
 
     private void fail(String reason) {
-        if (over) {
+        if (done) {
             return;
         }
-        over = true;
+        done = true;
         if (receiver != null) {
             receiver.abort();
         }

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-class LinkTroubleTest {
-    private final LinkTrouble trouble = new LinkTrouble();
+class DialFailureLogTest {
+    private final DialFailureLog trouble = new DialFailureLog();
 
     @Test
     void aPeerThatIsStillStartingIsNoTrouble() {
         assertThat(silence(0, "Connection refused")).isNull();
         assertThat(silence(5, "no link within 2000 ms")).isNull();
-        trouble.isOver();
+        trouble.reset();
         assertThat(silence(30, "Connection refused")).isNull();
     }
 
@@ -32,10 +32,10 @@ class LinkTroubleTest {
     }
 
     private String silence(int second, String reason) {
-        return trouble.ofFailure(reason, false, Duration.ofSeconds(second).toNanos());
+        return trouble.messageFor(reason, false, Duration.ofSeconds(second).toNanos());
     }
 
     private String answer(String reason) {
-        return trouble.ofFailure(reason, true, 0);
+        return trouble.messageFor(reason, true, 0);
     }
 }

@@ -30,8 +30,8 @@ import reactor.core.scheduler.Schedulers;
  * Copies individual blobs between peers, on a stream beside a link's lanes. The request lists blob references. The
  * response has the blobs that the other peer can read, in parts that each start with the reference.
  */
-final class ValueTransfer {
-    private static final Logger LOG = LoggerFactory.getLogger(ValueTransfer.class);
+final class BlobTransfer {
+    private static final Logger LOG = LoggerFactory.getLogger(BlobTransfer.class);
 
     /** The metadata that marks a blob request. A snapshot request has no metadata. */
     private static final byte[] MARK = {'V'};
@@ -49,7 +49,7 @@ final class ValueTransfer {
      */
     private final Scheduler valueThread;
 
-    ValueTransfer(BlobTasks values, Mailbox mailbox) {
+    BlobTransfer(BlobTasks values, Mailbox mailbox) {
         this.values = values;
         this.mailbox = mailbox;
         this.valueThread = Schedulers.fromExecutor(values);

@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Tests how the snapshot transfer window adapts to the arrival rate of 128 KiB parts. */
-class FetchPaceTest {
-    private final FetchPace pace = new FetchPace();
+class SnapshotWindowTest {
+    private final SnapshotWindow pace = new SnapshotWindow();
     private long nowNanos;
 
     private int afterPartsEvery(int millis) {
@@ -21,8 +21,8 @@ class FetchPaceTest {
     @Test
     void aSlowLinkHasLittleUnderWayAndAFastOneMuch() {
         assertThat(afterPartsEvery(25)).as("5 MB/s").isEqualTo(12);
-        assertThat(afterPartsEvery(500)).isEqualTo(FetchPace.PARTS_MIN);
-        assertThat(afterPartsEvery(0)).isEqualTo(FetchPace.PARTS_MAX);
+        assertThat(afterPartsEvery(500)).isEqualTo(SnapshotWindow.PARTS_MIN);
+        assertThat(afterPartsEvery(0)).isEqualTo(SnapshotWindow.PARTS_MAX);
     }
 
     @Test
@@ -30,10 +30,10 @@ class FetchPaceTest {
         afterPartsEvery(0);
         for (int commit = 0; commit < 5; commit++) {
             nowNanos += TimeUnit.SECONDS.toNanos(1);
-            for (int i = 0; i < FetchPace.PARTS_MIN; i++) {
+            for (int i = 0; i < SnapshotWindow.PARTS_MIN; i++) {
                 pace.arrived(nowNanos);
             }
-            assertThat(pace.parts()).isEqualTo(FetchPace.PARTS_MAX);
+            assertThat(pace.parts()).isEqualTo(SnapshotWindow.PARTS_MAX);
         }
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import reactor.netty.resources.LoopResources;
 
 /** Tests how a peer resolves another peer's host name, and when it considers that peer dead. */
-class LifeSignsTest {
+class PeerHeartbeatTest {
     private static final Duration INTERVAL = Duration.ofMillis(50);
     private static LoopResources loops;
 
@@ -34,7 +34,7 @@ class LifeSignsTest {
 
     @AfterAll
     static void closeLoops() {
-        LeakWatch.requireNoLeak();
+        LeakCollector.requireNoLeak();
         loops.disposeLater(Duration.ZERO, Duration.ofSeconds(5)).block(TestPeer.WAIT);
     }
 

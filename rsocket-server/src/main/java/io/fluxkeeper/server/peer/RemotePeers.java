@@ -25,8 +25,8 @@ import reactor.netty.resources.LoopResources;
  * The changing set of peers that this peer keeps links to: a slot for each, and a dialler for each with a smaller id.
  * Updated by the replica thread, which never blocks here, and read by event loops.
  */
-final class Partners {
-    private static final Logger log = LoggerFactory.getLogger(Partners.class);
+final class RemotePeers {
+    private static final Logger log = LoggerFactory.getLogger(RemotePeers.class);
 
     private final PeerLinksConfig config;
     private final ForeignPeers foreign;
@@ -35,27 +35,27 @@ final class Partners {
     private final HostResolver names;
     private final PeerMeters meters;
     private final AtomicLong lastLink = new AtomicLong();
-    private final Map<PeerId, InetSocketAddress> places;
-    private final ConcurrentSkipListMap<PeerId, Partner> partners = new ConcurrentSkipListMap<>();
+    private final Map<PeerId, InetSocketAddress> addresses;
+    private final ConcurrentSkipListMap<PeerId, RemotePeer> partners = new ConcurrentSkipListMap<>();
 
     /** Guarded by this object, as are the diallers. */
     private boolean started;
 
     private boolean stopped;
 
-    private static final class Partner {
+    private static final class RemotePeer {
         final PeerSlot slot;
         final PeerMeters meters;
 
         @Nullable PeerDialer dialer;
 
-        Partner(PeerSlot slot, PeerMeters meters) {
+        RemotePeer(PeerSlot slot, PeerMeters meters) {
             this.slot = slot;
             this.meters = meters;
         }
     }
 
-    Partners(
+    RemotePeers(
             PeerLinksConfig config,
             ForeignPeers foreign,
             PeerLink.Shared shared,
@@ -68,13 +68,13 @@ final class Partners {
         this.loops = loops;
         this.names = names;
         this.meters = meters;
-        this.places = new ConcurrentHashMap<>(config.addresses());
+        this.addresses = new ConcurrentHashMap<>(config.addresses());
         config.ensemble().others().forEach(this::add);
     }
 
     /** Null if the peer is not in the set. */
     @Nullable PeerSlot slot(PeerId peer) {
-        Partner partner = partners.get(peer);
+        RemotePeer partner = partners.get(peer);
         return partner == null ? null : partner.slot;
     }
 
@@ -85,8 +85,8 @@ final class Partners {
 
     /** The peer's host in the ensemble's configuration, or null if it is unknown. */
     @Nullable String hostOf(PeerId peer) {
-        InetSocketAddress place = places.get(peer);
-        return place == null ? null : place.getHostString();
+        InetSocketAddress address = addresses.get(peer);
+        return address == null ? null : address.getHostString();
     }
 
     synchronized void start() {
@@ -98,7 +98,7 @@ final class Partners {
     synchronized Mono<Void> stop() {
         stopped = true;
         List<Mono<Void>> ends = new ArrayList<>();
-        for (Partner partner : partners.values()) {
+        for (RemotePeer partner : partners.values()) {
             ends.add(end(partner, "this peer is stopping"));
         }
         return Mono.when(ends);
@@ -117,7 +117,7 @@ final class Partners {
         SortedMap<PeerId, String> others = new TreeMap<>(wanted);
         others.remove(config.self());
         for (Map.Entry<PeerId, String> other : others.entrySet()) {
-            moved(other.getKey(), other.getValue());
+            updateAddress(other.getKey(), other.getValue());
             if (!partners.containsKey(other.getKey())) {
                 add(other.getKey());
                 log.debug("added peer {} to the set of linked peers", other.getKey());
@@ -125,7 +125,7 @@ final class Partners {
             dial(other.getKey());
         }
         for (PeerId peer : new TreeSet<>(partners.keySet())) {
-            Partner gone = others.containsKey(peer) ? null : partners.remove(peer);
+            RemotePeer gone = others.containsKey(peer) ? null : partners.remove(peer);
             if (gone != null) {
                 end(gone, "peer " + peer + " does not belong to the ensemble any more")
                         .subscribe();
@@ -135,16 +135,16 @@ final class Partners {
         foreign.peers(others.keySet());
     }
 
-    private void moved(PeerId peer, String place) {
-        int colon = place.lastIndexOf(':');
+    private void updateAddress(PeerId peer, String address) {
+        int colon = address.lastIndexOf(':');
         if (colon > 0) {
-            String host = place.substring(0, colon);
+            String host = address.substring(0, colon);
             boolean bracketed = host.startsWith("[") && host.endsWith("]");
-            places.put(
+            addresses.put(
                     peer,
                     InetSocketAddress.createUnresolved(
                             bracketed ? host.substring(1, host.length() - 1) : host,
-                            Integer.parseInt(place.substring(colon + 1))));
+                            Integer.parseInt(address.substring(colon + 1))));
         }
     }
 
@@ -156,25 +156,25 @@ final class Partners {
                 lastLink,
                 new LinkMetrics(own, peer),
                 () -> foreign.linked(peer),
-                shared.giver()::linkDown);
-        partners.put(peer, new Partner(slot, own));
+                shared.snapshotSender()::linkDown);
+        partners.put(peer, new RemotePeer(slot, own));
     }
 
     /** Of each pair of peers, the one with the larger id dials. */
     private void dial(PeerId peer) {
-        Partner partner = partners.get(peer);
+        RemotePeer partner = partners.get(peer);
         if (started
                 && partner != null
                 && partner.dialer == null
                 && peer.compareTo(config.self()) < 0
-                && places.containsKey(peer)) {
-            PeerDialer dialer = new PeerDialer(config, places, foreign, partner.slot, shared, loops, names);
+                && addresses.containsKey(peer)) {
+            PeerDialer dialer = new PeerDialer(config, addresses, foreign, partner.slot, shared, loops, names);
             partner.dialer = dialer;
             dialer.start();
         }
     }
 
-    private static Mono<Void> end(Partner partner, String why) {
+    private static Mono<Void> end(RemotePeer partner, String why) {
         if (partner.dialer != null) {
             partner.dialer.stop(why);
         }
