@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.recipe.RecipeScene.SOON;
+import static io.fluxkeeper.server.recipe.RecipeFixture.SOON;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -37,11 +37,11 @@ import reactor.core.scheduler.Schedulers;
 
 @Timeout(120)
 class ElectionsTest {
-    private static RecipeScene scene;
+    private static RecipeFixture scene;
 
     @BeforeAll
     static void start() {
-        scene = new RecipeScene();
+        scene = new RecipeFixture();
     }
 
     @AfterAll

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.recipe.RecipeScene.SOON;
+import static io.fluxkeeper.server.recipe.RecipeFixture.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -28,13 +28,13 @@ import reactor.core.publisher.Mono;
 
 @Timeout(120)
 class LocksTest {
-    private static RecipeScene scene;
+    private static RecipeFixture scene;
     private static FluxkeeperClient client;
     private static Locks locks;
 
     @BeforeAll
     static void start() {
-        scene = new RecipeScene();
+        scene = new RecipeFixture();
         client = scene.client();
         locks = Locks.of(client);
     }

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.recipe.RecipeScene.SOON;
+import static io.fluxkeeper.server.recipe.RecipeFixture.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -34,12 +34,12 @@ import reactor.core.publisher.Sinks;
 
 @Timeout(120)
 class MembersTest {
-    private static RecipeScene scene;
+    private static RecipeFixture scene;
     private static FluxkeeperClient client;
 
     @BeforeAll
     static void start() {
-        scene = new RecipeScene();
+        scene = new RecipeFixture();
         client = scene.client();
     }
 

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.recipe.RecipeScene.SOON;
+import static io.fluxkeeper.server.recipe.RecipeFixture.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -37,7 +37,7 @@ class PartitionRoundsIT {
 
     private final Random random = new Random(SEED);
     private final Partitions partitions = Partitions.of("/rounds", PARTITIONS);
-    private final Owners owners = new Owners(PARTITIONS);
+    private final OwnershipTracker owners = new OwnershipTracker(PARTITIONS);
     private final List<Member> members = new ArrayList<>();
     private final List<Long> millisWithoutOwner = new ArrayList<>();
     private int joined;

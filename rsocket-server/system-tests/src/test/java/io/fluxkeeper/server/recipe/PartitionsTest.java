@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.recipe.RecipeScene.SOON;
+import static io.fluxkeeper.server.recipe.RecipeFixture.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -38,7 +38,7 @@ class PartitionsTest {
 
     @Test
     void spreadsByWeightAndHandsOverOneAfterTheOther() {
-        Owners owners = new Owners(100);
+        OwnershipTracker owners = new OwnershipTracker(100);
         Partitions partitions = Partitions.of("/weights/p", 100);
         FluxkeeperClient client = fluxkeeper.client();
         Disposable one = owners.work(partitions, client, Worker.named("one"));
@@ -74,7 +74,7 @@ class PartitionsTest {
         done.subscribe();
         awaitSizes(client, partitions, 10);
         FluxkeeperClient other = fluxkeeper.client();
-        Owners owners = new Owners(10);
+        OwnershipTracker owners = new OwnershipTracker(10);
         stop.tryEmitEmpty();
         Disposable staying = owners.work(partitions, other, Worker.named("staying"));
         awaitSizes(client, partitions, 0, 10);
@@ -89,7 +89,7 @@ class PartitionsTest {
 
     @Test
     void goesOnInTheNextSessionAndStopsInTime() {
-        Owners owners = new Owners(50);
+        OwnershipTracker owners = new OwnershipTracker(50);
         Partitions partitions = Partitions.of("/expired", 50);
         FluxkeeperClient client = fluxkeeper.client(Duration.ofSeconds(1));
         FluxkeeperClient lost = fluxkeeper.client(Duration.ofSeconds(1));

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.recipe.RecipeScene.SOON;
+import static io.fluxkeeper.server.recipe.RecipeFixture.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -33,12 +33,12 @@ class RecipesPageTest {
     private static final Path ROOT = Files.exists(Path.of("reactive-client")) ? Path.of("") : Path.of("..");
     private static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
-    private static RecipeScene scene;
+    private static RecipeFixture scene;
     private static FluxkeeperClient client;
 
     @BeforeAll
     static void start() {
-        scene = new RecipeScene();
+        scene = new RecipeFixture();
         client = scene.client();
     }
 

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.recipe.RecipeScene.SOON;
+import static io.fluxkeeper.server.recipe.RecipeFixture.SOON;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -38,12 +38,12 @@ import org.junit.jupiter.api.Timeout;
 class RootPathTest {
     private static final byte[] ONE = {'1'};
 
-    private static RecipeScene scene;
+    private static RecipeFixture scene;
     private static FluxkeeperClient whole;
 
     @BeforeAll
     static void start() {
-        scene = new RecipeScene();
+        scene = new RecipeFixture();
         whole = scene.client();
         await("the service has raised its semantics version")
                 .atMost(SOON)

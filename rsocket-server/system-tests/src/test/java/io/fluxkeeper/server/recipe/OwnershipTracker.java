@@ -15,12 +15,12 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 
 /** Tracks which worker owns which piece of work, as reported by the work itself. */
-final class Owners {
+final class OwnershipTracker {
     private final AtomicReferenceArray<@Nullable Holding> owner;
     private final AtomicInteger gains = new AtomicInteger();
     private final List<String> violations = new CopyOnWriteArrayList<>();
 
-    Owners(int partitions) {
+    OwnershipTracker(int partitions) {
         owner = new AtomicReferenceArray<>(partitions);
     }
 

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.recipe.RecipeScene.SOON;
+import static io.fluxkeeper.server.recipe.RecipeFixture.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import example.BarrierExamples;
@@ -20,7 +20,7 @@ import reactor.core.publisher.Mono;
 
 /** Runs the examples of reactive-client/docs/recipes.md from the section on partitions onward. */
 @Timeout(120)
-class SpreadExamplesTest {
+class DistributedExamplesTest {
     @RegisterExtension
     static final FluxkeeperExtension fluxkeeper = FluxkeeperExtension.peers(1);
 

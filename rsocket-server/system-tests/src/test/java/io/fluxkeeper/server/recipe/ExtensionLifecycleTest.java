@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.recipe.RecipeScene.SOON;
+import static io.fluxkeeper.server.recipe.RecipeFixture.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
@@ -27,7 +27,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
 /** Tests the lifecycle of a test class's ensemble and its clients. */
 @Timeout(120)
-class ExtensionLifeTest {
+class ExtensionLifecycleTest {
     /** Runs one of the nested classes below, which are not run as tests on their own. */
     private static void run(Class<?> users, int tests, boolean parallel) {
         SummaryGeneratingListener listener = new SummaryGeneratingListener();

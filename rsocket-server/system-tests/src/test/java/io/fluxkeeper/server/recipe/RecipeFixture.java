@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /** A test fixture with one peer and its clients. */
-final class RecipeScene implements AutoCloseable {
+final class RecipeFixture implements AutoCloseable {
     static final Duration SOON = Duration.ofSeconds(60);
 
     final FluxkeeperServer server = FluxkeeperServer.builder()
@@ -23,7 +23,7 @@ final class RecipeScene implements AutoCloseable {
             .block(SOON);
     private final List<FluxkeeperClient> clients = new ArrayList<>();
 
-    RecipeScene() {
+    RecipeFixture() {
         server.ready().block(SOON);
     }
 

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.recipe.RecipeScene.SOON;
+import static io.fluxkeeper.server.recipe.RecipeFixture.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -37,7 +37,7 @@ import reactor.core.publisher.Mono;
 
 /** Tests that every recipe keeps working while it is subscribed to, whatever happens to the service. */
 @Timeout(120)
-class OutlastingTest {
+class RecipeRecoveryTest {
     private static final PeerId PEER = new PeerId(1);
     private static final Duration SESSION = Duration.ofSeconds(1);
 
@@ -54,7 +54,7 @@ class OutlastingTest {
     private final List<FaultyProxy> ways = List.of(wayToPeer(), wayToPeer());
     private FluxkeeperClient one;
     private FluxkeeperClient two;
-    private RecipesAtWork recipes;
+    private RunningRecipes recipes;
     private String root;
 
     @BeforeAll
@@ -92,7 +92,7 @@ class OutlastingTest {
         user.create(root, null).block(SOON);
         one = client("127.0.0.1:" + ways.get(0).port(), REQUEST);
         two = client("127.0.0.1:" + ways.get(1).port(), REQUEST);
-        recipes = new RecipesAtWork(root, one, two, user);
+        recipes = new RunningRecipes(root, one, two, user);
         recipes.awaitBegun();
     }
 

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.recipe.RecipeScene.SOON;
+import static io.fluxkeeper.server.recipe.RecipeFixture.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -33,8 +33,8 @@ import reactor.core.publisher.Mono;
 
 /** Tests that our locks, Curator's recipes and the locks of earlier clients share one wait queue. */
 @Timeout(120)
-class CuratorLineTest {
-    private static RecipeScene scene;
+class CuratorWaitQueueTest {
+    private static RecipeFixture scene;
     private static FluxkeeperClient client;
     private static Locks locks;
     private static CuratorFramework curator;
@@ -46,7 +46,7 @@ class CuratorLineTest {
 
     @BeforeAll
     static void start() throws InterruptedException {
-        scene = new RecipeScene();
+        scene = new RecipeFixture();
         client = scene.client();
         locks = Locks.of(client);
         curator = CuratorFrameworkFactory.newClient(

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.recipe;
 
-import static io.fluxkeeper.server.recipe.RecipeScene.SOON;
+import static io.fluxkeeper.server.recipe.RecipeFixture.SOON;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.barrier.Barrier;
@@ -38,7 +38,7 @@ import reactor.util.retry.Retry;
  * Runs every recipe below one path, and checks that each still works. Each recipe is subscribed to only once, so it
  * must recover from an outage on its own.
  */
-final class RecipesAtWork implements AutoCloseable {
+final class RunningRecipes implements AutoCloseable {
     private static final int MEMBERS = 20;
     private static final int PARTITIONS = 8;
     private static final Duration ASK = Duration.ofSeconds(5);
@@ -56,7 +56,7 @@ final class RecipesAtWork implements AutoCloseable {
     /** A separate client from those that run the recipes under test. */
     private final FluxkeeperClient user;
 
-    RecipesAtWork(String root, FluxkeeperClient one, FluxkeeperClient two, FluxkeeperClient user) {
+    RunningRecipes(String root, FluxkeeperClient one, FluxkeeperClient two, FluxkeeperClient user) {
         this.root = root;
         this.one = one;
         this.two = two;
