@@ -60,7 +60,7 @@ import io.fluxkeeper.server.loop.StateSize;
 import io.fluxkeeper.server.peer.ForeignPeers;
 import io.fluxkeeper.server.peer.PeerLinks;
 import io.fluxkeeper.server.peer.PeerLinksConfig;
-import io.fluxkeeper.server.rehearsal.Rehearsal;
+import io.fluxkeeper.server.rehearsal.JvmWarmup;
 import io.fluxkeeper.server.repair.RepairDirectory;
 import io.fluxkeeper.server.repair.RepairThread;
 import io.fluxkeeper.server.tls.PeerTls;
@@ -294,7 +294,7 @@ final class PeerAssembly implements PeerComponents {
     }
 
     /**
-     * Runs an in-memory failover of the configured algorithm ({@link Rehearsal}), so that its code is loaded and
+     * Runs an in-memory failover of the configured algorithm ({@link JvmWarmup}), so that its code is loaded and
      * compiled before a real failover. Skipped for a single peer. Blocks for about a second.
      */
     static void warmUp(ServerConfig config) {
@@ -302,10 +302,10 @@ final class PeerAssembly implements PeerComponents {
             return;
         }
         try {
-            new Rehearsal(
+            new JvmWarmup(
                             ensemble -> broadcast(config, ensemble, ensemble.peers(), RecoveredLog.EMPTY),
                             frames(config.consensus()))
-                    .play();
+                    .run();
         } catch (RuntimeException stuck) {
             LOG.warn("the failover warm-up failed, which does not affect this peer: {}", stuck.toString());
         }

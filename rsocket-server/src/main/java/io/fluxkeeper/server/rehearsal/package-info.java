@@ -1,6 +1,6 @@
 /**
  * JVM warm-up: runs an ensemble's latency-critical paths in memory. Depends only on core; the caller chooses the
- * algorithm. Start with {@link io.fluxkeeper.server.rehearsal.Rehearsal}.
+ * algorithm. Start with {@link io.fluxkeeper.server.rehearsal.JvmWarmup}.
  */
 @NullMarked
 package io.fluxkeeper.server.rehearsal;

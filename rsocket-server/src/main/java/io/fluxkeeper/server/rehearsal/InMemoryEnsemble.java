@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * Three replicas in memory. Peer messages and client requests go through the real codecs. Writes are durable
  * immediately.
  */
-final class Stage {
+final class InMemoryEnsemble {
     private static final int PEERS = 3;
     private static final int TICK_MILLIS = 50;
     private static final long INCARNATION = 1;
@@ -50,72 +50,72 @@ final class Stage {
     /** The limit on ticks to wait for a response. A heartbeat on a follower takes one. */
     private static final int ANSWER_TICKS_MAX = 10;
 
-    private final SortedMap<PeerId, Actor> actors = new TreeMap<>();
+    private final SortedMap<PeerId, InMemoryPeer> peers = new TreeMap<>();
     private final PeerFrameCodec frames;
 
-    private record Asked(long number) implements ReplyHandle {
+    private record EncodingHandle(long number) implements ReplyHandle {
         @Override
         public void deliver(ServerReply reply, Zxid applied) {
-            written(reply);
+            encode(reply);
         }
     }
 
     /** @param broadcasts creates a consensus instance with empty persistent state */
-    Stage(Function<Ensemble, AtomicBroadcast> broadcasts, PeerFrameCodec frames) {
+    InMemoryEnsemble(Function<Ensemble, AtomicBroadcast> broadcasts, PeerFrameCodec frames) {
         this.frames = frames;
         TreeSet<PeerId> ids = new TreeSet<>();
         IntStream.rangeClosed(1, PEERS).forEach(id -> ids.add(new PeerId(id)));
         for (PeerId id : ids) {
-            actors.put(id, new Actor(id, broadcasts.apply(new Ensemble(id, ids)), ids));
+            peers.put(id, new InMemoryPeer(id, broadcasts.apply(new Ensemble(id, ids)), ids));
         }
-        for (Actor actor : actors.values()) {
-            ids.stream().filter(other -> !other.equals(actor.id)).forEach(actor::linkUp);
+        for (InMemoryPeer node : peers.values()) {
+            ids.stream().filter(other -> !other.equals(node.id)).forEach(node::linkUp);
         }
-        settle();
+        runUntilIdle();
     }
 
     /** Advances time by one tick, and runs until all peers are idle. */
     void tick() {
-        actors.values().forEach(Actor::tick);
-        settle();
+        peers.values().forEach(InMemoryPeer::tick);
+        runUntilIdle();
     }
 
-    boolean allServe() {
-        return actors.values().stream().allMatch(actor -> actor.status().serving());
+    boolean allServing() {
+        return peers.values().stream().allMatch(node -> node.status().serving());
     }
 
     /** Null if there is no serving leader. */
     @Nullable PeerId leader() {
-        return actors.values().stream()
-                .filter(actor -> actor.status().serving() && actor.status().role() == Role.LEADING)
-                .map(actor -> actor.id)
+        return peers.values().stream()
+                .filter(node -> node.status().serving() && node.status().role() == Role.LEADING)
+                .map(node -> node.id)
                 .findFirst()
                 .orElse(null);
     }
 
     /** Any follower. */
     PeerId follower() {
-        return actors.values().stream()
-                .filter(actor -> actor.status().role() == Role.FOLLOWING)
-                .map(actor -> actor.id)
+        return peers.values().stream()
+                .filter(node -> node.status().role() == Role.FOLLOWING)
+                .map(node -> node.id)
                 .findFirst()
                 .orElseThrow();
     }
 
     /** Removes the peer abruptly, as in a crash. */
     void kill(PeerId victim) {
-        actors.remove(victim);
-        actors.values().forEach(actor -> actor.linkDown(victim));
-        settle();
+        peers.remove(victim);
+        peers.values().forEach(node -> node.linkDown(victim));
+        runUntilIdle();
     }
 
     /** Sends a request and returns its response, advancing time if necessary. */
-    ServerReply ask(PeerId peer, ClientRequest request) {
-        Actor actor = actor(peer);
-        actor.ask(request);
-        settle();
+    ServerReply submit(PeerId peer, ClientRequest request) {
+        InMemoryPeer node = peerById(peer);
+        node.ask(request);
+        runUntilIdle();
         for (int tick = 0; tick < ANSWER_TICKS_MAX; tick++) {
-            ServerReply reply = actor.takeReply();
+            ServerReply reply = node.takeReply();
             if (reply != null) {
                 return reply;
             }
@@ -126,25 +126,25 @@ final class Stage {
 
     /** @return the watch items that are available immediately */
     List<WatchItem> watch(PeerId peer, ClientRequest.Watch request, long items) {
-        Actor actor = actor(peer);
-        actor.watch(request, items);
-        settle();
-        return actor.takeItems();
+        InMemoryPeer node = peerById(peer);
+        node.watch(request, items);
+        runUntilIdle();
+        return node.takeItems();
     }
 
-    private Actor actor(PeerId id) {
-        Actor actor = actors.get(id);
-        if (actor == null) {
+    private InMemoryPeer peerById(PeerId id) {
+        InMemoryPeer node = peers.get(id);
+        if (node == null) {
             throw new IllegalArgumentException("peer " + id + " is not in the ensemble");
         }
-        return actor;
+        return node;
     }
 
-    private void settle() {
+    private void runUntilIdle() {
         for (int round = 0; round < ROUNDS_MAX; round++) {
             boolean moved = false;
-            for (Actor actor : actors.values()) {
-                moved |= actor.drain();
+            for (InMemoryPeer node : peers.values()) {
+                moved |= node.drain();
             }
             if (!moved) {
                 return;
@@ -154,7 +154,7 @@ final class Stage {
     }
 
     /** A replica with a minimal host that performs its effects. */
-    private final class Actor {
+    private final class InMemoryPeer {
         private final PeerId id;
         private final Replica replica;
         private final ArrayDeque<ReplicaInput> inputs = new ArrayDeque<>();
@@ -163,7 +163,7 @@ final class Stage {
         private long asked;
         private @Nullable ServerReply reply;
 
-        Actor(PeerId id, AtomicBroadcast broadcast, TreeSet<PeerId> ids) {
+        InMemoryPeer(PeerId id, AtomicBroadcast broadcast, TreeSet<PeerId> ids) {
             this.id = id;
             ReplicaConfig config = new ReplicaConfig(
                     new Ensemble(id, ids), INCARNATION, TICK_MILLIS, ReplicaConfig.Bounds.DEFAULT, "rehearsal");
@@ -189,7 +189,7 @@ final class Stage {
         void ask(ClientRequest request) {
             inputs.add(new ReplicaInput.Requested(
                     id.value(),
-                    new Asked(++asked),
+                    new EncodingHandle(++asked),
                     throughCodec(request),
                     new byte[ClientRequest.OpenSession.PASSWORD_BYTES],
                     List.of()));
@@ -237,7 +237,7 @@ final class Stage {
                 answer.handle().deliver(answer.reply(), answer.reply().zxid());
                 reply = answer.reply();
             } else if (effect instanceof ReplicaEffect.Emit emit) {
-                emit.items().forEach(Stage::written);
+                emit.items().forEach(InMemoryEnsemble::encode);
                 items.addAll(emit.items());
             } else if (effect instanceof ReplicaEffect.FlushRows fold) {
                 consensus(new Input.Checkpointed(fold.delta().applied()));
@@ -245,7 +245,7 @@ final class Stage {
         }
 
         private void send(ReplicaEffect.SendFrame frame) {
-            Actor to = actors.get(frame.to());
+            InMemoryPeer to = peers.get(frame.to());
             if (to == null) {
                 return;
             }
@@ -262,7 +262,7 @@ final class Stage {
     }
 
     private static ClientRequest throughCodec(ClientRequest request) {
-        byte[] bytes = written(request);
+        byte[] bytes = encode(request);
         try {
             return codecOf(request).readRequest(Routes.of(request).request(), bytes, 0, bytes.length);
         } catch (MalformedRequestException impossible) {
@@ -270,7 +270,7 @@ final class Stage {
         }
     }
 
-    private static byte[] written(Object message) {
+    private static byte[] encode(Object message) {
         return codecOf(message).write(message);
     }
 

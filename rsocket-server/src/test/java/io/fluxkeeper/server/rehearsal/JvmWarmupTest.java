@@ -21,7 +21,7 @@ import java.util.SplittableRandom;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-class RehearsalTest {
+class JvmWarmupTest {
     /** Two session opens, one create, 4 × 200 writes, nine other requests, two session moves and one session close. */
     private static final int ALL_REQUESTS = 2 + 1 + 4 * 200 + 9 + 2 + 1;
 
@@ -50,6 +50,6 @@ class RehearsalTest {
     }
 
     private static int played(Function<Ensemble, AtomicBroadcast> broadcasts, PeerMessageCodec codec) {
-        return new Rehearsal(broadcasts, new PeerFrameCodec(List.of(codec, new ReplicaMessageCodec()))).play();
+        return new JvmWarmup(broadcasts, new PeerFrameCodec(List.of(codec, new ReplicaMessageCodec()))).run();
     }
 }

@@ -22,7 +22,7 @@ import java.util.function.Function;
  * follower, leader failure, and session migration. Without this, a freshly started peer would load and interpret that
  * code while the ensemble waits for a new leader. Runs entirely in memory, and keeps nothing.
  */
-public final class Rehearsal {
+public final class JvmWarmup {
     /** Enough repetitions to trigger the JVM's first-tier compiler. */
     private static final int WRITES = 200;
 
@@ -31,15 +31,15 @@ public final class Rehearsal {
     private static final ZnodePath PATH = ZnodePath.of("/rehearsal");
     private static final byte[] DATA = new byte[100];
 
-    private final Stage stage;
+    private final InMemoryEnsemble ensemble;
     private int answered;
 
     /**
      * @param broadcasts creates a consensus instance with empty persistent state
      * @param frames the codec for that algorithm's peer messages
      */
-    public Rehearsal(Function<Ensemble, AtomicBroadcast> broadcasts, PeerFrameCodec frames) {
-        stage = new Stage(broadcasts, frames);
+    public JvmWarmup(Function<Ensemble, AtomicBroadcast> broadcasts, PeerFrameCodec frames) {
+        ensemble = new InMemoryEnsemble(broadcasts, frames);
     }
 
     /**
@@ -48,22 +48,22 @@ public final class Rehearsal {
      * @return the number of requests answered, which shows that it ran to completion
      * @throws IllegalStateException if it gets stuck
      */
-    public int play() {
-        until("the ensemble is bootstrapped", stage::allServe);
-        Session first = open(stage.follower());
-        Session second = open(leader());
-        ask(first, new ClientRequest.Create(PATH.value(), DATA, CreateMode.PERSISTENT, null, first.next()));
-        stage.watch(first.peer, watchAll(first.id), WRITES);
+    public int run() {
+        tickUntil("the ensemble is bootstrapped", ensemble::allServing);
+        WarmupSession first = open(ensemble.follower());
+        WarmupSession second = open(leader());
+        send(first, new ClientRequest.Create(PATH.value(), DATA, CreateMode.PERSISTENT, null, first.next()));
+        ensemble.watch(first.peer, watchAll(first.id), WRITES);
         write(first);
         write(second);
-        everyOther(first);
-        stage.kill(leader());
-        until("there is another leader", () -> stage.leader() != null);
-        attachAgain(second, stage.follower());
-        attachAgain(first, leader());
+        sendOtherRequests(first);
+        ensemble.kill(leader());
+        tickUntil("there is another leader", () -> ensemble.leader() != null);
+        reattach(second, ensemble.follower());
+        reattach(first, leader());
         write(second);
         write(first);
-        ask(first, new ClientRequest.CloseSession(first.next()));
+        send(first, new ClientRequest.CloseSession(first.next()));
         return answered;
     }
 
@@ -71,17 +71,17 @@ public final class Rehearsal {
         return new ClientRequest.Watch(PATH, WatchScope.SUBTREE, null, null, null, null, true, true, session, null);
     }
 
-    private void until(String goal, BooleanSupplier reached) {
+    private void tickUntil(String goal, BooleanSupplier reached) {
         for (int tick = 0; !reached.getAsBoolean(); tick++) {
             if (tick == TICKS_MAX) {
                 throw new IllegalStateException("warm-up step not reached within " + TICKS_MAX + " ticks: " + goal);
             }
-            stage.tick();
+            ensemble.tick();
         }
     }
 
     private PeerId leader() {
-        PeerId leader = stage.leader();
+        PeerId leader = ensemble.leader();
         if (leader == null) {
             throw new IllegalStateException("there is no leader");
         }
@@ -89,48 +89,48 @@ public final class Rehearsal {
     }
 
     @SuppressWarnings("NullAway") // NullAway cannot see in class files that the password array may be null
-    private Session open(PeerId peer) {
-        ServerReply reply = stage.ask(peer, new ClientRequest.OpenSession(SESSION_MILLIS, null, null, null));
+    private WarmupSession open(PeerId peer) {
+        ServerReply reply = ensemble.submit(peer, new ClientRequest.OpenSession(SESSION_MILLIS, null, null, null));
         if (reply instanceof ServerReply.SessionOpened opened) {
             answered++;
-            return new Session(peer, opened.session(), opened.password());
+            return new WarmupSession(peer, opened.session(), opened.password());
         }
         throw new IllegalStateException("expected a new session, but got " + reply);
     }
 
-    private void attachAgain(Session session, PeerId peer) {
+    private void reattach(WarmupSession session, PeerId peer) {
         session.peer = peer;
-        ask(session, new ClientRequest.OpenSession(SESSION_MILLIS, session.id, session.password, null));
+        send(session, new ClientRequest.OpenSession(SESSION_MILLIS, session.id, session.password, null));
     }
 
-    private void write(Session session) {
+    private void write(WarmupSession session) {
         for (int i = 0; i < WRITES; i++) {
-            ask(session, new ClientRequest.SetData(PATH, DATA, Operation.ANY_VERSION, session.next()));
+            send(session, new ClientRequest.SetData(PATH, DATA, Operation.ANY_VERSION, session.next()));
         }
     }
 
-    private void everyOther(Session session) {
+    private void sendOtherRequests(WarmupSession session) {
         ReadStamp read = new ReadStamp(session.id, 0, null);
         ZnodePath child = ZnodePath.of(PATH.value() + "/child");
-        ask(session, new ClientRequest.GetData(PATH, read));
-        ask(session, new ClientRequest.Exists(PATH, read));
-        ask(session, new ClientRequest.Children(PATH, null, null, read));
-        ask(session, new ClientRequest.Sync(read));
-        ask(session, new ClientRequest.EnsembleStatus());
-        ask(session, new ClientRequest.Heartbeat(session.id));
-        ask(session, new ClientRequest.Create(child.value(), DATA, CreateMode.EPHEMERAL, null, session.next()));
-        ask(
+        send(session, new ClientRequest.GetData(PATH, read));
+        send(session, new ClientRequest.Exists(PATH, read));
+        send(session, new ClientRequest.Children(PATH, null, null, read));
+        send(session, new ClientRequest.Sync(read));
+        send(session, new ClientRequest.EnsembleStatus());
+        send(session, new ClientRequest.Heartbeat(session.id));
+        send(session, new ClientRequest.Create(child.value(), DATA, CreateMode.EPHEMERAL, null, session.next()));
+        send(
                 session,
                 new ClientRequest.Multi(
                         List.of(
                                 new Operation.Check(PATH, Operation.ANY_VERSION),
                                 new Operation.SetData(PATH, DATA, Operation.ANY_VERSION)),
                         session.next()));
-        ask(session, new ClientRequest.Delete(child, Operation.ANY_VERSION, session.next()));
+        send(session, new ClientRequest.Delete(child, Operation.ANY_VERSION, session.next()));
     }
 
-    private void ask(Session session, ClientRequest request) {
-        ServerReply reply = stage.ask(session.peer, request);
+    private void send(WarmupSession session, ClientRequest request) {
+        ServerReply reply = ensemble.submit(session.peer, request);
         if (reply instanceof ServerReply.Refused refused) {
             throw new IllegalStateException(request + " was refused: " + refused.message());
         }
@@ -138,13 +138,13 @@ public final class Rehearsal {
     }
 
     /** A client's session. */
-    private static final class Session {
+    private static final class WarmupSession {
         private final SessionId id;
         private final byte[] password;
         private PeerId peer;
         private long cxid;
 
-        Session(PeerId peer, SessionId id, byte[] password) {
+        WarmupSession(PeerId peer, SessionId id, byte[] password) {
             this.peer = peer;
             this.id = id;
             this.password = password;
