@@ -95,7 +95,7 @@ class SlowSubscribersIT {
         FluxkeeperClient client = connect(peer.toString());
         FluxkeeperClient lazyClient = connect(peer.toString());
         List<RSocket> deafClients = new ArrayList<>();
-        try (FaultyWire wire = new FaultyWire(peer)) {
+        try (FaultyClientProxy wire = new FaultyClientProxy(peer)) {
             Zxid start = client.create("/a", null).block(PATIENCE).zxid();
             Digest healthy = new Digest(Long.MAX_VALUE);
             client.watch(watchedSince(start)).subscribe(healthy);

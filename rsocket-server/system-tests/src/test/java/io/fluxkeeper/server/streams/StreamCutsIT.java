@@ -54,7 +54,7 @@ class StreamCutsIT {
     /** Unchanging znodes that make the initial state take a while to stream. */
     private static final int STANDING_ZNODES = 300;
 
-    private final List<FaultyWire> wires = new ArrayList<>();
+    private final List<FaultyClientProxy> wires = new ArrayList<>();
     private final List<TreeWriter> writers = new ArrayList<>();
     private final SplittableRandom random = new SplittableRandom(1);
     private EmbeddedEnsemble ensemble;
@@ -68,10 +68,10 @@ class StreamCutsIT {
         ensemble.ready().block(PATIENCE);
         direct = ensemble.addresses().stream().map(HostPort::toString).toArray(String[]::new);
         for (HostPort address : ensemble.addresses()) {
-            wires.add(new FaultyWire(address));
+            wires.add(new FaultyClientProxy(address));
         }
         client = FluxkeeperClient.builder()
-                .addresses(wires.stream().map(FaultyWire::address).toArray(String[]::new))
+                .addresses(wires.stream().map(FaultyClientProxy::address).toArray(String[]::new))
                 .retryDelay(Duration.ofMillis(5), Duration.ofMillis(50))
                 .connect()
                 .block(PATIENCE);
@@ -90,7 +90,7 @@ class StreamCutsIT {
     void stop() throws Exception {
         writers.forEach(TreeWriter::close);
         client.close().block(PATIENCE);
-        for (FaultyWire wire : wires) {
+        for (FaultyClientProxy wire : wires) {
             wire.close();
         }
         ensemble.close().block(PATIENCE);
@@ -181,7 +181,7 @@ class StreamCutsIT {
             await().pollInterval(Duration.ofMillis(1 + random.nextInt(10)))
                     .atMost(PATIENCE)
                     .until(() -> confirmedCount() >= confirmed || !failures.isEmpty());
-            wires.forEach(FaultyWire::cut);
+            wires.forEach(FaultyClientProxy::cut);
         }
         await().atMost(PATIENCE).until(() -> done.get() || !failures.isEmpty());
         assertThat(failures).isEmpty();

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * explains what happened.
  */
 @Timeout(120)
-class OtherHistoryIT {
+class DivergedHistoryIT {
     private static final int OF_EACH_KIND = 25;
     private static final int LOST = 26;
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** A proxy between clients and one peer that can cut connections or block responses. */
-final class FaultyWire implements AutoCloseable {
+final class FaultyClientProxy implements AutoCloseable {
     /** Small, so that blocked responses quickly cause back-pressure on the peer. */
     private static final int BUFFER_BYTES = 64 << 10;
 
@@ -24,7 +24,7 @@ final class FaultyWire implements AutoCloseable {
     private boolean jammed;
     private volatile boolean closed;
 
-    FaultyWire(HostPort peer) throws IOException {
+    FaultyClientProxy(HostPort peer) throws IOException {
         this.peer = peer;
         listening = new ServerSocket();
         listening.setReceiveBufferSize(BUFFER_BYTES);
