@@ -432,8 +432,8 @@ final class PeerAssembly implements PeerComponents {
     public Clients clients(Host host) throws IOException {
         ServerConfig config = host.config();
         PortTls tls = TlsPorts.ofClients(config, false);
-        tls.tell(host.meters());
-        tls.tellPlain(host.meters(), "clients");
+        tls.registerMeters(host.meters());
+        tls.registerPlainMeters(host.meters(), "clients");
         FrontServices front = FrontServices.of(
                 host.mailbox(),
                 new FrontPort(),

@@ -19,9 +19,9 @@ final class TlsPorts {
         try {
             PeerTls tls = PeerTls.of(settings.files(), settings.peers() == TlsUse.BOTH);
             if (settings.clients() == TlsUse.OFF) { // otherwise the client port reports these certificates
-                tls.tell(meters);
+                tls.registerMeters(meters);
             }
-            tls.tellPlain(meters);
+            tls.registerPlainMeters(meters);
             return tls;
         } catch (IllegalArgumentException unusable) {
             throw new StartException("TLS: " + unusable.getMessage(), unusable);

@@ -134,7 +134,7 @@ final class PeerListener {
             }
             refusal = rejectionReason(setup, handshake, slot);
             if (refusal == null) {
-                refusal = config.tls().whyNot(connection.channel(), remotePeers.hostOf(slot.peer()));
+                refusal = config.tls().verifyHost(connection.channel(), remotePeers.hostOf(slot.peer()));
             }
             if (refusal != null) {
                 return reject(handshake.peer(), refusal);
@@ -194,7 +194,7 @@ final class PeerListener {
             return false;
         }
         String host = channel.remoteAddress() instanceof InetSocketAddress remote ? remote.getHostString() : null;
-        boolean claims = ours == 0 || config.tls().whyNot(channel, host) == null;
+        boolean claims = ours == 0 || config.tls().verifyHost(channel, host) == null;
         // The live lane is bounded. A dropped report is repeated when the caller reconnects.
         boolean unused = shared.mailbox()
                 .live(new ReplicaInput.ForeignPeer(new PeerId(caller.peer()), caller.ensembleId(), claims));

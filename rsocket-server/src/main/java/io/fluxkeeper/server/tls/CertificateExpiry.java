@@ -9,7 +9,7 @@ import java.util.stream.LongStream;
 /** The expiry times of the certificates that a port uses, in epoch seconds. Thread-safe. */
 final class CertificateExpiry {
     private static final String METER = "fluxkeeper.certificate.expiry.timestamp.seconds";
-    private static final String MEANING = "Earliest expiry in the certificate file, or latest expiry in the CA file";
+    private static final String DESCRIPTION = "Earliest expiry in the certificate file, or latest expiry in the CA file";
     private static final String FILE = "file";
 
     private final TlsFiles files;
@@ -22,20 +22,20 @@ final class CertificateExpiry {
 
     /** @throws IllegalArgumentException naming a file that cannot be used */
     void read() {
-        own = ends(files.ownCertificates()).min().orElse(0);
-        ca = ends(files.authorities()).max().orElse(0);
+        own = expiryTimes(files.ownCertificates()).min().orElse(0);
+        ca = expiryTimes(files.authorities()).max().orElse(0);
     }
 
-    private static LongStream ends(List<X509Certificate> certificates) {
+    private static LongStream expiryTimes(List<X509Certificate> certificates) {
         return certificates.stream()
                 .mapToLong(each -> each.getNotAfter().toInstant().getEpochSecond());
     }
 
     /** Registers the gauges. Call once per peer, because all of its ports use the same files. */
-    void tell(PeerMeters meters) {
-        meters.gauge(METER, MEANING, () -> own, FILE, "certificate");
+    void registerMeters(PeerMeters meters) {
+        meters.gauge(METER, DESCRIPTION, () -> own, FILE, "certificate");
         if (files.ca() != null) {
-            meters.gauge(METER, MEANING, () -> ca, FILE, "ca");
+            meters.gauge(METER, DESCRIPTION, () -> ca, FILE, "ca");
         }
     }
 }

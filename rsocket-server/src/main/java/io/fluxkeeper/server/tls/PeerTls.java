@@ -38,18 +38,18 @@ public final class PeerTls implements AutoCloseable {
     }
 
     /** Registers the gauges for the expiry of the certificates in use. */
-    public void tell(PeerMeters meters) {
-        port.tell(meters);
+    public void registerMeters(PeerMeters meters) {
+        port.registerMeters(meters);
     }
 
     /** Registers the meters for links that other peers open without TLS. */
-    public void tellPlain(PeerMeters meters) {
-        port.tellPlain(meters, "peers");
+    public void registerPlainMeters(PeerMeters meters) {
+        port.registerPlainMeters(meters, "peers");
     }
 
     /** Prepares a connection that another peer has opened. Call before anything is read. */
-    public void begin(Channel channel, Duration patience) {
-        port.begin(channel, patience);
+    public void begin(Channel channel, Duration handshakeTimeout) {
+        port.begin(channel, handshakeTimeout);
     }
 
     /** Whether a connection lacks the TLS that this port requires. */
@@ -62,12 +62,12 @@ public final class PeerTls implements AutoCloseable {
      *
      * @param host the peer's host in the configuration
      */
-    public @Nullable String whyNot(Channel channel, @Nullable String host) {
+    public @Nullable String verifyHost(Channel channel, @Nullable String host) {
         if (PortTls.isMissing(channel)) {
             return "this ensemble requires TLS between peers: set tls.peers on the calling peer too";
         }
         X509Certificate certificate = PortTls.certificate(channel);
-        return certificate == null || host != null && CertifiedHost.isIn(certificate, host)
+        return certificate == null || host != null && HostnameMatcher.matches(certificate, host)
                 ? null
                 : "the certificate of " + certificate.getSubjectX500Principal().getName() + " is not for " + host
                         + ", the caller's host in this peer's configuration";

@@ -20,7 +20,7 @@ final class PlainConnections {
         channel.closeFuture().addListener(closed -> open.decrementAndGet());
     }
 
-    void tell(PeerMeters meters, String from) {
+    void registerMeters(PeerMeters meters, String from) {
         meters.gauge("fluxkeeper.plain.connections", "Open connections without TLS", open::get, FROM, from);
         meters.counter("fluxkeeper.plain.opened", "Connections that were opened without TLS", opened::get, FROM, from);
     }

@@ -79,9 +79,9 @@ public final class PortTls implements AutoCloseable {
     }
 
     /** Registers the gauges for the expiry of the certificates in use. */
-    public void tell(PeerMeters meters) {
+    public void registerMeters(PeerMeters meters) {
         if (expiry != null) {
-            expiry.tell(meters);
+            expiry.registerMeters(meters);
         }
     }
 
@@ -90,25 +90,25 @@ public final class PortTls implements AutoCloseable {
      *
      * @param from the tag value that says who connects to this port
      */
-    public void tellPlain(PeerMeters meters, String from) {
+    public void registerPlainMeters(PeerMeters meters, String from) {
         if (tls != null) {
-            plain.tell(meters, from);
+            plain.registerMeters(meters, from);
         }
     }
 
     /** Prepares a new connection. Call before anything is read. */
-    public void begin(Channel channel, Duration patience) {
-        begin(channel, patience, VERSION);
+    public void begin(Channel channel, Duration handshakeTimeout) {
+        begin(channel, handshakeTimeout, VERSION);
     }
 
     /** Prepares a new connection on the ZooKeeper port, the only port that also accepts TLS 1.2. */
-    public void beginForZooKeeper(Channel channel, Duration patience) {
-        begin(channel, patience, VERSION, OLD_VERSION);
+    public void beginForZooKeeper(Channel channel, Duration handshakeTimeout) {
+        begin(channel, handshakeTimeout, VERSION, OLD_VERSION);
     }
 
-    private void begin(Channel channel, Duration patience, String... versions) {
+    private void begin(Channel channel, Duration handshakeTimeout, String... versions) {
         if (tls != null) {
-            channel.pipeline().addFirst(NAME, new FirstByte(tls, patience, versions));
+            channel.pipeline().addFirst(NAME, new TlsDetector(tls, handshakeTimeout, versions));
         }
     }
 
@@ -132,7 +132,7 @@ public final class PortTls implements AutoCloseable {
         SslHandler handler = channel.pipeline().get(SslHandler.class);
         Certificate[] own =
                 handler == null ? null : handler.engine().getSession().getLocalCertificates();
-        return own != null && CertifiedHost.isIn((X509Certificate) own[0], host);
+        return own != null && HostnameMatcher.matches((X509Certificate) own[0], host);
     }
 
     /** The certificate that the other end presented, or null if it presented none. */
@@ -156,12 +156,12 @@ public final class PortTls implements AutoCloseable {
     }
 
     /** Inspects the first byte of a connection, installs the TLS handler if needed, and removes itself. */
-    private final class FirstByte extends ByteToMessageDecoder {
+    private final class TlsDetector extends ByteToMessageDecoder {
         private final ReloadedTls inUse;
         private final Duration patience;
         private final String[] versions;
 
-        FirstByte(ReloadedTls inUse, Duration patience, String[] versions) {
+        TlsDetector(ReloadedTls inUse, Duration patience, String[] versions) {
             this.inUse = inUse;
             this.patience = patience;
             this.versions = versions;

@@ -12,7 +12,7 @@ import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.tls.TestCertificates;
-import io.fluxkeeper.server.tls.TlsCaller;
+import io.fluxkeeper.server.tls.TlsTestClient;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -136,7 +136,7 @@ class TlsTest {
         }
 
         boolean answers(Path own, String version) throws IOException {
-            return new TlsCaller(ca, own).isAnswered(address(), version, request());
+            return new TlsTestClient(ca, own).isAnswered(address(), version, request());
         }
 
         /** Asserts that the peer rejects the connection with a TLS alert before it sends any application data. */
@@ -220,7 +220,7 @@ class TlsTest {
         await().atMost(SOON).until(() -> open.value() == 0);
         double before = opened.count();
 
-        assertThat(new TlsCaller(ca, ann).isAnswered(port, TLS_1_3, Port.CLIENTS.request()))
+        assertThat(new TlsTestClient(ca, ann).isAnswered(port, TLS_1_3, Port.CLIENTS.request()))
                 .isTrue();
         try (Socket plain = new Socket(port.host(), port.port())) {
             plain.getOutputStream().write(0);
@@ -339,7 +339,7 @@ class TlsTest {
     void aCertificateAuthenticatesNoCrossSiteRequest(String host, String header, int status) throws Exception {
         HostPort address = Port.ADMIN.address();
         try (Socket socket =
-                new TlsCaller(ca, ann).context().getSocketFactory().createSocket(address.host(), address.port())) {
+                new TlsTestClient(ca, ann).context().getSocketFactory().createSocket(address.host(), address.port())) {
             socket.setSoTimeout((int) SOON.toMillis());
             String request = "POST /znode?path=/" + host + header.hashCode() + " HTTP/1.1\r\nHost: " + host + "\r\n"
                     + header + "\r\nContent-Length: 0\r\n\r\n";
@@ -361,7 +361,7 @@ class TlsTest {
 
     private static HttpClient https(Path own) throws SSLException {
         return HttpClient.newBuilder()
-                .sslContext(new TlsCaller(ca, own).context())
+                .sslContext(new TlsTestClient(ca, own).context())
                 .build();
     }
 

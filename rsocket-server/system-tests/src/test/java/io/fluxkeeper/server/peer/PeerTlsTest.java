@@ -83,7 +83,7 @@ class PeerTlsTest {
         Duration pause = Duration.ofMillis(400); // usually lets the other peer start before the retry
         dialling.timing = new PeerLinksConfig.Timing(WAIT, pause, pause, pause, Duration.ofSeconds(1), WAIT, WAIT);
         TestPeer first = new TestPeer(1, loops, options("both"));
-        first.options.tls.tellPlain(new PeerMeters(first.registry, 1));
+        first.options.tls.registerPlainMeters(new PeerMeters(first.registry, 1));
         try (TestPeer second = new TestPeer(2, loops, dialling).start(addresses)) {
             await().until(() -> second.dials(1) > 0);
             try (TestPeer started = first.start(addresses)) {

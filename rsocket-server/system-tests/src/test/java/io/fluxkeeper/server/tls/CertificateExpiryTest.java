@@ -27,7 +27,7 @@ class CertificateExpiryTest {
                 directory.resolve("both.pem"), Files.readString(forMonths) + Files.readString(forDays));
         CertificateExpiry expiry = new CertificateExpiry(new TlsFiles(own, own, ca));
         expiry.read();
-        expiry.tell(new PeerMeters(registry, 1));
+        expiry.registerMeters(new PeerMeters(registry, 1));
 
         assertThat(daysLeft("certificate")).isBetween(2L, 3L);
         assertThat(daysLeft("ca")).isBetween(89L, 90L); // the CA, which ends every certificate's chain

@@ -13,15 +13,15 @@ import org.jspecify.annotations.Nullable;
  * Checks whether a certificate is valid for a host. Like browsers, it uses only subject alternative names, and never
  * reverse DNS.
  */
-final class CertifiedHost {
+final class HostnameMatcher {
     // Types of subject alternative names (RFC 5280, 4.2.1.6).
     private static final int DNS_NAME = 2;
     private static final int IP_ADDRESS = 7;
 
-    private CertifiedHost() {}
+    private HostnameMatcher() {}
 
     /** @param host a host name or a textual IP address */
-    static boolean isIn(X509Certificate certificate, String host) {
+    static boolean matches(X509Certificate certificate, String host) {
         byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
         for (List<?> name : names(certificate)) {
             Object kind = name.get(0);

@@ -15,13 +15,13 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 
 /** Opens TLS connections to any port of a peer, regardless of the application protocol. */
-public final class TlsCaller {
+public final class TlsTestClient {
     private static final int ANSWER_MILLIS_MAX = 30_000;
 
     private final SSLContext context;
 
     /** @param own a certificate with its key; null for none */
-    public TlsCaller(Path ca, Path own) throws SSLException {
+    public TlsTestClient(Path ca, Path own) throws SSLException {
         SslContextBuilder builder =
                 SslContextBuilder.forClient().sslProvider(SslProvider.JDK).trustManager(ca.toFile());
         if (own != null) {
