@@ -507,9 +507,9 @@ final class PeerAssembly implements PeerComponents {
                 listener.start(Listening.address(config, address, "clients of ZooKeeper")));
 
         if (member != null && (!alone || config.zooKeeperAdvertised().address() != null)) {
-            listener.enter(config.zooKeeperAdvertised().or(Listening.at(member.host(), server.address())), server);
+            listener.advertise(config.zooKeeperAdvertised().or(Listening.at(member.host(), server.address())), server);
         } else if (hasMemberList) {
-            listener.enter(null, server); // in a copied data directory, this removes the original's addresses
+            listener.advertise(null, server); // in a copied data directory, this removes the original's addresses
         }
         return new ZooKeeperPort(listener, server);
     }

@@ -19,7 +19,7 @@ public record CommandsPage(AdminQuery inquiry, HttpCommands commands) implements
     public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of());
         String name = query.path().substring(PATH.length());
-        String command = HttpCommands.known(name);
+        String command = HttpCommands.canonicalName(name);
         if (command == null) {
             return Mono.just(AdminResponse.error(HttpResponseStatus.NOT_FOUND, "unknown command " + name));
         }

@@ -49,7 +49,7 @@ final class ConfigZnode implements Disposable {
      */
     private static final long RETRY_MILLIS = 500;
 
-    static final long LOOK_AGAIN_MILLIS = 30_000;
+    static final long RECHECK_MILLIS = 30_000;
 
     private final FrontServices front;
     private final EventLoop loop;
@@ -58,7 +58,7 @@ final class ConfigZnode implements Disposable {
     private final long number;
 
     /** The number of attempts so far, negated while this peer is registered. */
-    private int tries;
+    private int attempts;
 
     /**
      * Null while the members come from the peers' startup configuration; no entry is removed then, because peers may
@@ -78,16 +78,16 @@ final class ConfigZnode implements Disposable {
     }
 
     /** Registers this peer, and retries until that succeeds. Call on the event loop. */
-    void enter() {
+    void register() {
         if (disposed || loop.isShuttingDown()) {
             return;
         }
-        int thisTry = ++tries;
-        ask(new ClientRequest.ListMembers(), thisTry);
+        int thisTry = ++attempts;
+        submit(new ClientRequest.ListMembers(), thisTry);
         Future<?> unused = loop.schedule(
                 () -> {
-                    if (tries == thisTry) {
-                        enter();
+                    if (attempts == thisTry) {
+                        register();
                     }
                 },
                 RETRY_MILLIS,
@@ -99,22 +99,22 @@ final class ConfigZnode implements Disposable {
         disposed = true;
     }
 
-    private record Answer(ConfigZnode znode, int thisTry) implements ReplyHandle {
+    private record AttemptHandle(ConfigZnode znode, int thisTry) implements ReplyHandle {
         @Override
         public void deliver(ServerReply reply, Zxid applied) {
             znode.front.port().outboxOf(znode.loop).add(() -> znode.answered(reply, thisTry));
         }
     }
 
-    private void ask(ClientRequest request, int thisTry) {
+    private void submit(ClientRequest request, int thisTry) {
         boolean unused = front.mailbox()
                 .client(new ReplicaInput.Requested(
-                        number, new Answer(this, thisTry), request, NO_PASSWORD, List.of(Identity.SUPER)));
+                        number, new AttemptHandle(this, thisTry), request, NO_PASSWORD, List.of(Identity.SUPER)));
     }
 
     private void answered(ServerReply reply, int thisTry) {
         front.mailbox().internal(new ReplicaInput.ResponsesSent(number, ResponseSize.counted(reply)));
-        if (tries != thisTry) {
+        if (attempts != thisTry) {
             return;
         }
         if (reply instanceof ServerReply.Members list) {
@@ -125,30 +125,30 @@ final class ConfigZnode implements Disposable {
                                     member.address() != null || member.wanted().equals("none"))
                             .map(ServerReply.Member::peer)
                             .collect(Collectors.toSet());
-            ask(new ClientRequest.GetData(ZNODE, ReadStamp.NONE), thisTry);
+            submit(new ClientRequest.GetData(ZNODE, ReadStamp.NONE), thisTry);
         } else if (reply instanceof ServerReply.Data data) {
             String before = text(data.data());
             String after = with(without(before, members), peer, address);
             if (after.equals(before)) {
-                entered();
+                onRegistered();
             } else {
                 byte[] bytes = after.getBytes(StandardCharsets.UTF_8);
-                ask(new ClientRequest.SetData(ZNODE, bytes, data.stat().version(), null), thisTry);
+                submit(new ClientRequest.SetData(ZNODE, bytes, data.stat().version(), null), thisTry);
             }
         } else if (reply instanceof ServerReply.DataSet) {
-            entered();
+            onRegistered();
         } // Any other reply is retried by the timer.
     }
 
-    private void entered() {
-        int last = tries;
-        tries = -last; // ignore late replies to earlier attempts
+    private void onRegistered() {
+        int last = attempts;
+        attempts = -last; // ignore late replies to earlier attempts
         Future<?> unused = loop.schedule(
                 () -> {
-                    tries = last;
-                    enter();
+                    attempts = last;
+                    register();
                 },
-                LOOK_AGAIN_MILLIS,
+                RECHECK_MILLIS,
                 TimeUnit.MILLISECONDS);
     }
 

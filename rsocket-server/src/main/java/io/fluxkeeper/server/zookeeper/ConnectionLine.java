@@ -9,17 +9,17 @@ final class ConnectionLine {
 
     /** @param brief whether to omit the session's fields */
     static String of(ZooKeeperConnection connection, boolean brief) {
-        Traffic traffic = connection.traffic();
+        TrafficStats traffic = connection.traffic();
         String counts = " " + connection.channel().remoteAddress() + "[1](queued=" + connection.unanswered()
                 + ",recved=" + traffic.receivedCount() + ",sent=" + traffic.sentCount();
         ServerReply.SessionOpened session = connection.session();
-        Traffic.Answer last = traffic.last();
+        TrafficStats.LastResponse last = traffic.last();
         return brief || session == null || last == null ? counts + ")" : counts + ofSession(connection, session, last);
     }
 
     private static String ofSession(
-            ZooKeeperConnection connection, ServerReply.SessionOpened session, Traffic.Answer last) {
-        Traffic traffic = connection.traffic();
+            ZooKeeperConnection connection, ServerReply.SessionOpened session, TrafficStats.LastResponse last) {
+        TrafficStats traffic = connection.traffic();
         long answeredAt = System.currentTimeMillis() - (System.nanoTime() - last.atNanos()) / 1_000_000;
         return String.format(
                 Locale.ROOT,
@@ -32,9 +32,9 @@ final class ConnectionLine {
                 last.zxid().value(),
                 answeredAt,
                 last.tookNanos() / 1_000_000,
-                traffic.leastMillis(),
+                traffic.minMillis(),
                 traffic.averageMillis(),
-                traffic.mostMillis());
+                traffic.maxMillis());
     }
 
     /** ZooKeeper's short name of an operation. */

@@ -26,11 +26,11 @@ final class EventQueue implements UnsentEvents.Backlog {
     /** The object overhead of a queued buffer. */
     private static final int BUFFER_OVERHEAD_BYTES = 256;
 
-    private sealed interface Entry {}
+    private sealed interface QueueItem {}
 
-    private record Response(ByteBuf frame, ChannelPromise promise) implements Entry {}
+    private record Response(ByteBuf frame, ChannelPromise promise) implements QueueItem {}
 
-    private static final class Events implements Entry {
+    private static final class Events implements QueueItem {
         final EventBatch.Selection selection;
         final Iterator<WatchedEvent> rest;
 
@@ -47,7 +47,7 @@ final class EventQueue implements UnsentEvents.Backlog {
     private final UnsentEvents unsent;
     private final Runnable responsesWritten;
     private final Runnable tooSlow;
-    private final ArrayDeque<Entry> entries = new ArrayDeque<>(1);
+    private final ArrayDeque<QueueItem> entries = new ArrayDeque<>(1);
 
     /** The entries that {@link UnsentEvents} counts, in order. */
     private final ArrayDeque<Events> counted = new ArrayDeque<>(1);
@@ -159,7 +159,7 @@ final class EventQueue implements UnsentEvents.Backlog {
     private int writeChunk(Events events) {
         ByteBuf chunk = channel.alloc().ioBuffer();
         while (events.rest.hasNext() && chunk.readableBytes() < CHUNK_BYTES / 2) {
-            ReplyWriter.writeEvent(chunk, events.rest.next());
+            ReplyEncoder.writeEvent(chunk, events.rest.next());
         }
         if (!events.rest.hasNext()) {
             entries.remove();
@@ -213,7 +213,7 @@ final class EventQueue implements UnsentEvents.Backlog {
     private void discard() {
         added.clear();
         responseBytes = 0;
-        for (Entry entry = entries.poll(); entry != null; entry = entries.poll()) {
+        for (QueueItem entry = entries.poll(); entry != null; entry = entries.poll()) {
             if (entry instanceof Events events) {
                 uncount(events);
             } else if (entry instanceof Response response) {

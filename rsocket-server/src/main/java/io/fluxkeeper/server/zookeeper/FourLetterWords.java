@@ -8,7 +8,7 @@ final class FourLetterWords {
     private final ServerReply.Overview overview;
     private final ServerReply.Status status;
     private final ZooKeeperServices services;
-    private final Traffic traffic;
+    private final TrafficStats traffic;
     private final StringBuilder text = new StringBuilder();
 
     private FourLetterWords(ServerReply.Overview overview, ZooKeeperServices services) {
@@ -42,7 +42,7 @@ final class FourLetterWords {
     }
 
     private void server(boolean withConnections) {
-        line("Zookeeper version: " + ServerFigures.version(status) + ", built on " + services.builtOn());
+        line("Zookeeper version: " + ZooKeeperStats.version(status) + ", built on " + services.builtOn());
         if (withConnections) {
             line("Clients:");
             connections(true);
@@ -50,20 +50,20 @@ final class FourLetterWords {
         line(String.format(
                 Locale.ROOT,
                 "Latency min/avg/max: %d/%.4f/%d",
-                traffic.leastMillis(),
+                traffic.minMillis(),
                 traffic.averageMillis(),
-                traffic.mostMillis()));
+                traffic.maxMillis()));
         line("Received: " + traffic.receivedCount());
         line("Sent: " + traffic.sentCount());
         line("Connections: " + services.connections().size());
-        line("Outstanding: " + ServerFigures.outstanding(services));
+        line("Outstanding: " + ZooKeeperStats.outstanding(services));
         line("Zxid: 0x" + Long.toHexString(status.zxid().value()));
-        line("Mode: " + ServerFigures.mode(status, services));
+        line("Mode: " + ZooKeeperStats.mode(status, services));
         line("Node count: " + status.znodes());
     }
 
     private void monitor() {
-        ServerFigures.of(overview, services).forEach((name, value) -> {
+        ZooKeeperStats.of(overview, services).forEach((name, value) -> {
             String shown =
                     value instanceof Double number ? String.format(Locale.ROOT, "%.4f", number) : value.toString();
             line("zk_" + name + "\t" + shown);
@@ -86,7 +86,7 @@ final class FourLetterWords {
     /** ZooKeeper also reports details of the machine and its user, which are deliberately not exposed here. */
     private void environment() {
         line("Environment:");
-        line("zookeeper.version=" + ServerFigures.version(status));
+        line("zookeeper.version=" + ZooKeeperStats.version(status));
     }
 
     /** Writes one line per connection, followed by an empty line. */

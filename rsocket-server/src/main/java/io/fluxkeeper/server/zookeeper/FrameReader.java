@@ -23,14 +23,14 @@ final class FrameReader extends ByteToMessageDecoder {
     /** Decides when frames are admitted. */
     interface Gate {
         /**
-         * Whether the next frame may be passed on now. If not, {@link #readOn} must be called once it may.
+         * Whether the next frame may be passed on now. If not, {@link #resume} must be called once it may.
          *
          * @param in holds the frame at {@code offset}, after its length prefix; must not be modified
          */
         boolean admits(ByteBuf in, int offset, int bytes);
 
         /** Called when the client has closed its side and all of its frames have been passed on. */
-        void inputOver();
+        void onEndOfInput();
     }
 
     private final int bytesMax;
@@ -41,16 +41,16 @@ final class FrameReader extends ByteToMessageDecoder {
     private boolean reading;
 
     /** Whether a complete frame is waiting to be admitted. */
-    private boolean waits;
+    private boolean frameWaiting;
 
     /**
      * Whether the client's final bytes are arriving. Reading must then continue to the end, because Netty cannot resume
      * it.
      */
-    private boolean ends;
+    private boolean readingToEnd;
 
     /** Whether the client has closed its side and all input has been read. */
-    private boolean shut;
+    private boolean inputShutdown;
 
     /** The size last reported to {@link #unfinished}. */
     private int held;
@@ -67,53 +67,53 @@ final class FrameReader extends ByteToMessageDecoder {
     }
 
     @Override
-    public void channelRead(ChannelHandlerContext at, Object message) throws Exception {
-        if (message != Unpooled.EMPTY_BUFFER && !at.channel().config().isAutoRead()) {
-            ends = true; // with auto-read off, Netty reads only after the client has closed its side
-            at.channel().config().setAutoRead(true);
+    public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
+        if (message != Unpooled.EMPTY_BUFFER && !ctx.channel().config().isAutoRead()) {
+            readingToEnd = true; // with auto-read off, Netty reads only after the client has closed its side
+            ctx.channel().config().setAutoRead(true);
         }
         reading = true;
-        waits = false;
+        frameWaiting = false;
         try {
-            super.channelRead(at, message);
+            super.channelRead(ctx, message);
         } finally {
             reading = false;
-            holds(internalBuffer().capacity());
+            reportBuffered(internalBuffer().capacity());
         }
-        tellIfOver();
+        reportEndOfInput();
     }
 
-    private void holds(int bytes) {
+    private void reportBuffered(int bytes) {
         if (bytes != held) {
             held = bytes;
             unfinished.setBuffered(bytes);
         }
     }
 
-    private void tellIfOver() {
-        if (shut && !waits) {
-            gate.inputOver();
+    private void reportEndOfInput() {
+        if (inputShutdown && !frameWaiting) {
+            gate.onEndOfInput();
         }
     }
 
     /** Pauses or resumes reading from the socket. */
     void autoRead(boolean wanted) {
-        ChannelHandlerContext at = context;
-        if (!ends && at != null) {
-            at.channel().config().setAutoRead(wanted);
+        ChannelHandlerContext ctx = context;
+        if (!readingToEnd && ctx != null) {
+            ctx.channel().config().setAutoRead(wanted);
         }
     }
 
     /** Offers a waiting frame to the gate again, because there may be room now. */
-    void readOn() {
-        ChannelHandlerContext at = context;
-        if (waits && !reading && at != null) {
-            at.pipeline().fireChannelRead(Unpooled.EMPTY_BUFFER);
+    void resume() {
+        ChannelHandlerContext ctx = context;
+        if (frameWaiting && !reading && ctx != null) {
+            ctx.pipeline().fireChannelRead(Unpooled.EMPTY_BUFFER);
         }
     }
 
     @Override
-    protected void decode(ChannelHandlerContext at, ByteBuf in, List<Object> out) {
+    protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
         if (unfinished.isClosed()) {
             in.skipBytes(in.readableBytes());
             return;
@@ -133,8 +133,8 @@ final class FrameReader extends ByteToMessageDecoder {
                     + " bytes (zookeeper.requestBytesMax, the equivalent of jute.maxbuffer), not " + length);
         }
         if (in.readableBytes() - LENGTH_BYTES >= length) {
-            waits = !gate.admits(in, in.readerIndex() + LENGTH_BYTES, length);
-            if (!waits) {
+            frameWaiting = !gate.admits(in, in.readerIndex() + LENGTH_BYTES, length);
+            if (!frameWaiting) {
                 begun = true;
                 in.skipBytes(LENGTH_BYTES);
                 out.add(in.readRetainedSlice(length));
@@ -158,18 +158,18 @@ final class FrameReader extends ByteToMessageDecoder {
      * be processed.
      */
     @Override
-    public void userEventTriggered(ChannelHandlerContext at, Object event) {
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event == ChannelInputShutdownEvent.INSTANCE) {
-            ends = true;
-            shut = true;
-            tellIfOver();
+            readingToEnd = true;
+            inputShutdown = true;
+            reportEndOfInput();
         } else if (event != ChannelInputShutdownReadComplete.INSTANCE) {
-            at.fireUserEventTriggered(event);
+            ctx.fireUserEventTriggered(event);
         }
     }
 
     @Override
-    protected void handlerRemoved0(ChannelHandlerContext at) {
-        holds(0);
+    protected void handlerRemoved0(ChannelHandlerContext ctx) {
+        reportBuffered(0);
     }
 }

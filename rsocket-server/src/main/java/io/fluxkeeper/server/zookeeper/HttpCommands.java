@@ -38,15 +38,15 @@ public final class HttpCommands {
     }
 
     /** Returns the command's primary name in ZooKeeper, or null if the command is not supported. */
-    public static @Nullable String known(String name) {
+    public static @Nullable String canonicalName(String name) {
         return NAMES.get(name.toLowerCase(Locale.ROOT));
     }
 
-    /** @param command a primary name, as returned by {@link #known} */
+    /** @param command a primary name, as returned by {@link #canonicalName} */
     public Map<String, @Nullable Object> answer(String command, ServerReply.Overview overview) {
         Map<String, @Nullable Object> answer = new LinkedHashMap<>();
         switch (command) {
-            case "monitor" -> answer.putAll(ServerFigures.of(overview, services));
+            case "monitor" -> answer.putAll(ZooKeeperStats.of(overview, services));
             case "server_stats" -> stats(answer, overview);
             case "stats" -> {
                 stats(answer, overview);
@@ -64,19 +64,19 @@ public final class HttpCommands {
 
     private void stats(Map<String, @Nullable Object> answer, ServerReply.Overview overview) {
         ServerReply.Status status = overview.status();
-        Traffic traffic = services.traffic();
+        TrafficStats traffic = services.traffic();
         Map<String, Object> stats = new LinkedHashMap<>();
         stats.put("packets_sent", traffic.sentCount());
         stats.put("packets_received", traffic.receivedCount());
-        stats.put("min_latency", traffic.leastMillis());
+        stats.put("min_latency", traffic.minMillis());
         stats.put("avg_latency", traffic.averageMillis());
-        stats.put("max_latency", traffic.mostMillis());
-        stats.put("outstanding_requests", ServerFigures.outstanding(services));
-        stats.put("server_state", ServerFigures.mode(status, services));
+        stats.put("max_latency", traffic.maxMillis());
+        stats.put("outstanding_requests", ZooKeeperStats.outstanding(services));
+        stats.put("server_state", ZooKeeperStats.mode(status, services));
         stats.put("last_processed_zxid", status.zxid().value());
         stats.put("num_alive_client_connections", services.connections().size());
         stats.put("uptime", services.uptimeMillis());
-        answer.put("version", ServerFigures.version(status) + ", built on " + services.builtOn());
+        answer.put("version", ZooKeeperStats.version(status) + ", built on " + services.builtOn());
         answer.put("read_only", false);
         answer.put("server_stats", stats);
         answer.put("node_count", status.znodes());
@@ -87,7 +87,7 @@ public final class HttpCommands {
     }
 
     private static Map<String, Object> connection(ZooKeeperConnection connection) {
-        Traffic traffic = connection.traffic();
+        TrafficStats traffic = connection.traffic();
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("remote_socket_address", String.valueOf(connection.channel().remoteAddress()));
         json.put("established", connection.sinceMillis());
@@ -105,7 +105,7 @@ public final class HttpCommands {
     /** Adds no fields on a standalone server, as in ZooKeeper. */
     private void leader(Map<String, @Nullable Object> answer, ServerReply.Status status) {
         PeerId leader = status.leader();
-        if (!services.settings().alone()) {
+        if (!services.settings().standalone()) {
             answer.put("is_leader", status.peer().equals(leader));
             answer.put("leader_id", leader == null ? -1 : leader.value());
             answer.put("leader_ip", leader == null ? "" : addresses.apply(leader));

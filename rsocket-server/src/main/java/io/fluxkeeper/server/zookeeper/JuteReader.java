@@ -21,7 +21,7 @@ final class JuteReader {
         this.frame = frame;
     }
 
-    int left() {
+    int remaining() {
         return frame.readableBytes();
     }
 
@@ -46,8 +46,8 @@ final class JuteReader {
         if (length == -1) {
             return null;
         }
-        if (length < 0 || length > left()) {
-            throw new MalformedFrameException("a field of " + length + " bytes exceeds the " + left() + " left in the frame");
+        if (length < 0 || length > remaining()) {
+            throw new MalformedFrameException("a field of " + length + " bytes exceeds the " + remaining() + " left in the frame");
         }
         byte[] bytes = new byte[length];
         frame.readBytes(bytes);
@@ -69,8 +69,8 @@ final class JuteReader {
         if (count == -1) {
             return List.of();
         }
-        if (count < 0 || count > left() / ELEMENT_BYTES_MIN) {
-            throw new MalformedFrameException("a list of " + count + " elements exceeds the " + left() + " bytes left in the frame");
+        if (count < 0 || count > remaining() / ELEMENT_BYTES_MIN) {
+            throw new MalformedFrameException("a list of " + count + " elements exceeds the " + remaining() + " bytes left in the frame");
         }
         List<T> elements = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
@@ -80,7 +80,7 @@ final class JuteReader {
     }
 
     private void require(int bytes) {
-        if (left() < bytes) {
+        if (remaining() < bytes) {
             throw new MalformedFrameException("the frame ends within a field");
         }
     }

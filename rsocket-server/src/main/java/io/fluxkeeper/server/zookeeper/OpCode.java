@@ -43,7 +43,7 @@ final class OpCode {
     /**
      * Whether a client may send this operation before it has authenticated, even if this peer requires authentication.
      */
-    static boolean isOfAnybody(int operation) {
+    static boolean isAllowedBeforeAuthentication(int operation) {
         return operation == AUTH || operation == SASL || operation == PING || operation == CLOSE;
     }
 

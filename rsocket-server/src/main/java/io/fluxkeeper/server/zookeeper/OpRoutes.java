@@ -11,27 +11,27 @@ import org.jspecify.annotations.Nullable;
  */
 final class OpRoutes {
     /** For each opcode, the index of its route in {@link Routes#ALL}, or {@link RequestTimers#ZOOKEEPER_ONLY}. */
-    private static final int[] PLACES = IntStream.rangeClosed(0, OpCode.WHO_AM_I)
-            .map(operation -> placeOf(of(operation)))
+    private static final int[] INDEXES = IntStream.rangeClosed(0, OpCode.WHO_AM_I)
+            .map(operation -> indexOf(of(operation)))
             .toArray();
 
-    private static final int OPEN = placeOf(Routes.SESSION_OPEN);
-    private static final int CLOSE = placeOf(Routes.SESSION_CLOSE);
+    private static final int OPEN = indexOf(Routes.SESSION_OPEN);
+    private static final int CLOSE = indexOf(Routes.SESSION_CLOSE);
 
     private OpRoutes() {}
 
     /** The route index under which {@link RequestTimers} records the request. */
-    static int index(UnansweredRequest asked) {
-        int operation = asked.operation();
-        if (asked.request() instanceof FifoRequest.Connect) {
+    static int index(PendingZooKeeperRequest request) {
+        int operation = request.operation();
+        if (request.request() instanceof FifoRequest.Connect) {
             return OPEN;
         } else if (operation == OpCode.CLOSE) {
             return CLOSE;
         }
-        return operation >= 0 && operation < PLACES.length ? PLACES[operation] : RequestTimers.ZOOKEEPER_ONLY;
+        return operation >= 0 && operation < INDEXES.length ? INDEXES[operation] : RequestTimers.ZOOKEEPER_ONLY;
     }
 
-    private static int placeOf(Routes.@Nullable Route<?, ?> route) {
+    private static int indexOf(Routes.@Nullable Route<?, ?> route) {
         return route == null ? RequestTimers.ZOOKEEPER_ONLY : Routes.ALL.indexOf(route);
     }
 

@@ -37,7 +37,7 @@ final class OperationReader {
         this.identities = identities;
     }
 
-    /** @throws RefusedException if the operation is invalid in any state of the tree */
+    /** @throws RejectedOperationException if the operation is invalid in any state of the tree */
     Operation read(int kind, String path, JuteReader in) {
         switch (kind) {
             case OpCode.CREATE, OpCode.CREATE_2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL -> {
@@ -51,7 +51,7 @@ final class OperationReader {
                 byte[] data = in.readBytes();
                 int version = in.readInt();
                 if (path.equals(ConfigZnode.PATH)) {
-                    throw new RefusedException(ErrorCode.NO_AUTH);
+                    throw new RejectedOperationException(ErrorCode.NO_AUTH);
                 }
                 return new Operation.SetData(path(path), nullable(data), version(version));
             }
@@ -76,29 +76,29 @@ final class OperationReader {
         int version = version(in.readInt());
         List<Acl> resolved = resolve(wanted);
         if (path.equals(ConfigZnode.PATH)) {
-            throw new RefusedException(ErrorCode.NO_AUTH);
+            throw new RejectedOperationException(ErrorCode.NO_AUTH);
         }
         ZnodePath znode = path(path);
         try {
             return new FifoRequest.Write(List.of(new Operation.SetAcl(znode, nullIfOpen(resolved), version)), false);
         } catch (IllegalArgumentException tooLong) {
-            throw new RefusedException(ErrorCode.INVALID_ACL);
+            throw new RejectedOperationException(ErrorCode.INVALID_ACL);
         }
     }
 
     /** Validates the ACL, and replaces {@code auth} entries with the client's identities. */
     private List<Acl> resolve(List<@Nullable Acl> wanted) {
-        List<Acl> lines = new ArrayList<>();
-        for (Acl line : wanted) {
-            if (line == null) {
-                throw new RefusedException(ErrorCode.INVALID_ACL);
+        List<Acl> entries = new ArrayList<>();
+        for (Acl entry : wanted) {
+            if (entry == null) {
+                throw new RejectedOperationException(ErrorCode.INVALID_ACL);
             }
-            lines.add(line);
+            entries.add(entry);
         }
-        if (Acls.validate(lines, identities.known()) != null) {
-            throw new RefusedException(ErrorCode.INVALID_ACL);
+        if (Acls.validate(entries, identities.known()) != null) {
+            throw new RejectedOperationException(ErrorCode.INVALID_ACL);
         }
-        return Acls.resolved(lines, identities.known());
+        return Acls.resolved(entries, identities.known());
     }
 
     private static @Nullable List<Acl> nullIfOpen(List<Acl> acl) {
@@ -110,20 +110,20 @@ final class OperationReader {
         boolean withTtl = flags == FLAGS_OF_TTL || flags == FLAGS_OF_SEQUENTIAL_TTL;
         boolean validTtl = ttl != null && ttl >= 1 && ttl <= Operation.Create.TTL_MILLIS_MAX;
         if (flags < 0 || flags >= MODES.length || withTtl && !validTtl) {
-            throw new RefusedException(ErrorCode.BAD_ARGUMENTS);
+            throw new RejectedOperationException(ErrorCode.BAD_ARGUMENTS);
         }
         List<Acl> resolved = resolve(acl);
         CreateMode mode = MODES[flags];
         if (!mode.isSequential() && path.equals("/")) {
-            throw new RefusedException(ErrorCode.NODE_EXISTS);
+            throw new RejectedOperationException(ErrorCode.NODE_EXISTS);
         } else if (path.startsWith(ConfigZnode.PATH + "/")) {
-            throw new RefusedException(ErrorCode.NO_AUTH);
+            throw new RejectedOperationException(ErrorCode.NO_AUTH);
         }
         path(mode.isSequential() ? path + "1" : path);
         try {
             return new Operation.Create(path, nullable(data), mode, nullIfOpen(resolved), withTtl ? ttl : null);
         } catch (IllegalArgumentException tooLong) {
-            throw new RefusedException(ErrorCode.INVALID_ACL);
+            throw new RejectedOperationException(ErrorCode.INVALID_ACL);
         }
     }
 
@@ -140,7 +140,7 @@ final class OperationReader {
         String id = in.readString();
         try {
             return new Acl(permissions, new Identity(scheme, id));
-        } catch (IllegalArgumentException wrong) {
+        } catch (IllegalArgumentException invalid) {
             return null;
         }
     }
@@ -148,15 +148,15 @@ final class OperationReader {
     private static ZnodePath path(String value) {
         try {
             return new ZnodePath(value);
-        } catch (IllegalArgumentException wrong) {
-            throw new RefusedException(ErrorCode.BAD_ARGUMENTS);
+        } catch (IllegalArgumentException invalid) {
+            throw new RejectedOperationException(ErrorCode.BAD_ARGUMENTS);
         }
     }
 
     /** Rejects versions below -1, which no znode can have. */
     private static int version(int expected) {
         if (expected < Operation.ANY_VERSION) {
-            throw new RefusedException(ErrorCode.BAD_VERSION);
+            throw new RejectedOperationException(ErrorCode.BAD_VERSION);
         }
         return expected;
     }

@@ -46,7 +46,7 @@ final class ProvisionalSession {
 
     private ServerReply.@Nullable SessionOpened session;
     private boolean opening;
-    private boolean settled;
+    private boolean resolved;
 
     /** Notifies the replica that the connection has closed. Deferred until the session is known. */
     private @Nullable Runnable heldDisconnect;
@@ -88,7 +88,7 @@ final class ProvisionalSession {
 
     /** Retries until there is room, or until the connection's deadline for getting a session closes it. */
     private void admit(long sessionsMax, Runnable connect) {
-        if (settled) {
+        if (resolved) {
             return;
         }
         if (all.tryAdd(this, sessionsMax)) {
@@ -100,7 +100,7 @@ final class ProvisionalSession {
     }
 
     /** The replica has answered a request of the connection. */
-    void answered(UnansweredRequest asked, ServerReply reply) {
+    void answered(PendingZooKeeperRequest asked, ServerReply reply) {
         if (reply instanceof ServerReply.SessionOpened opened) {
             session = opened;
             activeNanos = System.nanoTime();
@@ -108,9 +108,9 @@ final class ProvisionalSession {
         opening = false;
         boolean closed = asked.request() instanceof FifoRequest.Close && !(reply instanceof ServerReply.Refused);
         if (session == null || closed || front.access().admits(connection.identityList())) {
-            settle();
+            resolve();
         }
-        evictable = !settled;
+        evictable = !resolved;
         disconnectNow();
     }
 
@@ -140,7 +140,7 @@ final class ProvisionalSession {
         if (disconnect != null) {
             disconnect.run();
             if (session == null || front.access().admits(connection.identityList())) {
-                settle();
+                resolve();
             } else {
                 close(session);
             }
@@ -150,7 +150,7 @@ final class ProvisionalSession {
     /** Attaches the session first, since its client may have moved it to another connection to keep it alive. */
     private void close(ServerReply.SessionOpened opened) {
         evictable = false;
-        if (settled) {
+        if (resolved) {
             return;
         }
         long number = front.port().nextNumber();
@@ -160,14 +160,14 @@ final class ProvisionalSession {
                 trail.done(Routes.SESSION_CLOSE.name(), "access.required", opened.session(), reply);
             }
             if (!(reply instanceof ServerReply.Refused)) {
-                settle();
+                resolve();
             }
         });
         ReplyHandle attached = onLoop(reply -> {
             if (reply instanceof ServerReply.SessionOpened) {
                 lane.send(new ReplicaInput.FifoRequested(number, closed, new FifoRequest.Close(), opener));
             } else if (reply instanceof ServerReply.Refused refused && refused.code() == ErrorCode.SESSION_EXPIRED) {
-                settle();
+                resolve();
             }
         });
         FifoRequest attach =
@@ -180,8 +180,8 @@ final class ProvisionalSession {
     }
 
     /** Releases the provisional slot, because the session is gone or its client has authenticated. */
-    private void settle() {
-        settled = true;
+    private void resolve() {
+        resolved = true;
         all.remove(this);
     }
 
@@ -209,7 +209,7 @@ final class ProvisionalSession {
     void evict() {
         evictable = false;
         loop.execute(() -> {
-            if (!settled) {
+            if (!resolved) {
                 connection.abort("it has not authenticated, and other clients are waiting for a session");
             }
         });

@@ -60,29 +60,29 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     private final Channel channel;
     private final ZooKeeperServices services;
     private final Identities identities;
-    private final @Nullable SaslTurns sasl;
-    private final Traffic traffic = new Traffic();
-    private final RequestReader reader;
-    private final ReplyWriter writer;
+    private final @Nullable SaslHandshake sasl;
+    private final TrafficStats traffic = new TrafficStats();
+    private final ZooKeeperRequestReader reader;
+    private final ReplyEncoder writer;
     private final Outbox outbox;
-    private final Outflow out;
+    private final ResponseWriter out;
     private final ReplicaLane lane;
-    private final RequestBudget.ConnectionShare unansweredBytes;
+    private final RequestBudget.ConnectionShare budget;
     private final Admission.Ticket ticket;
     private final FrameReader frames;
     private final @Nullable AuditTrail trail;
-    private final @Nullable LineAudit audit;
+    private final @Nullable ZooKeeperAudit audit;
     private final Future<?> deadline;
 
     private boolean connecting;
     private boolean connected;
     private boolean withReadOnly;
-    private boolean inputOver;
+    private boolean onEndOfInput;
     private boolean closing;
     private boolean awaitsRoom;
     private boolean retryScheduled;
     private long retryMillis = ROOM_RETRY_MILLIS;
-    private boolean provesUser;
+    private boolean authenticating;
 
     /** The {@link RequestCost#base} of the frame that is awaiting admission or has just been admitted. */
     private int baseCost;
@@ -91,10 +91,10 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     private long cost;
 
     /** The frame that has just been admitted, if admission had to decode it. */
-    private @Nullable UnansweredRequest decoded;
+    private @Nullable PendingZooKeeperRequest decoded;
 
     /** The request that was rejected for lack of authentication. Nothing is read after it. */
-    private @Nullable UnansweredRequest turnedAway;
+    private @Nullable PendingZooKeeperRequest unauthenticatedRequest;
 
     /** Null unless the connection has opened a session without meeting {@code access.required}. */
     private @Nullable ProvisionalSession provisional;
@@ -112,23 +112,23 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         this.identities = new Identities(
                 ((InetSocketAddress) channel.remoteAddress()).getAddress(),
                 services.front().operators());
-        SaslService judge = services.settings().sasl();
-        this.sasl = judge == null
+        SaslService saslService = services.settings().sasl();
+        this.sasl = saslService == null
                 ? null
-                : new SaslTurns(
-                        channel.eventLoop(), identities, judge.begin((InetSocketAddress) channel.remoteAddress()));
-        this.reader = new RequestReader(this, identities);
-        this.writer = new ReplyWriter(channel.alloc());
+                : new SaslHandshake(
+                        channel.eventLoop(), identities, saslService.begin((InetSocketAddress) channel.remoteAddress()));
+        this.reader = new ZooKeeperRequestReader(this, identities);
+        this.writer = new ReplyEncoder(channel.alloc());
         this.outbox = services.front().port().outboxOf(channel.eventLoop());
-        this.out = new Outflow(
+        this.out = new ResponseWriter(
                 number,
                 channel,
                 services,
                 outbox,
-                this::readOn,
+                this::resumeReading,
                 () -> abort("it is furthest behind in reading watch events, and their memory is used up"));
-        this.lane = new ReplicaLane(channel.eventLoop(), services.front().mailbox(), this::readOn);
-        this.unansweredBytes = services.front().unanswered().open(channel, this::abort);
+        this.lane = new ReplicaLane(channel.eventLoop(), services.front().mailbox(), this::resumeReading);
+        this.budget = services.front().unanswered().open(channel, this::abort);
         this.frames = new FrameReader(
                 services.settings().requestBytesMax(),
                 this,
@@ -137,7 +137,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                 .oversight()
                 .audit()
                 .trail("zookeeper", (InetSocketAddress) channel.remoteAddress(), identities::known);
-        this.audit = trail == null ? null : new LineAudit(this, trail);
+        this.audit = trail == null ? null : new ZooKeeperAudit(this, trail);
         this.deadline = channel.eventLoop()
                 .schedule(
                         () -> close("it did not request a session in time"),
@@ -175,7 +175,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         return identities;
     }
 
-    Traffic traffic() {
+    TrafficStats traffic() {
         return traffic;
     }
 
@@ -210,26 +210,26 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
             traffic.received();
             if (connecting) {
                 JuteReader in = new JuteReader(frame);
-                UnansweredRequest asked = decoded == null ? reader.read(in, baseCost) : decoded;
+                PendingZooKeeperRequest pending = decoded == null ? reader.read(in, baseCost) : decoded;
                 decoded = null;
-                byte[] userProof = reader.takeUserProof();
-                if (!OpCode.isOfAnybody(asked.operation())
+                byte[] userCredential = reader.takeUserCredential();
+                if (!OpCode.isAllowedBeforeAuthentication(pending.operation())
                         && !services.front().access().admits(identities.known())) {
-                    turnAway(asked);
-                } else if (userProof != null) {
-                    proveUser(asked, userProof);
-                } else if (asked.operation() == OpCode.SASL && sasl != null) {
-                    prove(sasl, asked, in.readBytes());
+                    rejectUnauthenticated(pending);
+                } else if (userCredential != null) {
+                    authenticateUser(pending, userCredential);
+                } else if (pending.operation() == OpCode.SASL && sasl != null) {
+                    authenticateSasl(sasl, pending, in.readBytes());
                 } else {
-                    ask(asked, asked.request());
+                    submit(pending, pending.request());
                 }
             } else {
                 connect(new JuteReader(frame));
             }
         } else {
-            word(String.valueOf(message));
+            handleFourLetterWord(String.valueOf(message));
         }
-        readOn();
+        resumeReading();
     }
 
     /** Only a four-letter word can be given a reason: ZooKeeper's connect response has no field for one. */
@@ -255,32 +255,32 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         long named = frame.readLong();
         long wanted = named < 0 ? Long.MAX_VALUE : named; // from a ZooKeeper server id above 127; treat as expired
         byte[] password = frame.readBytes();
-        withReadOnly = frame.left() > 0;
+        withReadOnly = frame.remaining() > 0;
         boolean opens = wanted == 0 || password == null;
         FifoRequest.Connect connect = new FifoRequest.Connect(
                 seen,
                 timeout,
                 opens ? null : new SessionId(wanted),
                 opens || password == null ? services.front().passwords().next() : password);
-        UnansweredRequest asked =
-                new UnansweredRequest(this, 0, 0, connect, "", List.of(), List.of(), -1, baseCost, System.nanoTime());
+        PendingZooKeeperRequest pending =
+                new PendingZooKeeperRequest(this, 0, 0, connect, "", List.of(), List.of(), -1, baseCost, System.nanoTime());
         if (opens && !services.front().access().admits(identities.known())) {
             setUnanswered(unanswered + 1);
             provisional = new ProvisionalSession(this, services, trail);
-            provisional.open(lane, () -> tell(asked, connect));
+            provisional.open(lane, () -> sendToReplica(pending, connect));
         } else {
-            ask(asked, connect);
+            submit(pending, connect);
         }
     }
 
     /** Evaluates a SASL token. Its response is still sent after those of earlier requests. */
-    private void prove(SaslTurns turns, UnansweredRequest asked, byte @Nullable [] token) {
+    private void authenticateSasl(SaslHandshake handshake, PendingZooKeeperRequest pending, byte @Nullable [] token) {
         beginAuthentication();
-        turns.take(
+        handshake.evaluate(
                 token,
-                goesOn -> {
+                accepted -> {
                     if (channel.isActive()) { // otherwise the replica has already been told of the close
-                        tell(asked, goesOn ? new FifoRequest.Pass() : asked.request());
+                        sendToReplica(pending, accepted ? new FifoRequest.Pass() : pending.request());
                     }
                 },
                 () -> close("too many clients are authenticating"));
@@ -294,22 +294,22 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     }
 
     /** Rejects an unauthenticated request in order, after earlier requests have been answered. */
-    private void turnAway(UnansweredRequest asked) {
-        turnedAway = asked;
-        ask(asked, new FifoRequest.Refuse(ErrorCode.NO_AUTH, ""));
+    private void rejectUnauthenticated(PendingZooKeeperRequest pending) {
+        unauthenticatedRequest = pending;
+        submit(pending, new FifoRequest.Refuse(ErrorCode.NO_AUTH, ""));
     }
 
     /** Pauses reading during authentication, so that later requests run as the authenticated user. */
-    private void proveUser(UnansweredRequest asked, byte[] proof) {
+    private void authenticateUser(PendingZooKeeperRequest pending, byte[] credential) {
         beginAuthentication();
-        provesUser = true;
-        services.front().users().authenticate(this, proof, why -> {
-            provesUser = false;
+        authenticating = true;
+        services.front().users().authenticate(this, credential, why -> {
+            authenticating = false;
             if (!channel.isActive()) {
                 return; // the replica has already been told of the close
             }
             if (why == null || why.code() == ErrorCode.NO_AUTH) {
-                tell(asked, why == null ? new FifoRequest.Pass() : asked.request());
+                sendToReplica(pending, why == null ? new FifoRequest.Pass() : pending.request());
             } else {
                 close(why.message()); // the client may succeed on another peer
             }
@@ -320,15 +320,15 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         return sasl == null ? null : sasl.takeAnswer();
     }
 
-    private void word(String word) {
+    private void handleFourLetterWord(String word) {
         identities.addCertificateSubject(PortTls.subject(channel));
         deadline.cancel(false);
         connecting = true;
         List<String> answered = services.settings().words();
         if (answered.contains(word)) {
             FifoRequest status = new FifoRequest.Status();
-            ask(
-                    new UnansweredRequest(this, 0, 0, status, word, List.of(), List.of(), -1, 0, System.nanoTime()),
+            submit(
+                    new PendingZooKeeperRequest(this, 0, 0, status, word, List.of(), List.of(), -1, 0, System.nanoTime()),
                     status);
         } else {
             refuseWord(word, "it is not one of " + answered);
@@ -340,9 +340,9 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
      * closes.
      */
     private void answerWord(String word, String answer) {
-        if (unansweredBytes.tryAcquire(answer.length(), false)) {
+        if (budget.tryAcquire(answer.length(), false)) {
             closing = true;
-            out.sayAndClose(answer);
+            out.writeAndClose(answer);
         } else {
             refuseWord(word, "the memory for requests is used up; try again later");
         }
@@ -350,19 +350,19 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
 
     private void refuseWord(Object word, String why) {
         closing = true;
-        out.sayAndClose(word + " is not executed because " + why + ".\n");
+        out.writeAndClose(word + " is not executed because " + why + ".\n");
     }
 
-    private void ask(UnansweredRequest asked, FifoRequest request) {
+    private void submit(PendingZooKeeperRequest pending, FifoRequest request) {
         setUnanswered(unanswered + 1);
-        tell(asked, request);
+        sendToReplica(pending, request);
     }
 
-    private void tell(UnansweredRequest asked, FifoRequest request) {
+    private void sendToReplica(PendingZooKeeperRequest pending, FifoRequest request) {
         if (audit != null) {
-            audit.asked(asked);
+            audit.submitted(pending);
         }
-        lane.send(new ReplicaInput.FifoRequested(number, asked, request, identities.known()));
+        lane.send(new ReplicaInput.FifoRequested(number, pending, request, identities.known()));
     }
 
     private void setUnanswered(int count) {
@@ -376,13 +376,13 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     private boolean mayRead() {
         return !closing
                 && !lane.isHeld()
-                && !provesUser
-                && turnedAway == null
+                && !authenticating
+                && unauthenticatedRequest == null
                 && (sasl == null || !sasl.isBusy())
                 && connected == connecting
                 && unanswered < REQUESTS_MAX
                 && !awaitsRoom
-                && !out.isCrowded();
+                && !out.isCongested();
     }
 
     @Override
@@ -415,7 +415,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
      * cost is dropped.
      */
     private boolean chargeRequest(ByteBuf in, int offset, int bytes) {
-        UnansweredRequest request = null;
+        PendingZooKeeperRequest request = null;
         if (cost == 0) {
             baseCost = RequestCost.base(bytes, ticket.identityBytes());
             boolean hasList =
@@ -423,7 +423,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
             request = hasList ? reader.read(new JuteReader(in.slice(offset, bytes)), baseCost) : null;
             cost = request == null ? baseCost : request.cost();
         }
-        if (!unansweredBytes.tryAcquireLowPriority(cost)) {
+        if (!budget.tryAcquireLowPriority(cost)) {
             awaitRoom();
             return false;
         }
@@ -442,7 +442,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                             () -> {
                                 retryScheduled = false;
                                 awaitsRoom = false;
-                                readOn();
+                                resumeReading();
                             },
                             retryMillis,
                             TimeUnit.MILLISECONDS);
@@ -450,29 +450,29 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         }
     }
 
-    void readOn() {
+    void resumeReading() {
         boolean may = mayRead();
         frames.autoRead(may);
         if (may) {
-            frames.readOn();
+            frames.resume();
         }
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
-        readOn();
+        resumeReading();
         context.fireChannelWritabilityChanged();
     }
 
     @Override
-    public void inputOver() {
-        inputOver = true;
+    public void onEndOfInput() {
+        onEndOfInput = true;
         closeIfDone();
     }
 
     /** A client that half-closes the connection gets all of its responses before we close our side. */
     private void closeIfDone() {
-        if (inputOver && unanswered == 0 && !closing) {
+        if (onEndOfInput && unanswered == 0 && !closing) {
             closing = true;
             out.close();
         }
@@ -480,45 +480,45 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
 
     // ---- output
 
-    void answered(UnansweredRequest asked, ServerReply reply, Zxid applied) {
+    void answered(PendingZooKeeperRequest pending, ServerReply reply, Zxid applied) {
         setUnanswered(unanswered - 1);
-        unansweredBytes.release(asked.cost(), false);
+        budget.release(pending.cost(), false);
         awaitsRoom = false; // this response has freed budget
         if (reply instanceof ServerReply.Overview overview) {
             int port = ((InetSocketAddress) channel.localAddress()).getPort();
-            answerWord(asked.path(), FourLetterWords.answer(asked.path(), overview, services, port));
+            answerWord(pending.path(), FourLetterWords.answer(pending.path(), overview, services, port));
             return;
         }
-        measure(asked, reply, traffic.answered(asked, applied));
+        measure(pending, reply, traffic.answered(pending, applied));
         if (audit != null) {
-            audit.answered(asked, reply);
+            audit.answered(pending, reply);
         }
         if (provisional != null) {
-            provisional.answered(asked, reply);
+            provisional.answered(pending, reply);
         }
-        if (asked.request() instanceof FifoRequest.Connect) {
+        if (pending.request() instanceof FifoRequest.Connect) {
             connected(reply);
-        } else if (asked.equals(turnedAway)) {
+        } else if (pending.equals(unauthenticatedRequest)) {
             services.warn("rejected a ZooKeeper client that has not authenticated as access.required demands");
-            out.answer(writer.turnedAway(asked, applied), reply);
+            out.answer(writer.authenticationRequired(pending, applied), reply);
             closing = true;
             out.close();
         } else {
-            out.answer(writer.answer(asked, reply, applied), reply);
-            if (asked.operation() == OpCode.SASL && reply instanceof ServerReply.Refused) {
+            out.answer(writer.answer(pending, reply, applied), reply);
+            if (pending.operation() == OpCode.SASL && reply instanceof ServerReply.Refused) {
                 refuseSasl(applied);
             }
-            if (isLast(asked, reply)) {
+            if (isLast(pending, reply)) {
                 closing = true;
                 out.close();
             }
         }
         closeIfDone();
-        readOn();
+        resumeReading();
     }
 
-    private void measure(UnansweredRequest asked, ServerReply reply, long took) {
-        int route = OpRoutes.index(asked);
+    private void measure(PendingZooKeeperRequest pending, ServerReply reply, long took) {
+        int route = OpRoutes.index(pending);
         services.timers().record(route, RequestTimers.refusal(reply), took);
         SlowRequests slow = services.front().oversight().slow();
         if (slow.isSlow(took)) {
@@ -526,21 +526,21 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                     new SlowRequests.Requester(protocol(), (InetSocketAddress) channel.remoteAddress(), identities.known()),
                     new SlowRequests.Request(
                             RequestTimers.name(route),
-                            asked.subject(),
-                            asked.request() instanceof FifoRequest.Logged,
+                            pending.subject(),
+                            pending.request() instanceof FifoRequest.Logged,
                             null),
-                    asked.startNanos(),
+                    pending.startNanos(),
                     took);
         }
     }
 
     /** Whether ZooKeeper closes the connection after this response. */
-    private static boolean isLast(UnansweredRequest asked, ServerReply reply) {
+    private static boolean isLast(PendingZooKeeperRequest pending, ServerReply reply) {
         boolean refused = reply instanceof ServerReply.Refused;
-        return asked.request() instanceof FifoRequest.Close
+        return pending.request() instanceof FifoRequest.Close
                 || refused && ((ServerReply.Refused) reply).code() == ErrorCode.SESSION_EXPIRED
-                || refused && (asked.operation() == OpCode.AUTH || asked.operation() == OpCode.SASL)
-                || !OpCode.isKnown(asked.operation());
+                || refused && (pending.operation() == OpCode.AUTH || pending.operation() == OpCode.SASL)
+                || !OpCode.isKnown(pending.operation());
     }
 
     private void refuseSasl(Zxid applied) {
@@ -604,7 +604,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         }
         services.closed(this);
         ticket.leave();
-        Runnable release = unansweredBytes.close();
+        Runnable release = budget.close();
         if (provisional == null) {
             lane.close(number, release);
         } else {

@@ -74,12 +74,12 @@ public final class ZooKeeperListener {
      *
      * @param address null to advertise nothing and remove any earlier entry
      */
-    public void enter(@Nullable HostPort address, DisposableServer server) {
+    public void advertise(@Nullable HostPort address, DisposableServer server) {
         EventLoop loop = loops.onServer(true).next();
         ConfigZnode config =
                 new ConfigZnode(services.front(), loop, services.settings().peer(), address);
         server.onDispose(config);
-        loop.execute(config::enter);
+        loop.execute(config::register);
     }
 
     private void serve(Connection connection) {
@@ -96,7 +96,7 @@ public final class ZooKeeperListener {
         services.opened(client);
         services.front().unread().monitor(channel, () -> UnreadResponses.pendingIn(channel));
         connection.addHandlerLast("zookeeper.frames", client.frames()).addHandlerLast("zookeeper.connection", client);
-        client.readOn();
+        client.resumeReading();
         Mono.<Void>never().subscribe(connection.disposeSubscriber());
     }
 }

@@ -27,7 +27,7 @@ record ZooKeeperServices(
         FrontServices front,
         ZooKeeperSettings settings,
         RequestTimers timers,
-        Traffic ended,
+        TrafficStats ended,
         Set<ZooKeeperConnection> connections,
         UnsentEvents unsentEvents,
         String builtOn,
@@ -47,7 +47,7 @@ record ZooKeeperServices(
                 front,
                 settings,
                 timers,
-                new Traffic(),
+                new TrafficStats(),
                 ConcurrentHashMap.newKeySet(),
                 new UnsentEvents(MemoryBudgets.ofThisJvm().events()),
                 BuildDate.read(),
@@ -71,8 +71,8 @@ record ZooKeeperServices(
     }
 
     /** The total traffic of all open and closed connections. */
-    Traffic traffic() {
-        Traffic all = new Traffic();
+    TrafficStats traffic() {
+        TrafficStats all = new TrafficStats();
         all.add(ended);
         connections.forEach(connection -> all.add(connection.traffic()));
         return all;

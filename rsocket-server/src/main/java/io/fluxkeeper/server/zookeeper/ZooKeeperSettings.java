@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings of the ZooKeeper port.
  *
- * @param alone whether this peer is the only one in its ensemble
+ * @param standalone whether this peer is the only one in its ensemble
  * @param words the enabled four-letter words
  * @param sasl authenticates clients by SASL; null to reject SASL attempts
  */
 public record ZooKeeperSettings(
         PeerId peer,
-        boolean alone,
+        boolean standalone,
         Path dataDirectory,
         int requestBytesMax,
         List<String> words,

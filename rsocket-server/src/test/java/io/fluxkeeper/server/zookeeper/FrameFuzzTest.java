@@ -39,7 +39,7 @@ class FrameFuzzTest {
     @Timeout(3_600)
     void endsInARequestOrInOneRefusal() {
         for (long seed = FIRST; seed < FIRST + FRAMES; seed++) {
-            byte[] bytes = new FrameMaker(new Random(seed)).frame(KINDS);
+            byte[] bytes = new FrameGenerator(new Random(seed)).frame(KINDS);
             long max = ALLOCATED_MAX + (long) ALLOCATED_TIMES_MAX * bytes.length;
             long allocated = allocatedToRead(bytes, seed);
             if (allocated > max) { // possibly due to one-time class loading
@@ -93,8 +93,8 @@ class FrameFuzzTest {
     @SuppressWarnings("NullAway")
     private void read(ByteBuf frame) {
         try {
-            RequestReader reader =
-                    new RequestReader(null, new Identities(InetAddress.getLoopbackAddress(), Operators.NONE));
+            ZooKeeperRequestReader reader =
+                    new ZooKeeperRequestReader(null, new Identities(InetAddress.getLoopbackAddress(), Operators.NONE));
             assertThat(reader.read(new JuteReader(frame), 0).request()).isNotNull();
             requests++;
         } finally {

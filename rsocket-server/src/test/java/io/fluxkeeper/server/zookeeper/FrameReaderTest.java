@@ -31,7 +31,7 @@ class FrameReaderTest {
                 }
 
                 @Override
-                public void inputOver() {
+                public void onEndOfInput() {
                     told.add("over");
                 }
             },
@@ -50,7 +50,7 @@ class FrameReaderTest {
             }
 
             @Override
-            public void inputOver() {
+            public void onEndOfInput() {
                 // nothing is left to do
             }
         };
@@ -87,11 +87,11 @@ class FrameReaderTest {
         channel.pipeline().fireUserEventTriggered(ChannelInputShutdownEvent.INSTANCE);
         assertThat(told).isEmpty();
         room = 1;
-        reader.readOn();
+        reader.resume();
         assertThat(read()).containsExactly(2);
         assertThat(told).isEmpty();
         room = 9;
-        reader.readOn();
+        reader.resume();
         assertThat(read()).containsExactly(3, 4);
         assertThat(told).containsExactly("over");
     }

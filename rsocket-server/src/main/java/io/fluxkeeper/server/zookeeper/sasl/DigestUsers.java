@@ -27,8 +27,8 @@ final class DigestUsers implements SaslMechanism {
     }
 
     @Override
-    public SaslServer begin(CallbackHandler questions) throws SaslException {
-        SaslServer server = Sasl.createSaslServer("DIGEST-MD5", SERVICE, HOST, Map.of(), questions);
+    public SaslServer begin(CallbackHandler callbacks) throws SaslException {
+        SaslServer server = Sasl.createSaslServer("DIGEST-MD5", SERVICE, HOST, Map.of(), callbacks);
         if (server == null) {
             throw new SaslException("this JVM does not support DIGEST-MD5");
         }
@@ -41,13 +41,13 @@ final class DigestUsers implements SaslMechanism {
     }
 
     @Override
-    public @Nullable String listedNameOf(String proved) {
-        return passwords.containsKey(proved) ? proved : null;
+    public @Nullable String aclNameOf(String authenticated) {
+        return passwords.containsKey(authenticated) ? authenticated : null;
     }
 
     /** Returns a fixed text, because the JDK's message may repeat what the client sent. */
     @Override
-    public String whyRefused(SaslException refused) {
+    public String describeFailure(SaslException refused) {
         return "unknown user or wrong password";
     }
 }

@@ -48,7 +48,7 @@ final class JaasSection {
             });
         }
         if (passwords.isEmpty()) {
-            throw wrong("the section " + NAME + " of " + settings.jaas() + " has neither users, as in " + USER_PREFIX
+            throw configError("the section " + NAME + " of " + settings.jaas() + " has neither users, as in " + USER_PREFIX
                     + "anna=\"PASSWORD\", nor the module " + KERBEROS);
         }
         return new DigestUsers(passwords);
@@ -56,17 +56,17 @@ final class JaasSection {
 
     private static AppConfigurationEntry[] entries(Path file) {
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
-            throw wrong(file + " is not a readable file");
+            throw configError(file + " is not a readable file");
         }
         AppConfigurationEntry[] entries;
         try {
             entries = Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri()))
                     .getAppConfigurationEntry(NAME);
         } catch (NoSuchAlgorithmException | RuntimeException malformed) {
-            throw wrong(file + " is not a valid JAAS file" + line(malformed));
+            throw configError(file + " is not a valid JAAS file" + line(malformed));
         }
         if (entries == null) {
-            throw wrong(file + " has no section " + NAME + ", the section that ZooKeeper servers use");
+            throw configError(file + " has no section " + NAME + ", the section that ZooKeeper servers use");
         }
         return entries;
     }
@@ -88,7 +88,7 @@ final class JaasSection {
                 ? KeyTab.getInstance(principal)
                 : KeyTab.getInstance(principal, new File(withoutPrefix(file.toString())));
         if (keys.getKeys(principal).length == 0) {
-            throw wrong((file == null ? "the default keytab" : "the keytab " + file) + " has no key for " + principal
+            throw configError((file == null ? "the default keytab" : "the keytab " + file) + " has no key for " + principal
                     + ", or this peer cannot read it");
         }
         KerberosNames names = new KerberosNames(
@@ -102,13 +102,13 @@ final class JaasSection {
 
     private static KerberosPrincipal principal(@Nullable Object name) {
         if (name == null || !name.toString().matches("[^/@]+/[^/@]+(@[^/@]+)?")) {
-            throw wrong("the section " + NAME + " has principal=\"" + (name == null ? "" : name)
+            throw configError("the section " + NAME + " has principal=\"" + (name == null ? "" : name)
                     + "\"; use the name of this peer, as in zookeeper/host1.example.com@EXAMPLE.COM");
         }
         try {
             return new KerberosPrincipal(name.toString());
         } catch (IllegalArgumentException noRealm) {
-            throw wrong("the principal " + name + " has no realm, and krb5.conf has no default_realm");
+            throw configError("the principal " + name + " has no realm, and krb5.conf has no default_realm");
         }
     }
 
@@ -121,7 +121,7 @@ final class JaasSection {
         }
     }
 
-    private static ConfigException wrong(String what) {
+    private static ConfigException configError(String what) {
         return new ConfigException(ConfigKey.JAAS.name() + ": " + what);
     }
 }

@@ -16,7 +16,7 @@ record KerberosNames(String realm, boolean withoutHost, boolean withoutRealm) {
     private static final Pattern NAME = Pattern.compile("([^/@\\\\]+)(/[^/@\\\\]+)?(@[^/@\\\\]+)");
 
     /** @return null unless the principal has one or two components and a realm */
-    @Nullable String listed(String principal) {
+    @Nullable String aclName(String principal) {
         Matcher name = NAME.matcher(principal);
         if (!name.matches()) {
             return null;

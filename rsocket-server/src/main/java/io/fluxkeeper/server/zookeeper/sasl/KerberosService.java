@@ -31,10 +31,10 @@ final class KerberosService implements SaslMechanism {
     }
 
     @Override
-    public SaslServer begin(CallbackHandler questions) throws SaslException {
+    public SaslServer begin(CallbackHandler callbacks) throws SaslException {
         // Pass no host: the JDK would resolve it, and the keys belong to a single principal anyway.
         PrivilegedExceptionAction<@Nullable SaslServer> create =
-                () -> Sasl.createSaslServer("GSSAPI", service, null, Map.of(), questions);
+                () -> Sasl.createSaslServer("GSSAPI", service, null, Map.of(), callbacks);
         SaslServer server;
         try {
             server = Subject.doAs(self, create);
@@ -53,13 +53,13 @@ final class KerberosService implements SaslMechanism {
     }
 
     @Override
-    public @Nullable String listedNameOf(String proved) {
-        return names.listed(proved);
+    public @Nullable String aclNameOf(String authenticated) {
+        return names.aclName(authenticated);
     }
 
     /** Kerberos errors are safe to log: they mention clocks, keys and encryption types, but not ticket contents. */
     @Override
-    public String whyRefused(SaslException refused) {
+    public String describeFailure(SaslException refused) {
         for (Throwable cause = refused; cause != null; cause = cause.getCause()) {
             if (cause instanceof GSSException) {
                 return String.valueOf(cause.getMessage());

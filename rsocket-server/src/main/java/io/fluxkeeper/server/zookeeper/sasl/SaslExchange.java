@@ -35,7 +35,7 @@ public final class SaslExchange {
     // Used by the service's thread, for one token at a time.
     private @Nullable SaslServer server;
     private int tokens;
-    private boolean over;
+    private boolean finished;
     private String claimed = "";
 
     SaslExchange(SaslService service, SaslMechanism mechanism, InetSocketAddress client) {
@@ -50,38 +50,38 @@ public final class SaslExchange {
      * @param answered called on that thread
      * @param rejected called instead, on any thread, if too many tokens are queued
      */
-    public void take(byte[] token, Consumer<SaslStep> answered, Runnable rejected) {
+    public void evaluate(byte[] token, Consumer<SaslStep> answered, Runnable rejected) {
         service.execute(client.getAddress(), token.length, () -> answered.accept(step(token)), rejected);
     }
 
     SaslStep step(byte[] token) {
         tokens++;
-        if (over || tokens > TOKENS_MAX || token.length > TOKEN_BYTES_MAX) {
-            return refused(
-                    over
+        if (finished || tokens > TOKENS_MAX || token.length > TOKEN_BYTES_MAX) {
+            return reject(
+                    finished
                             ? "the exchange had already finished"
                             : "it sent more than " + TOKENS_MAX + " tokens, or one of more than " + TOKEN_BYTES_MAX
                                     + " bytes");
         }
         try {
-            SaslServer judge = server == null ? mechanism.begin(this::answer) : server;
-            server = judge;
-            byte[] answer = judge.evaluateResponse(token);
-            return judge.isComplete() ? proved(judge.getAuthorizationID(), answer) : new SaslStep(false, answer, null);
+            SaslServer saslServer = server == null ? mechanism.begin(this::handleCallbacks) : server;
+            server = saslServer;
+            byte[] answer = saslServer.evaluateResponse(token);
+            return saslServer.isComplete() ? succeed(saslServer.getAuthorizationID(), answer) : new SaslStep(false, answer, null);
         } catch (SaslException wrong) {
-            return refused(mechanism.whyRefused(wrong));
+            return reject(mechanism.describeFailure(wrong));
         } catch (RuntimeException malformed) { // the JDK's mechanisms do not validate their input
-            return refused("it sent a malformed token");
+            return reject("it sent a malformed token");
         }
     }
 
-    private SaslStep proved(String name, byte @Nullable [] answer) {
+    private SaslStep succeed(String name, byte @Nullable [] answer) {
         end();
         LOG.info("the client at {} authenticated as sasl:{}", client, LogSanitizer.sanitize(name, LOGGED_CHARS_MAX));
         return new SaslStep(false, answer, new Identity("sasl", name));
     }
 
-    private SaslStep refused(String why) {
+    private SaslStep reject(String why) {
         end();
         String name = claimed.isEmpty() ? "" : " as sasl:" + LogSanitizer.sanitize(claimed, LOGGED_CHARS_MAX);
         LOG.warn("the client at {} failed SASL authentication{}: {}", client, name, LogSanitizer.sanitize(why, LOGGED_CHARS_MAX));
@@ -89,7 +89,7 @@ public final class SaslExchange {
     }
 
     private void end() {
-        over = true;
+        finished = true;
         SaslServer ended = server;
         server = null;
         if (ended != null) {
@@ -102,19 +102,19 @@ public final class SaslExchange {
     }
 
     /** Answers the JDK's callbacks about the client. */
-    private void answer(Callback[] questions) throws UnsupportedCallbackException {
-        for (Callback question : questions) {
-            if (question instanceof NameCallback name) {
+    private void handleCallbacks(Callback[] callbacks) throws UnsupportedCallbackException {
+        for (Callback callback : callbacks) {
+            if (callback instanceof NameCallback name) {
                 claimed = name.getDefaultName();
                 name.setName(claimed);
-            } else if (question instanceof PasswordCallback password) {
+            } else if (callback instanceof PasswordCallback password) {
                 password.setPassword(mechanism.passwordOf(claimed));
-            } else if (question instanceof RealmCallback realm) {
+            } else if (callback instanceof RealmCallback realm) {
                 realm.setText(realm.getDefaultText());
-            } else if (question instanceof AuthorizeCallback allowed) {
+            } else if (callback instanceof AuthorizeCallback allowed) {
                 authorize(allowed);
             } else {
-                throw new UnsupportedCallbackException(question);
+                throw new UnsupportedCallbackException(callback);
             }
         }
     }
@@ -122,8 +122,8 @@ public final class SaslExchange {
     /** Authorizes the authenticated name only. A different authorization id from the client is ignored. */
     private void authorize(AuthorizeCallback allowed) {
         claimed = allowed.getAuthenticationID();
-        String listed = mechanism.listedNameOf(claimed);
-        allowed.setAuthorized(listed != null);
-        allowed.setAuthorizedID(listed);
+        String aclName = mechanism.aclNameOf(claimed);
+        allowed.setAuthorized(aclName != null);
+        allowed.setAuthorizedID(aclName);
     }
 }

@@ -10,16 +10,16 @@ interface SaslMechanism {
     /**
      * Creates the JDK's server for an exchange with one client.
      *
-     * @param questions answers the JDK's callbacks about that client
+     * @param callbacks answers the JDK's callbacks about that client
      */
-    SaslServer begin(CallbackHandler questions) throws SaslException;
+    SaslServer begin(CallbackHandler callbacks) throws SaslException;
 
     /** The user's password, or null if the user is unknown or the mechanism does not use passwords. */
     char @Nullable [] passwordOf(String user);
 
     /** Maps an authenticated name to the name used in ACLs. Returns null if the name is not allowed. */
-    @Nullable String listedNameOf(String proved);
+    @Nullable String aclNameOf(String authenticated);
 
     /** Describes a failure for the log, without revealing any part of the credential. */
-    String whyRefused(SaslException refused);
+    String describeFailure(SaslException refused);
 }

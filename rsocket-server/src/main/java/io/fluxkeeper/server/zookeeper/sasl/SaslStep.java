@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param refused whether authentication has failed
  * @param answer the token to send back; null for none, which ends a Kerberos exchange
- * @param proved the authenticated identity; null until the exchange has succeeded
+ * @param identity the authenticated identity; null until the exchange has succeeded
  */
 public record SaslStep(
-        boolean refused, byte @Nullable [] answer, @Nullable Identity proved) {
+        boolean refused, byte @Nullable [] answer, @Nullable Identity identity) {
     static final SaslStep REFUSED = new SaslStep(true, null, null);
 }

@@ -16,16 +16,16 @@ class KerberosNamesTest {
     })
     void areShortenedAsInZooKeeper(
             String name, String whole, String withoutHost, String withoutRealm, String shortest) {
-        assertThat(new KerberosNames("HERE", false, false).listed(name)).isEqualTo(whole);
-        assertThat(new KerberosNames("HERE", true, false).listed(name)).isEqualTo(withoutHost);
-        assertThat(new KerberosNames("HERE", false, true).listed(name)).isEqualTo(withoutRealm);
-        assertThat(new KerberosNames("HERE", true, true).listed(name)).isEqualTo(shortest);
+        assertThat(new KerberosNames("HERE", false, false).aclName(name)).isEqualTo(whole);
+        assertThat(new KerberosNames("HERE", true, false).aclName(name)).isEqualTo(withoutHost);
+        assertThat(new KerberosNames("HERE", false, true).aclName(name)).isEqualTo(withoutRealm);
+        assertThat(new KerberosNames("HERE", true, true).aclName(name)).isEqualTo(shortest);
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"", "anna", "anna@", "@HERE", "/h1@HERE", "anna/@HERE", "a/b/c@HERE", "a@b@HERE", "a\\/b@HERE"})
     void areRefusedIfTheyCannotBeRead(String name) {
-        assertThat(new KerberosNames("HERE", true, true).listed(name)).isNull();
+        assertThat(new KerberosNames("HERE", true, true).aclName(name)).isNull();
     }
 }

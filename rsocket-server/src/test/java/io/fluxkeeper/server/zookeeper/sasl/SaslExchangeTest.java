@@ -28,7 +28,7 @@ class SaslExchangeTest {
     }
 
     private SaslExchange patient() {
-        return new SaslExchange(service, new PatientMechanism(), CLIENT);
+        return new SaslExchange(service, new EndlessMechanism(), CLIENT);
     }
 
     @Test
@@ -49,7 +49,7 @@ class SaslExchangeTest {
 
     @Test
     void whatBreaksTheMechanismIsRefused() {
-        assertThat(patient().step(PatientMechanism.UNREADABLE)).isEqualTo(SaslStep.REFUSED);
+        assertThat(patient().step(EndlessMechanism.UNREADABLE)).isEqualTo(SaslStep.REFUSED);
     }
 
     @Test
@@ -77,6 +77,6 @@ class SaslExchangeTest {
         DigestUsers users = new DigestUsers(Map.of("anna", "secret"));
 
         assertThat(users.passwordOf("nobody")).isNotEmpty();
-        assertThat(users.listedNameOf("nobody")).isNull();
+        assertThat(users.aclNameOf("nobody")).isNull();
     }
 }

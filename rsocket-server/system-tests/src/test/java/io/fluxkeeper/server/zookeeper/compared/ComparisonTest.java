@@ -67,7 +67,7 @@ class ComparisonTest {
                 .dataDirectory(directory.resolve("ours"))
                 .set(ConfigKey.ZOOKEEPER_PORT, "0")
                 .start()
-                .timeout(Stage.SOON)
+                .timeout(ScenarioContext.SOON)
                 .toFuture();
         real = new RealZooKeeper(directory, 0, "zookeeper.extendedTypesEnabled=true");
         ours = starting.join();
@@ -83,15 +83,15 @@ class ComparisonTest {
         FluxkeeperClient client = FluxkeeperClient.builder()
                 .addresses(ours.clientAddress().toString())
                 .connect()
-                .block(Stage.SOON);
-        client.changeSettings(settings).block(Stage.SOON);
-        client.close().block(Stage.SOON);
+                .block(ScenarioContext.SOON);
+        client.changeSettings(settings).block(ScenarioContext.SOON);
+        client.close().block(ScenarioContext.SOON);
     }
 
     @AfterAll
     static void stop() {
         real.close();
-        ours.stop().block(Stage.SOON);
+        ours.stop().block(ScenarioContext.SOON);
     }
 
     static Stream<Scenario> scenarios() {
@@ -120,7 +120,7 @@ class ComparisonTest {
     }
 
     private static Map<String, String> play(Scenario scenario, int port) {
-        try (Stage stage = new Stage(port)) {
+        try (ScenarioContext stage = new ScenarioContext(port)) {
             scenario.play().on(stage);
             return stage.history().lines();
         } catch (Exception failed) {

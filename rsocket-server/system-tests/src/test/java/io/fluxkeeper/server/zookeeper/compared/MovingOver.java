@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.zookeeper.compared;
 
-import static io.fluxkeeper.server.zookeeper.compared.GrownTree.OPEN;
+import static io.fluxkeeper.server.zookeeper.compared.TreePopulator.OPEN;
 import static io.fluxkeeper.server.zookeeper.compared.ImportTest.connect;
 import static io.fluxkeeper.server.zookeeper.compared.ImportTest.importing;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -61,7 +61,7 @@ class MovingOver {
 
     private final List<Integer> ports = TestPorts.take(2);
     private final String address = "127.0.0.1:" + ports.get(0);
-    private final GrownTree tree = new GrownTree(SEED);
+    private final TreePopulator tree = new TreePopulator(SEED);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
@@ -240,8 +240,8 @@ class MovingOver {
 
     private void checkThatTheRulesGoOn() throws Exception {
         try (ZooKeeper client = connect(address)) {
-            for (int i = 0; i < GrownTree.BRANCHES; i++) {
-                assertThat(client.create(GrownTree.branch(i) + "/", null, OPEN, CreateMode.PERSISTENT_SEQUENTIAL))
+            for (int i = 0; i < TreePopulator.BRANCHES; i++) {
+                assertThat(client.create(TreePopulator.branch(i) + "/", null, OPEN, CreateMode.PERSISTENT_SEQUENTIAL))
                         .endsWith("/%010d".formatted(tree.creates(i)));
             }
             client.create("/limited/third", null, OPEN, CreateMode.PERSISTENT);

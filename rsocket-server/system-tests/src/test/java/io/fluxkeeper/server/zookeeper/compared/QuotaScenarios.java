@@ -22,7 +22,7 @@ final class QuotaScenarios {
             new Scenario("quotas in any other order", stage -> random(stage, 8)));
 
     /** Sets the limits as {@code setquota} does. */
-    private static void limit(Actor a, String path, int count, int hardCount, int bytes, int hardBytes)
+    private static void limit(ScenarioClient a, String path, int count, int hardCount, int bytes, int hardBytes)
             throws Exception {
         StatsTrack limits = new StatsTrack();
         limits.setCount(count);
@@ -35,15 +35,15 @@ final class QuotaScenarios {
         look(a, path);
     }
 
-    private static void look(Actor a, String path) throws Exception {
+    private static void look(ScenarioClient a, String path) throws Exception {
         a.get(TOP + path + "/zookeeper_limits", null);
         a.get(TOP + path + "/zookeeper_stats", null);
         a.exists(TOP + path + "/zookeeper_stats", null);
         a.children(TOP + path, null);
     }
 
-    private static void znodes(Stage stage) throws Exception {
-        Actor a = stage.client("a");
+    private static void znodes(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
         a.create("/counted", "12345", CreateMode.PERSISTENT);
         a.create("/counted/there", "67", CreateMode.PERSISTENT);
         limit(a, "/counted", -1, 4, -1, -1);
@@ -68,8 +68,8 @@ final class QuotaScenarios {
         a.create("/counted/tooMuch");
     }
 
-    private static void bytesOfData(Stage stage) throws Exception {
-        Actor a = stage.client("a");
+    private static void bytesOfData(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
         a.create("/weighed", "12345", CreateMode.PERSISTENT);
         a.create("/weighed/a", "1234567890", CreateMode.PERSISTENT);
         limit(a, "/weighed", -1, -1, -1, 12);
@@ -86,8 +86,8 @@ final class QuotaScenarios {
         look(a, "/weighed");
     }
 
-    private static void soft(Stage stage) throws Exception {
-        Actor a = stage.client("a");
+    private static void soft(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
         a.create("/soft");
         limit(a, "/soft", 1, -1, 3, -1);
         a.create("/soft/a", "12345", CreateMode.PERSISTENT);
@@ -95,9 +95,9 @@ final class QuotaScenarios {
         look(a, "/soft");
     }
 
-    private static void random(Stage stage, long seed) throws Exception {
+    private static void random(ScenarioContext stage, long seed) throws Exception {
         Random random = new Random(seed);
-        Actor a = stage.client("a");
+        ScenarioClient a = stage.client("a");
         String top = "/limited-" + seed;
         a.create(top);
         limit(a, top, 3, 7, 20, 40);

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.zookeeper.compared;
 
-import static io.fluxkeeper.server.zookeeper.compared.Actor.bytes;
+import static io.fluxkeeper.server.zookeeper.compared.ScenarioClient.bytes;
 
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
@@ -47,23 +47,23 @@ final class RandomScenario {
         return new Scenario("ACLs, -Dcompare.seed=" + seed, stage -> new RandomScenario(seed, true).play(stage, steps));
     }
 
-    private void play(Stage stage, int steps) throws Exception {
-        List<Actor> actors = List.of(stage.client("a"), stage.client("b"));
+    private void play(ScenarioContext stage, int steps) throws Exception {
+        List<ScenarioClient> actors = List.of(stage.client("a"), stage.client("b"));
         actors.get(0).create(top);
         for (int i = 0; i < steps; i++) {
-            Actor actor = actors.get(random.nextInt(2));
+            ScenarioClient actor = actors.get(random.nextInt(2));
             if (withAcls && random.nextInt(3) == 0) {
                 guard(actor);
             } else {
                 step(actor, i);
             }
         }
-        for (Actor actor : actors) {
+        for (ScenarioClient actor : actors) {
             actor.events();
         }
     }
 
-    private void step(Actor actor, int i) throws Exception {
+    private void step(ScenarioClient actor, int i) throws Exception {
         String path = path();
         switch (random.nextInt(14)) {
             case 0, 1, 2 -> actor.create(path, "data " + i, MODES.get(random.nextInt(MODES.size())));
@@ -89,7 +89,7 @@ final class RandomScenario {
     }
 
     /** The top znode keeps an open ACL. Otherwise all operations would soon be denied. */
-    private void guard(Actor actor) throws Exception {
+    private void guard(ScenarioClient actor) throws Exception {
         String path = top + NAMES.get(1 + random.nextInt(NAMES.size() - 1));
         List<ACL> acl = acl();
         int version = version();

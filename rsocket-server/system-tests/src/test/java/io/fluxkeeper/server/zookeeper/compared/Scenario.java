@@ -4,7 +4,7 @@ package io.fluxkeeper.server.zookeeper.compared;
 record Scenario(String name, Play play) {
     /** The steps of the scenario. */
     interface Play {
-        void on(Stage stage) throws Exception;
+        void on(ScenarioContext stage) throws Exception;
     }
 
     @Override

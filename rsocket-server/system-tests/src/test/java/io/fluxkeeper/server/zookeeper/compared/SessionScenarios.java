@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.zookeeper.compared;
 
-import static io.fluxkeeper.server.zookeeper.compared.Actor.bytes;
+import static io.fluxkeeper.server.zookeeper.compared.ScenarioClient.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -36,15 +36,15 @@ final class SessionScenarios {
     /** These scenarios wait for the minimum session timeout. */
     static final List<Scenario> SLOW = List.of(new Scenario("a session that expires", SessionScenarios::expiry));
 
-    private static void timeouts(Stage stage) throws Exception {
+    private static void timeouts(ScenarioContext stage) throws Exception {
         for (int timeout : List.of(1_000, 4_000, 17_000, 90_000)) {
-            Actor actor = stage.client("with " + timeout, timeout);
+            ScenarioClient actor = stage.client("with " + timeout, timeout);
             actor.ask("its timeout", ZooKeeper::getSessionTimeout);
         }
     }
 
-    private static void pipeline(Stage stage) throws Exception {
-        Actor a = stage.client("a");
+    private static void pipeline(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
         a.create("/pipeline", "0", CreateMode.PERSISTENT);
         a.get("/pipeline", a.watcher("data"));
         int rounds = 40;
@@ -57,7 +57,7 @@ final class SessionScenarios {
                             bytes("" + i),
                             i - 1,
                             (code, path, context, stat) -> {
-                                a.history().add("set " + step, Actor.fields("code", code, "", stat));
+                                a.history().add("set " + step, ScenarioClient.fields("code", code, "", stat));
                                 answered.countDown();
                             },
                             null);
@@ -66,7 +66,7 @@ final class SessionScenarios {
                             "/pipeline",
                             i % 7 == 0,
                             (code, path, context, data, stat) -> {
-                                a.history().add("get " + step, Actor.fields("code", code, "data", data, "", stat));
+                                a.history().add("get " + step, ScenarioClient.fields("code", code, "data", data, "", stat));
                                 answered.countDown();
                             },
                             null);
@@ -86,7 +86,7 @@ final class SessionScenarios {
                             Ids.OPEN_ACL_UNSAFE,
                             CreateMode.EPHEMERAL_SEQUENTIAL,
                             (code, path, context, name) -> {
-                                a.history().add("create " + step, Actor.fields("code", code, "name", name));
+                                a.history().add("create " + step, ScenarioClient.fields("code", code, "name", name));
                                 answered.countDown();
                             },
                             null);
@@ -99,13 +99,13 @@ final class SessionScenarios {
                             },
                             null);
         }
-        assertThat(answered.await(Stage.SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(answered.await(ScenarioContext.SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
         a.events();
     }
 
-    private static void reconnect(Stage stage) throws Exception {
-        Actor a = stage.client("a");
-        Actor b = stage.client("b");
+    private static void reconnect(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
+        ScenarioClient b = stage.client("b");
         a.create("/kept", "", CreateMode.EPHEMERAL);
         long session = a.id();
         a.cut();
@@ -118,26 +118,26 @@ final class SessionScenarios {
         a.create("/kept", "", CreateMode.EPHEMERAL);
     }
 
-    private static void move(Stage stage) throws Exception {
-        Actor a = stage.client("a");
+    private static void move(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
         a.create("/moved", "", CreateMode.EPHEMERAL);
-        Actor heir = stage.heir("heir", a);
+        ScenarioClient heir = stage.heir("heir", a);
         a.sees();
         a.cut();
         heir.exists("/moved", null);
         heir.set("/moved", "1", 0);
-        Actor thief = stage.thief("thief", a);
+        ScenarioClient thief = stage.thief("thief", a);
         thief.ask("its state", zk -> zk.getState());
         stage.client("b").exists("/moved", null); // ZooKeeper disconnects the heir before checking the password
     }
 
-    private static void closedElsewhere(Stage stage) throws Exception {
-        Actor a = stage.client("a");
-        Actor b = stage.client("b");
+    private static void closedElsewhere(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
+        ScenarioClient b = stage.client("b");
         a.create("/closed", "", CreateMode.EPHEMERAL);
         a.cut();
         a.sees();
-        Actor heir = stage.heir("heir", a);
+        ScenarioClient heir = stage.heir("heir", a);
         heir.zooKeeper().close();
         b.exists("/closed", null);
         a.heal();
@@ -145,23 +145,23 @@ final class SessionScenarios {
         a.exists("/closed", null);
     }
 
-    private static void expiry(Stage stage) throws Exception {
-        Actor a = stage.client("a", 4_000);
-        Actor b = stage.client("b");
+    private static void expiry(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a", 4_000);
+        ScenarioClient b = stage.client("b");
         a.create("/expires", "", CreateMode.EPHEMERAL);
         CountDownLatch gone = new CountDownLatch(1);
         b.zooKeeper().exists("/expires", event -> gone.countDown());
         a.cut();
         a.sees();
-        assertThat(gone.await(Stage.SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(gone.await(ScenarioContext.SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
         b.exists("/expires", null);
         a.heal();
         a.sees();
         a.exists("/expires", null);
     }
 
-    private static void access(Stage stage) throws Exception {
-        Actor a = stage.client("a");
+    private static void access(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
         a.create("/rights");
         a.acl("/rights");
         a.acl("/");
@@ -200,7 +200,7 @@ final class SessionScenarios {
         setAcl(a, "/rights/mine", Ids.CREATOR_ALL_ACL, -1);
         setAcl(a, "/zookeeper/config", Ids.OPEN_ACL_UNSAFE, -1);
         setAcl(a, "/rights", Ids.READ_ACL_UNSAFE, -1);
-        Actor b = stage.client("b");
+        ScenarioClient b = stage.client("b");
         b.zooKeeper().addAuthInfo("unheard", bytes("of"));
         b.sees();
         b.ask("after that", zk -> {
@@ -212,10 +212,10 @@ final class SessionScenarios {
         });
     }
 
-    private static void refusals(Stage stage) throws Exception {
-        Actor a = stage.client("a");
+    private static void refusals(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
         a.zooKeeper().addAuthInfo("digest", bytes("me:secret"));
-        Actor b = stage.client("b");
+        ScenarioClient b = stage.client("b");
         for (int permissions : List.of(0, Perms.READ, Perms.WRITE, Perms.CREATE, Perms.DELETE, Perms.ADMIN)) {
             String path = "/only" + permissions;
             List<ACL> acl = new ArrayList<>(Ids.CREATOR_ALL_ACL);
@@ -239,10 +239,10 @@ final class SessionScenarios {
         }
     }
 
-    private static void hidden(Stage stage) throws Exception {
-        Actor a = stage.client("a");
+    private static void hidden(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
         a.zooKeeper().addAuthInfo("digest", bytes("me:secret"));
-        Actor b = stage.client("b");
+        ScenarioClient b = stage.client("b");
         a.create("/turns");
         a.create("/parent");
         b.get("/turns", b.watcher("data"));
@@ -264,7 +264,7 @@ final class SessionScenarios {
         b.events();
     }
 
-    private static void setAcl(Actor actor, String path, List<ACL> acl, int version) throws Exception {
+    private static void setAcl(ScenarioClient actor, String path, List<ACL> acl, int version) throws Exception {
         List<String> lines = acl.stream()
                 .map(line -> line.getPerms() + " " + line.getId().getId())
                 .toList();
@@ -274,7 +274,7 @@ final class SessionScenarios {
     }
 
     /** ZooKeeper lists identities in arbitrary order. */
-    private static void whoAmI(Actor actor) throws Exception {
+    private static void whoAmI(ScenarioClient actor) throws Exception {
         actor.ask(
                 "who am I",
                 zk -> zk.whoAmI().stream()
@@ -283,8 +283,8 @@ final class SessionScenarios {
                         .toList());
     }
 
-    private static void words(Stage stage) throws Exception {
-        Actor a = stage.client("a");
+    private static void words(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
         a.exists("/", null);
         for (String word : List.of("ruok", "isro")) {
             stage.history().add(word, stage.word(word));

@@ -1,6 +1,6 @@
 package io.fluxkeeper.server.zookeeper.compared;
 
-import static io.fluxkeeper.server.zookeeper.compared.Actor.bytes;
+import static io.fluxkeeper.server.zookeeper.compared.ScenarioClient.bytes;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -26,8 +26,8 @@ final class TreeScenarios {
             new Scenario("a root of its own", TreeScenarios::chroot),
             new Scenario("a root that there is not", TreeScenarios::missingChroot));
 
-    private static void builtIns(Stage stage) throws Exception {
-        Actor a = stage.client("a");
+    private static void builtIns(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
         a.get("/", null);
         a.children("/", null);
         a.get("/zookeeper", null);
@@ -39,8 +39,8 @@ final class TreeScenarios {
         a.set("/", "", -1);
     }
 
-    private static void stats(Stage stage) throws Exception {
-        Actor a = stage.client("a");
+    private static void stats(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
         a.create("/stats", "one", CreateMode.PERSISTENT);
         a.exists("/stats", null);
         a.get("/stats", null);
@@ -59,11 +59,11 @@ final class TreeScenarios {
         a.exists("/stats", null);
         a.ask("create without a stat", zk -> zk.create("/stats", null, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
         a.get("/stats", null);
-        a.ask("children, names alone", zk -> Actor.sorted(zk.getChildren("/stats", false)));
+        a.ask("children, names alone", zk -> ScenarioClient.sorted(zk.getChildren("/stats", false)));
     }
 
-    private static void refusedCreates(Stage stage) throws Exception {
-        Actor a = stage.client("a");
+    private static void refusedCreates(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
         a.create("/");
         a.create("/none/child");
         a.create("/refused", "", CreateMode.EPHEMERAL);
@@ -79,8 +79,8 @@ final class TreeScenarios {
         a.exists("/acl", null);
     }
 
-    private static void refusedWrites(Stage stage) throws Exception {
-        Actor a = stage.client("a");
+    private static void refusedWrites(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
         a.create("/writes");
         a.create("/writes/child");
         a.set("/writes", "x", 1);
@@ -99,8 +99,8 @@ final class TreeScenarios {
         a.exists("/none", null);
     }
 
-    private static void sequences(Stage stage) throws Exception {
-        Actor a = stage.client("a");
+    private static void sequences(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
         a.create("/sequences");
         for (CreateMode mode : List.of(CreateMode.PERSISTENT_SEQUENTIAL, CreateMode.EPHEMERAL_SEQUENTIAL)) {
             a.create("/sequences/s-", "", mode);
@@ -113,8 +113,8 @@ final class TreeScenarios {
         a.create("/none/s-", "", CreateMode.PERSISTENT_SEQUENTIAL);
     }
 
-    private static void multis(Stage stage) throws Exception {
-        Actor a = stage.client("a");
+    private static void multis(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
         a.multi();
         a.multi(
                 Op.create("/multi", bytes("1"), Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT),
@@ -132,8 +132,8 @@ final class TreeScenarios {
         a.exists("/multi/container", null);
     }
 
-    private static void refusedMultis(Stage stage) throws Exception {
-        Actor a = stage.client("a");
+    private static void refusedMultis(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
         a.create("/refusals");
         a.multi(Op.setData("/refusals", null, 0), Op.check("/refusals", 7), Op.delete("/refusals", -1));
         a.multi(Op.delete("/none", -1));
@@ -148,8 +148,8 @@ final class TreeScenarios {
         a.children("/refusals", null);
     }
 
-    private static void largeMulti(Stage stage) throws Exception {
-        Actor a = stage.client("a");
+    private static void largeMulti(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
         a.create("/large");
         List<Op> operations = new ArrayList<>();
         for (int i = 0; i < 1_500; i++) {
@@ -166,17 +166,17 @@ final class TreeScenarios {
         a.exists("/large", null);
     }
 
-    private static void multiReads(Stage stage) throws Exception {
-        Actor a = stage.client("a");
+    private static void multiReads(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
         a.create("/reads", "data", CreateMode.PERSISTENT);
         a.create("/reads/b");
         a.create("/reads/a");
         a.multi(Op.getData("/reads"), Op.getChildren("/none"), Op.getChildren("/reads"), Op.getData("/none"));
     }
 
-    private static void counts(Stage stage) throws Exception {
-        Actor a = stage.client("a");
-        Actor b = stage.client("b");
+    private static void counts(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
+        ScenarioClient b = stage.client("b");
         a.create("/counts");
         a.create("/counts/x", "", CreateMode.EPHEMERAL);
         a.create("/counts/deep");
@@ -186,16 +186,16 @@ final class TreeScenarios {
         a.ask("descendants", zk -> zk.getAllChildrenNumber("/counts"));
         a.ask("descendants of none", zk -> zk.getAllChildrenNumber("/counts/x"));
         a.ask("descendants of what is not there", zk -> zk.getAllChildrenNumber("/none"));
-        a.ask("ephemerals", zk -> Actor.sorted(zk.getEphemerals()));
-        a.ask("ephemerals below", zk -> Actor.sorted(zk.getEphemerals("/counts/deep")));
-        a.ask("ephemerals below what is not there", zk -> Actor.sorted(zk.getEphemerals("/none")));
+        a.ask("ephemerals", zk -> ScenarioClient.sorted(zk.getEphemerals()));
+        a.ask("ephemerals below", zk -> ScenarioClient.sorted(zk.getEphemerals("/counts/deep")));
+        a.ask("ephemerals below what is not there", zk -> ScenarioClient.sorted(zk.getEphemerals("/none")));
     }
 
-    private static void chroot(Stage stage) throws Exception {
-        Actor a = stage.client("a");
+    private static void chroot(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
         a.create("/rooted");
         a.create("/rooted/app");
-        Actor b = stage.client("b", "/rooted/app");
+        ScenarioClient b = stage.client("b", "/rooted/app");
         b.create("/x", "1", CreateMode.PERSISTENT);
         b.create("/s-", "", CreateMode.EPHEMERAL_SEQUENTIAL);
         b.children("/", b.watcher("children"));
@@ -209,8 +209,8 @@ final class TreeScenarios {
         b.create("/");
     }
 
-    private static void missingChroot(Stage stage) throws Exception {
-        Actor a = stage.client("a", "/not/there");
+    private static void missingChroot(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a", "/not/there");
         a.create("/x");
         a.exists("/", null);
     }

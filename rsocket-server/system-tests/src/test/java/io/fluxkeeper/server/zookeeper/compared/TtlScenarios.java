@@ -1,7 +1,7 @@
 package io.fluxkeeper.server.zookeeper.compared;
 
-import static io.fluxkeeper.server.zookeeper.compared.Actor.bytes;
-import static io.fluxkeeper.server.zookeeper.compared.Actor.fields;
+import static io.fluxkeeper.server.zookeeper.compared.ScenarioClient.bytes;
+import static io.fluxkeeper.server.zookeeper.compared.ScenarioClient.fields;
 
 import java.util.List;
 import org.apache.zookeeper.CreateMode;
@@ -18,9 +18,9 @@ final class TtlScenarios {
 
     static final List<Scenario> ALL = List.of(new Scenario("times to live", TtlScenarios::living));
 
-    private static void living(Stage stage) throws Exception {
-        Actor a = stage.client("a");
-        Actor b = stage.client("b");
+    private static void living(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
+        ScenarioClient b = stage.client("b");
         a.create("/living");
         b.children("/living", b.watcher("children"));
         b.exists("/living/day", b.watcher("exists"));
@@ -44,7 +44,7 @@ final class TtlScenarios {
         b.events();
     }
 
-    private static void create(Actor a, String path, CreateMode mode, long millis) throws Exception {
+    private static void create(ScenarioClient a, String path, CreateMode mode, long millis) throws Exception {
         a.ask("create " + path + " " + mode, zk -> {
             Stat stat = new Stat();
             return fields("path", zk.create(path, bytes("x"), Ids.OPEN_ACL_UNSAFE, mode, stat, millis), "", stat);

@@ -22,9 +22,9 @@ final class WatchScenarios {
             new Scenario("watches that are removed", WatchScenarios::removed),
             new Scenario("watches over a lost connection", WatchScenarios::reconnected));
 
-    private static void oneShot(Stage stage) throws Exception {
-        Actor a = stage.client("a");
-        Actor b = stage.client("b");
+    private static void oneShot(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
+        ScenarioClient b = stage.client("b");
         a.exists("/once", a.watcher("exists"));
         a.get("/once", a.watcher("get"));
         b.create("/once");
@@ -49,9 +49,9 @@ final class WatchScenarios {
         a.events();
     }
 
-    private static void multis(Stage stage) throws Exception {
-        Actor a = stage.client("a");
-        Actor b = stage.client("b");
+    private static void multis(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
+        ScenarioClient b = stage.client("b");
         a.create("/together");
         a.create("/together/x");
         a.children("/together", a.watcher("children"));
@@ -67,9 +67,9 @@ final class WatchScenarios {
         a.events();
     }
 
-    private static void ephemerals(Stage stage) throws Exception {
-        Actor a = stage.client("a");
-        Actor b = stage.client("b");
+    private static void ephemerals(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
+        ScenarioClient b = stage.client("b");
         a.create("/ends");
         b.create("/ends/b", "", CreateMode.EPHEMERAL);
         a.exists("/ends/b", a.watcher("b"));
@@ -79,9 +79,9 @@ final class WatchScenarios {
         a.exists("/ends", null);
     }
 
-    private static void persistent(Stage stage) throws Exception {
-        Actor a = stage.client("a");
-        Actor b = stage.client("b");
+    private static void persistent(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
+        ScenarioClient b = stage.client("b");
         a.watch("/stays", "stays", AddWatchMode.PERSISTENT);
         b.create("/stays");
         b.set("/stays", "1", -1);
@@ -97,9 +97,9 @@ final class WatchScenarios {
         a.events();
     }
 
-    private static void recursive(Stage stage) throws Exception {
-        Actor a = stage.client("a");
-        Actor b = stage.client("b");
+    private static void recursive(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
+        ScenarioClient b = stage.client("b");
         a.watch("/subtree", "all", AddWatchMode.PERSISTENT_RECURSIVE);
         b.create("/subtree");
         b.create("/subtree/x");
@@ -116,8 +116,8 @@ final class WatchScenarios {
         a.events();
     }
 
-    private static void everything(Stage stage) throws Exception {
-        Actor a = stage.client("a");
+    private static void everything(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
         a.watch("/", "all", AddWatchMode.PERSISTENT_RECURSIVE);
         a.create("/seen");
         a.create("/seen/too");
@@ -126,8 +126,8 @@ final class WatchScenarios {
         a.events();
     }
 
-    private static void removed(Stage stage) throws Exception {
-        Actor a = stage.client("a");
+    private static void removed(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
         a.create("/removed");
         Watcher data = a.watcher("data");
         Watcher children = a.watcher("children");
@@ -157,9 +157,9 @@ final class WatchScenarios {
         a.events();
     }
 
-    private static void reconnected(Stage stage) throws Exception {
-        Actor a = stage.client("a");
-        Actor b = stage.client("b");
+    private static void reconnected(ScenarioContext stage) throws Exception {
+        ScenarioClient a = stage.client("a");
+        ScenarioClient b = stage.client("b");
         b.create("/back");
         for (String name : List.of("changed", "same", "deleted", "parent", "quiet")) {
             b.create("/back/" + name);

@@ -17,7 +17,7 @@ import java.util.List;
  * @param failedOperation the index of the multi operation that was rejected during decoding, or -1
  * @param baseCost from {@link RequestCost#base}
  */
-record UnansweredRequest(
+record PendingZooKeeperRequest(
         ZooKeeperConnection connection,
         int xid,
         int operation,

@@ -18,7 +18,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes responses and events as length-prefixed ZooKeeper frames. The caller must release the buffers. */
-final class ReplyWriter {
+final class ReplyEncoder {
     private static final int NOTIFICATION_XID = -1;
     private static final int AUTHENTICATION_XID = -4;
 
@@ -42,7 +42,7 @@ final class ReplyWriter {
 
     private final ByteBufAllocator allocator;
 
-    ReplyWriter(ByteBufAllocator allocator) {
+    ReplyEncoder(ByteBufAllocator allocator) {
         this.allocator = allocator;
     }
 
@@ -77,7 +77,7 @@ final class ReplyWriter {
     }
 
     /** The error response for a client that has not met this peer's authentication requirement. */
-    ByteBuf turnedAway(UnansweredRequest asked, Zxid applied) {
+    ByteBuf authenticationRequired(PendingZooKeeperRequest asked, Zxid applied) {
         ByteBuf out = begin();
         out.writeInt(asked.xid()).writeLong(applied.value()).writeInt(AUTHENTICATION_REQUIRED);
         return end(out);
@@ -101,7 +101,7 @@ final class ReplyWriter {
     }
 
     /** @param applied all watch events up to this zxid have been sent to the client */
-    ByteBuf answer(UnansweredRequest asked, ServerReply reply, Zxid applied) {
+    ByteBuf answer(PendingZooKeeperRequest asked, ServerReply reply, Zxid applied) {
         long size = ResponseSize.counted(reply);
         ByteBuf out = size == 0 ? begin() : begin((int) size);
         out.writeInt(asked.xid()).writeLong(applied.value());
@@ -125,7 +125,7 @@ final class ReplyWriter {
         return end(out);
     }
 
-    private static void writeBody(ByteBuf out, UnansweredRequest asked, ServerReply reply) {
+    private static void writeBody(ByteBuf out, PendingZooKeeperRequest asked, ServerReply reply) {
         if (asked.operation() == OpCode.SYNC) {
             writeString(out, asked.path());
         } else if (reply instanceof ServerReply.MultiDone done) {
@@ -164,7 +164,7 @@ final class ReplyWriter {
         } // All other responses consist of the header only.
     }
 
-    private static void writeFound(ByteBuf out, UnansweredRequest asked, ServerReply.ForZooKeeper found) {
+    private static void writeFound(ByteBuf out, PendingZooKeeperRequest asked, ServerReply.ForZooKeeper found) {
         if (found instanceof ServerReply.Counted counted) {
             out.writeInt(counted.count());
         } else if (found instanceof ServerReply.Paths paths) {
@@ -176,12 +176,12 @@ final class ReplyWriter {
     }
 
     private static void writeAcl(ByteBuf out, @Nullable List<Acl> acl) {
-        List<Acl> lines = acl == null ? List.of(Acl.OPEN) : acl;
-        out.writeInt(lines.size());
-        for (Acl line : lines) {
-            out.writeInt(line.permissions());
-            writeString(out, line.identity().scheme());
-            writeString(out, line.identity().id());
+        List<Acl> entries = acl == null ? List.of(Acl.OPEN) : acl;
+        out.writeInt(entries.size());
+        for (Acl entry : entries) {
+            out.writeInt(entry.permissions());
+            writeString(out, entry.identity().scheme());
+            writeString(out, entry.identity().id());
         }
     }
 
@@ -238,9 +238,9 @@ final class ReplyWriter {
     /**
      * Writes one result per operation: 0 for those before the failed one, its error, and NOT_TRIED for those after it.
      */
-    private static void writeRefusedMulti(ByteBuf out, UnansweredRequest asked, Refused refused) {
-        Integer told = refused.failedOperation();
-        int failed = told == null ? Math.max(0, asked.failedOperation()) : told;
+    private static void writeRefusedMulti(ByteBuf out, PendingZooKeeperRequest asked, Refused refused) {
+        Integer reported = refused.failedOperation();
+        int failed = reported == null ? Math.max(0, asked.failedOperation()) : reported;
         for (int i = 0; i < asked.operations().size(); i++) {
             writeError(out, i < failed ? 0 : i == failed ? code(refused.code()) : NOT_TRIED);
         }

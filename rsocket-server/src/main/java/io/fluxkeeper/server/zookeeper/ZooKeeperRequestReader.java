@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Decodes one request. A request that is invalid in any state of the tree becomes a {@link FifoRequest.Refuse}, which
  * is answered in request order, as in ZooKeeper.
  */
-final class RequestReader {
+final class ZooKeeperRequestReader {
     /**
      * Implements ZooKeeper's sync as a no-op write through the log: a check of a znode that always exists and is
      * world-readable.
@@ -43,9 +43,9 @@ final class RequestReader {
     private final ZooKeeperConnection connection;
     private final Identities identities;
     private final OperationReader operations;
-    private byte @Nullable [] userProof;
+    private byte @Nullable [] userCredential;
 
-    RequestReader(ZooKeeperConnection connection, Identities identities) {
+    ZooKeeperRequestReader(ZooKeeperConnection connection, Identities identities) {
         this.connection = connection;
         this.identities = identities;
         this.operations = new OperationReader(identities);
@@ -55,14 +55,14 @@ final class RequestReader {
      * Returns and clears the user credential of the request just read, which must be verified asynchronously. Null if
      * it had none.
      */
-    byte @Nullable [] takeUserProof() {
-        byte[] taken = userProof;
-        userProof = null;
+    byte @Nullable [] takeUserCredential() {
+        byte[] taken = userCredential;
+        userCredential = null;
         return taken;
     }
 
     /** @throws MalformedFrameException if the frame is not a valid request */
-    UnansweredRequest read(JuteReader in, int baseCost) {
+    PendingZooKeeperRequest read(JuteReader in, int baseCost) {
         int xid = in.readInt();
         int operation = in.readInt();
         if (operation == OpCode.MULTI) {
@@ -74,10 +74,10 @@ final class RequestReader {
         FifoRequest request;
         try {
             request = request(operation, path, in);
-        } catch (RefusedException refused) {
+        } catch (RejectedOperationException refused) {
             request = new FifoRequest.Refuse(refused.code, path);
         }
-        return new UnansweredRequest(
+        return new PendingZooKeeperRequest(
                 connection, xid, operation, request, path, List.of(), List.of(), -1, baseCost, System.nanoTime());
     }
 
@@ -130,7 +130,7 @@ final class RequestReader {
 
     private static <T> T oneOf(List<T> known, int index) {
         if (index < 0 || index >= known.size()) {
-            throw new RefusedException(ErrorCode.BAD_ARGUMENTS);
+            throw new RejectedOperationException(ErrorCode.BAD_ARGUMENTS);
         }
         return known.get(index);
     }
@@ -139,12 +139,12 @@ final class RequestReader {
     private FifoRequest auth(JuteReader in) {
         in.readInt(); // the auth type, which is unused
         String scheme = in.readString();
-        byte[] proof = in.readBytes();
+        byte[] credential = in.readBytes();
         if (Users.SCHEME.equals(scheme)) {
-            userProof = proof;
+            userCredential = credential;
             return new FifoRequest.Refuse(ErrorCode.NO_AUTH, ""); // replaced if the credential is valid
         }
-        return identities.authenticate(scheme, proof == null ? new byte[0] : proof)
+        return identities.authenticate(scheme, credential == null ? new byte[0] : credential)
                 ? new FifoRequest.Pass()
                 : new FifoRequest.Refuse(ErrorCode.NO_AUTH, "");
     }
@@ -172,8 +172,8 @@ final class RequestReader {
         ZnodePath path;
         try {
             path = new ZnodePath(value);
-        } catch (IllegalArgumentException wrong) {
-            throw new RefusedException(ErrorCode.NO_NODE);
+        } catch (IllegalArgumentException invalid) {
+            throw new RejectedOperationException(ErrorCode.NO_NODE);
         }
         return switch (operation) {
             case OpCode.EXISTS -> new ClientRequest.Exists(path, ReadStamp.NONE);
@@ -192,7 +192,7 @@ final class RequestReader {
     }
 
     /** Decodes all operations even if one is invalid, because the response has a result for each. */
-    private UnansweredRequest multi(int xid, JuteReader in, int baseCost) {
+    private PendingZooKeeperRequest multi(int xid, JuteReader in, int baseCost) {
         List<Integer> kinds = new ArrayList<>();
         List<String> paths = new ArrayList<>();
         List<Operation> wanted = new ArrayList<>();
@@ -204,7 +204,7 @@ final class RequestReader {
             paths.add(path);
             try {
                 wanted.add(operations.read(kind, path, in));
-            } catch (RefusedException why) {
+            } catch (RejectedOperationException why) {
                 if (refused == null) {
                     refused = why.code;
                     failed = kinds.size() - 1;
@@ -214,7 +214,7 @@ final class RequestReader {
         FifoRequest request = refused != null
                 ? new FifoRequest.Refuse(refused, "")
                 : wanted.isEmpty() ? SYNC : new FifoRequest.Write(wanted, true);
-        return new UnansweredRequest(
+        return new PendingZooKeeperRequest(
                 connection,
                 xid,
                 OpCode.MULTI,
@@ -227,7 +227,7 @@ final class RequestReader {
                 System.nanoTime());
     }
 
-    private UnansweredRequest multiRead(int xid, JuteReader in, int baseCost) {
+    private PendingZooKeeperRequest multiRead(int xid, JuteReader in, int baseCost) {
         List<Integer> kinds = new ArrayList<>();
         List<ClientRequest.ReadRequest> wanted = new ArrayList<>();
         FifoRequest.@Nullable Refuse refused = null;
@@ -240,12 +240,12 @@ final class RequestReader {
             in.readBoolean(); // the watch flag, which a multi-read ignores
             try {
                 wanted.add(readRequest(kind, path));
-            } catch (RefusedException why) {
+            } catch (RejectedOperationException why) {
                 refused = new FifoRequest.Refuse(why.code, path);
             }
         }
         FifoRequest request = refused != null ? refused : new FifoRequest.ReadAll(wanted);
-        return new UnansweredRequest(
+        return new PendingZooKeeperRequest(
                 connection,
                 xid,
                 OpCode.MULTI_READ,

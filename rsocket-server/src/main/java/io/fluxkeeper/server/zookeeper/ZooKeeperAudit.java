@@ -15,40 +15,40 @@ import org.jspecify.annotations.Nullable;
  * Writes the outcomes of one ZooKeeper connection's requests to the audit log. Audited requests are answered in the
  * order in which they arrived. Confined to the connection's event loop.
  */
-final class LineAudit {
+final class ZooKeeperAudit {
     private static final ServerReply UNKNOWN =
             ServerReply.Refused.of(Zxid.ZERO, ErrorCode.OUTCOME_UNKNOWN, "the connection ended before the answer");
 
     private final ZooKeeperConnection connection;
     private final AuditTrail trail;
-    private final ArrayDeque<UnansweredRequest> unanswered = new ArrayDeque<>();
+    private final ArrayDeque<PendingZooKeeperRequest> unanswered = new ArrayDeque<>();
 
-    LineAudit(ZooKeeperConnection connection, AuditTrail trail) {
+    ZooKeeperAudit(ZooKeeperConnection connection, AuditTrail trail) {
         this.connection = connection;
         this.trail = trail;
     }
 
-    void asked(UnansweredRequest asked) {
-        if (concerns(asked)) {
-            unanswered.add(asked);
-            trail.reserve(lineBytes(asked));
+    void submitted(PendingZooKeeperRequest request) {
+        if (isAudited(request)) {
+            unanswered.add(request);
+            trail.reserve(lineBytes(request));
         }
     }
 
-    void answered(UnansweredRequest asked, ServerReply reply) {
-        if (concerns(asked)) {
+    void answered(PendingZooKeeperRequest request, ServerReply reply) {
+        if (isAudited(request)) {
             if (unanswered.poll() != null) { // otherwise closed() has already released the reservation
-                trail.release(lineBytes(asked));
+                trail.release(lineBytes(request));
             }
-            tell(asked, reply);
+            recordOutcome(request, reply);
         }
     }
 
     /** Audits the pending requests as unknown: the replica will not answer them, but may have executed them. */
     void closed() {
-        for (UnansweredRequest asked : unanswered) {
-            trail.release(lineBytes(asked));
-            tell(asked, UNKNOWN);
+        for (PendingZooKeeperRequest request : unanswered) {
+            trail.release(lineBytes(request));
+            recordOutcome(request, UNKNOWN);
         }
         unanswered.clear();
     }
@@ -58,14 +58,14 @@ final class LineAudit {
         trail.done("zookeeper.other", "", ErrorCode.MALFORMED.name());
     }
 
-    private static long lineBytes(UnansweredRequest asked) {
-        return AuditTrail.lineBytes(asked.path())
-                + asked.paths().stream().mapToLong(AuditTrail::lineBytes).sum();
+    private static long lineBytes(PendingZooKeeperRequest request) {
+        return AuditTrail.lineBytes(request.path())
+                + request.paths().stream().mapToLong(AuditTrail::lineBytes).sum();
     }
 
-    private static boolean concerns(UnansweredRequest asked) {
-        return asked.request() instanceof FifoRequest.Connect
-                || switch (asked.operation()) {
+    private static boolean isAudited(PendingZooKeeperRequest request) {
+        return request.request() instanceof FifoRequest.Connect
+                || switch (request.operation()) {
                     case OpCode.CREATE,
                             OpCode.CREATE_2,
                             OpCode.CREATE_CONTAINER,
@@ -81,17 +81,17 @@ final class LineAudit {
                 };
     }
 
-    private void tell(UnansweredRequest asked, ServerReply reply) {
+    private void recordOutcome(PendingZooKeeperRequest request, ServerReply reply) {
         ServerReply.SessionOpened attached = connection.session();
         SessionId session = attached == null ? null : attached.session();
-        if (asked.request() instanceof FifoRequest.Connect connect) {
+        if (request.request() instanceof FifoRequest.Connect connect) {
             connected(connect, reply);
-        } else if (asked.operation() == OpCode.MULTI) {
-            multi(asked, session, reply);
-        } else if (asked.request() instanceof FifoRequest.Write write) {
+        } else if (request.operation() == OpCode.MULTI) {
+            multi(request, session, reply);
+        } else if (request.request() instanceof FifoRequest.Write write) {
             trail.written(write.operations(), session, reply);
-        } else if (asked.operation() != OpCode.SASL || isOver(reply)) {
-            trail.done(name(asked.operation()), asked.path(), session, reply);
+        } else if (request.operation() != OpCode.SASL || isSaslFinished(reply)) {
+            trail.done(name(request.operation()), request.path(), session, reply);
         }
     }
 
@@ -101,19 +101,19 @@ final class LineAudit {
     }
 
     /** For a multi that was rejected during decoding, only the names and paths of its operations are known. */
-    private void multi(UnansweredRequest asked, @Nullable SessionId session, ServerReply reply) {
-        if (asked.failedOperation() < 0 && asked.request() instanceof FifoRequest.Write write) {
-            if (!asked.paths().isEmpty()) { // an empty multi changes nothing
+    private void multi(PendingZooKeeperRequest request, @Nullable SessionId session, ServerReply reply) {
+        if (request.failedOperation() < 0 && request.request() instanceof FifoRequest.Write write) {
+            if (!request.paths().isEmpty()) { // an empty multi changes nothing
                 trail.written(write.operations(), session, reply);
             }
             return;
         }
-        List<String> names = asked.operations().stream().map(LineAudit::name).toList();
-        trail.refused(names, asked.paths(), asked.failedOperation(), session, reply);
+        List<String> names = request.operations().stream().map(ZooKeeperAudit::name).toList();
+        trail.refused(names, request.paths(), request.failedOperation(), session, reply);
     }
 
     /** Whether the SASL exchange, which takes several rounds, has finished. */
-    private boolean isOver(ServerReply reply) {
+    private boolean isSaslFinished(ServerReply reply) {
         return reply instanceof ServerReply.Refused
                 || connection.identityList().stream().anyMatch(who -> who.scheme().equals("sasl"));
     }

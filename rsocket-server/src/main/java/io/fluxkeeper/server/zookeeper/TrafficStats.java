@@ -9,28 +9,28 @@ import org.jspecify.annotations.Nullable;
  * Frame counts and response latencies. A connection's instance is updated on its event loop, and may be read by any
  * thread.
  */
-final class Traffic {
+final class TrafficStats {
     private static final long MILLI = 1_000_000;
 
     /** @param atNanos when the response was sent, by {@link System#nanoTime} */
-    record Answer(int operation, int xid, Zxid zxid, long tookNanos, long atNanos) {}
+    record LastResponse(int operation, int xid, Zxid zxid, long tookNanos, long atNanos) {}
 
     private final AtomicLong received = new AtomicLong();
     private final AtomicLong sent = new AtomicLong();
     private final AtomicLong nanos = new AtomicLong();
     private final AtomicLong longest = new AtomicLong();
     private final AtomicLong shortest = new AtomicLong(Long.MAX_VALUE);
-    private final AtomicReference<@Nullable Answer> last = new AtomicReference<>();
+    private final AtomicReference<@Nullable LastResponse> last = new AtomicReference<>();
 
     void received() {
         add(received, 1);
     }
 
     /** @return the request's latency in nanoseconds */
-    long answered(UnansweredRequest asked, Zxid applied) {
+    long answered(PendingZooKeeperRequest request, Zxid applied) {
         long now = System.nanoTime();
-        long took = now - asked.startNanos();
-        last.lazySet(new Answer(asked.operation(), asked.xid(), applied, took, now));
+        long took = now - request.startNanos();
+        last.lazySet(new LastResponse(request.operation(), request.xid(), applied, took, now));
         sent(took);
         return took;
     }
@@ -53,7 +53,7 @@ final class Traffic {
     }
 
     /** Adds another instance's counts to this one. */
-    synchronized void add(Traffic other) {
+    synchronized void add(TrafficStats other) {
         nanos.addAndGet(other.nanos.get());
         sent.addAndGet(other.sent.get());
         received.addAndGet(other.received.get());
@@ -62,7 +62,7 @@ final class Traffic {
     }
 
     /** The last response, or null if there has been none. */
-    @Nullable Answer last() {
+    @Nullable LastResponse last() {
         return last.get();
     }
 
@@ -74,13 +74,13 @@ final class Traffic {
         return sent.get();
     }
 
-    /** Rounded down, while {@link #mostMillis} is rounded up, so that the average always lies between them. */
-    long leastMillis() {
+    /** Rounded down, while {@link #maxMillis} is rounded up, so that the average always lies between them. */
+    long minMillis() {
         long least = shortest.get();
         return least == Long.MAX_VALUE ? 0 : least / MILLI;
     }
 
-    long mostMillis() {
+    long maxMillis() {
         return (longest.get() + MILLI - 1) / MILLI;
     }
 

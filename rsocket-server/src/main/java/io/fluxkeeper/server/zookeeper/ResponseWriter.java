@@ -19,18 +19,18 @@ import java.time.Duration;
  * Writes a connection's output, on its event loop. Large responses are flow-controlled: the replica gets credit for
  * more when the client has read one. Watch events arrive regardless, and wait in an {@link EventQueue}.
  */
-final class Outflow {
+final class ResponseWriter {
     /** The limit on unread small responses. Above it, no more requests are read from the client. */
     private static final int SMALL_BYTES_MAX = 64 << 10;
 
     /** How long a client has to read its last responses. */
-    private static final Duration LAST_ANSWERS = Duration.ofSeconds(30);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
 
     private final long connection;
     private final Channel channel;
     private final ZooKeeperServices services;
     private final Outbox outbox;
-    private final Runnable taken;
+    private final Runnable whenDrained;
 
     /** Whether something was written since the last flush. */
     private boolean unflushed;
@@ -41,26 +41,26 @@ final class Outflow {
     private final EventQueue events;
 
     /**
-     * @param taken called when the client has read output that may have paused its requests
+     * @param whenDrained called when the client has read output that may have paused its requests
      * @param tooSlow closes the connection because of its unread events
      */
-    Outflow(
+    ResponseWriter(
             long connection,
             Channel channel,
             ZooKeeperServices services,
             Outbox outbox,
-            Runnable taken,
+            Runnable whenDrained,
             Runnable tooSlow) {
-        this.events = new EventQueue(channel, services.unsentEvents(), taken, tooSlow);
+        this.events = new EventQueue(channel, services.unsentEvents(), whenDrained, tooSlow);
         this.connection = connection;
         this.channel = channel;
         this.services = services;
         this.outbox = outbox;
-        this.taken = taken;
+        this.whenDrained = whenDrained;
     }
 
     /** Whether the client has so many unread responses that its requests must be paused. */
-    boolean isCrowded() {
+    boolean isCongested() {
         return (!channel.isWritable() || !events.isEmpty())
                 && pending() + events.responseBytes() - countedElsewhere > SMALL_BYTES_MAX;
     }
@@ -81,7 +81,7 @@ final class Outflow {
         ChannelFuture unused = write(frame).addListener(sent -> {
             countedElsewhere -= bytes;
             services.front().mailbox().internal(new ReplicaInput.ResponsesSent(connection, size));
-            taken.run();
+            whenDrained.run();
         });
     }
 
@@ -116,21 +116,21 @@ final class Outflow {
         }
     }
 
-    void sayAndClose(String text) {
-        closeBehind(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8), LAST_ANSWERS);
+    void writeAndClose(String text) {
+        closeAfter(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8), DRAIN_TIMEOUT);
     }
 
     /** Closes the connection once the client has read its responses. */
     void close() {
-        closeBehind(Unpooled.EMPTY_BUFFER, LAST_ANSWERS);
+        closeAfter(Unpooled.EMPTY_BUFFER, DRAIN_TIMEOUT);
     }
 
     /** Closes the connection after a short grace period, even if output remains unread. */
     void closeSoon() {
-        closeBehind(Unpooled.EMPTY_BUFFER, FrontPort.CLOSE_GRACE);
+        closeAfter(Unpooled.EMPTY_BUFFER, FrontPort.CLOSE_GRACE);
     }
 
-    private void closeBehind(ByteBuf last, Duration grace) {
+    private void closeAfter(ByteBuf last, Duration grace) {
         FrontPort.abortAfter(channel, grace);
         ChannelFuture written = events.isEmpty() ? channel.write(last) : events.addResponse(last);
         ChannelFuture unused = written.addListener(ChannelFutureListener.CLOSE);

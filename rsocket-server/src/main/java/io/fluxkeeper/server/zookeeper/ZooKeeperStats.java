@@ -7,20 +7,20 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** This peer's statistics under ZooKeeper's names, for {@code mntr} and the HTTP commands. */
-final class ServerFigures {
-    private ServerFigures() {}
+final class ZooKeeperStats {
+    private ZooKeeperStats() {}
 
     /** Returns strings and numbers, in the order in which tools show them. */
     static Map<String, Object> of(ServerReply.Overview overview, ZooKeeperServices services) {
         ServerReply.Status status = overview.status();
-        Traffic traffic = services.traffic();
+        TrafficStats traffic = services.traffic();
         String mode = mode(status, services);
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put("version", version(status) + ", built on " + services.builtOn());
         figures.put("server_state", mode);
-        figures.put("min_latency", traffic.leastMillis());
+        figures.put("min_latency", traffic.minMillis());
         figures.put("avg_latency", traffic.averageMillis());
-        figures.put("max_latency", traffic.mostMillis());
+        figures.put("max_latency", traffic.maxMillis());
         figures.put("packets_received", traffic.receivedCount());
         figures.put("packets_sent", traffic.sentCount());
         figures.put("num_alive_connections", services.connections().size());
@@ -49,7 +49,7 @@ final class ServerFigures {
     }
 
     static String mode(ServerReply.Status status, ZooKeeperServices services) {
-        return services.settings().alone()
+        return services.settings().standalone()
                 ? "standalone"
                 : String.valueOf(status.role()).equals("LEADING") ? "leader" : "follower";
     }

@@ -5,7 +5,7 @@ import javax.security.sasl.SaslException;
 import javax.security.sasl.SaslServer;
 
 /** A SASL mechanism that always requests another token, and throws on a token that it cannot parse. */
-final class PatientMechanism implements SaslMechanism {
+final class EndlessMechanism implements SaslMechanism {
     static final byte[] UNREADABLE = {1};
 
     @Override
@@ -60,12 +60,12 @@ final class PatientMechanism implements SaslMechanism {
     }
 
     @Override
-    public String listedNameOf(String proved) {
+    public String aclNameOf(String proved) {
         return proved;
     }
 
     @Override
-    public String whyRefused(SaslException refused) {
+    public String describeFailure(SaslException refused) {
         return "no reason";
     }
 }

@@ -9,16 +9,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The context of one scenario run: the server, the participating clients, and their recorded results. */
-final class Stage implements AutoCloseable {
+final class ScenarioContext implements AutoCloseable {
     static final Duration SOON = Duration.ofSeconds(30);
 
     private static final int TIMEOUT_MILLIS = 30_000;
 
     private final int port;
-    private final List<Actor> actors = new ArrayList<>();
+    private final List<ScenarioClient> actors = new ArrayList<>();
     private final History history = new History();
 
-    Stage(int port) {
+    ScenarioContext(int port) {
         this.port = port;
     }
 
@@ -27,31 +27,31 @@ final class Stage implements AutoCloseable {
     }
 
     /** Connects a client that lives until the scenario is over. */
-    Actor client(String name) throws Exception {
+    ScenarioClient client(String name) throws Exception {
         return client(name, "");
     }
 
     /** @param root the client's chroot */
-    Actor client(String name, String root) throws Exception {
-        return add(new Actor(name, port, root, TIMEOUT_MILLIS, null, null, history));
+    ScenarioClient client(String name, String root) throws Exception {
+        return add(new ScenarioClient(name, port, root, TIMEOUT_MILLIS, null, null, history));
     }
 
     /** @param timeoutMillis the requested session timeout */
-    Actor client(String name, int timeoutMillis) throws Exception {
-        return add(new Actor(name, port, "", timeoutMillis, null, null, history));
+    ScenarioClient client(String name, int timeoutMillis) throws Exception {
+        return add(new ScenarioClient(name, port, "", timeoutMillis, null, null, history));
     }
 
     /** Connects a client that takes over another client's session. */
-    Actor heir(String name, Actor before) throws Exception {
-        return add(new Actor(name, port, "", TIMEOUT_MILLIS, before, null, history));
+    ScenarioClient heir(String name, ScenarioClient before) throws Exception {
+        return add(new ScenarioClient(name, port, "", TIMEOUT_MILLIS, before, null, history));
     }
 
     /** Connects a client that tries to take over a session with the wrong password. */
-    Actor thief(String name, Actor before) throws Exception {
-        return add(new Actor(name, port, "", TIMEOUT_MILLIS, before, new byte[16], history));
+    ScenarioClient thief(String name, ScenarioClient before) throws Exception {
+        return add(new ScenarioClient(name, port, "", TIMEOUT_MILLIS, before, new byte[16], history));
     }
 
-    private Actor add(Actor actor) throws Exception {
+    private ScenarioClient add(ScenarioClient actor) throws Exception {
         actors.add(actor);
         actor.connect();
         return actor;
@@ -72,7 +72,7 @@ final class Stage implements AutoCloseable {
 
     @Override
     public void close() throws Exception {
-        for (Actor actor : actors) {
+        for (ScenarioClient actor : actors) {
             actor.close();
         }
     }

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * One client of a scenario. Its requests are synchronous, and their results are recorded. Events are recorded when
  * {@link #events} is called.
  */
-final class Actor implements AutoCloseable {
+final class ScenarioClient implements AutoCloseable {
     /** An operation on ZooKeeper's client. */
     interface Call {
         @Nullable Object with(ZooKeeper zooKeeper) throws Exception;
@@ -41,7 +41,7 @@ final class Actor implements AutoCloseable {
     final String name;
     private final String root;
     private final int timeoutMillis;
-    private final @Nullable Actor before;
+    private final @Nullable ScenarioClient before;
 
     /** The session password, or null to use the previous client's. */
     private final byte @Nullable [] password;
@@ -58,12 +58,12 @@ final class Actor implements AutoCloseable {
     }
 
     /** @param before the client whose session to take over, or null for a new session */
-    Actor(
+    ScenarioClient(
             String name,
             int port,
             String root,
             int timeoutMillis,
-            @Nullable Actor before,
+            @Nullable ScenarioClient before,
             byte @Nullable [] password,
             History history) {
         this.name = name;
@@ -105,7 +105,7 @@ final class Actor implements AutoCloseable {
 
     /** Waits for the next session state. */
     KeeperState nextState() throws InterruptedException {
-        KeeperState next = states.poll(Stage.SOON.toSeconds(), TimeUnit.SECONDS);
+        KeeperState next = states.poll(ScenarioContext.SOON.toSeconds(), TimeUnit.SECONDS);
         assertThat(next).as("%s hears of its session", name).isNotNull();
         return next;
     }
@@ -225,7 +225,7 @@ final class Actor implements AutoCloseable {
     void events() throws Exception {
         CountDownLatch behind = new CountDownLatch(1);
         zooKeeper().sync("/", (code, path, context) -> behind.countDown(), null);
-        assertThat(behind.await(Stage.SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(behind.await(ScenarioContext.SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
         List<Told> all = new ArrayList<>();
         told.drainTo(all);
         sortWatchersOfOneEvent(all);

@@ -15,7 +15,7 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 
 /** Fills a ZooKeeper server with znodes of every kind, and keeps changing them while it writes snapshots. */
-final class GrownTree {
+final class TreePopulator {
     static final int BRANCHES = 100;
     static final List<ACL> OPEN = ZooDefs.Ids.OPEN_ACL_UNSAFE;
 
@@ -32,7 +32,7 @@ final class GrownTree {
     private final List<String> leaves = new ArrayList<>();
     private final int[] creates = new int[BRANCHES];
 
-    GrownTree(long seed) {
+    TreePopulator(long seed) {
         random = new Random(seed);
     }
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Random;
 
 /** Generates near-valid request frames: the fields and their order are right, but most frames contain an error. */
-final class FrameMaker {
+final class FrameGenerator {
     private static final List<String> STRINGS = List.of(
             "/",
             "/a",
@@ -36,7 +36,7 @@ final class FrameMaker {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private final DataOutputStream out = new DataOutputStream(bytes);
 
-    FrameMaker(Random random) {
+    FrameGenerator(Random random) {
         this.random = random;
     }
 

@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
  * Drives a client's SASL authentication on its connection's event loop. No input is read until a token has been
  * answered, so the requests that follow it run with the authenticated identity.
  */
-final class SaslTurns {
-    private static final Logger LOG = LoggerFactory.getLogger(SaslTurns.class);
+final class SaslHandshake {
+    private static final Logger LOG = LoggerFactory.getLogger(SaslHandshake.class);
 
     private final EventLoop loop;
     private final Identities identities;
@@ -24,7 +24,7 @@ final class SaslTurns {
     private boolean busy;
     private byte @Nullable [] answer;
 
-    SaslTurns(EventLoop loop, Identities identities, SaslExchange exchange) {
+    SaslHandshake(EventLoop loop, Identities identities, SaslExchange exchange) {
         this.loop = loop;
         this.identities = identities;
         this.exchange = exchange;
@@ -38,14 +38,14 @@ final class SaslTurns {
     /**
      * Evaluates a token asynchronously.
      *
-     * @param judged receives whether the client may continue
+     * @param completed receives whether the client may continue
      * @param rejected called instead if too many tokens are queued
      */
-    void take(byte @Nullable [] token, Consumer<Boolean> judged, Runnable rejected) {
+    void evaluate(byte @Nullable [] token, Consumer<Boolean> completed, Runnable rejected) {
         busy = true;
-        exchange.take(
+        exchange.evaluate(
                 token == null ? new byte[0] : token,
-                step -> onLoop(() -> judged.accept(goesOn(step))),
+                step -> onLoop(() -> completed.accept(applyStep(step))),
                 () -> onLoop(rejected));
     }
 
@@ -57,9 +57,9 @@ final class SaslTurns {
         }
     }
 
-    private boolean goesOn(SaslStep step) {
+    private boolean applyStep(SaslStep step) {
         answer = step.answer();
-        return !step.refused() && (step.proved() == null || identities.add(step.proved()));
+        return !step.refused() && (step.identity() == null || identities.add(step.identity()));
     }
 
     /** Returns the response to the last token, and allows the next token. */
