@@ -15,10 +15,10 @@ import reactor.core.publisher.Mono;
 
 /** Invokes a {@link LeaderOnly} method only if this instance is the leader. */
 final class LeaderOnlyInterceptor implements MethodInterceptor {
-    private final Function<Method, Optional<Reign>> reigns;
+    private final Function<Method, Optional<LeaderTask>> reigns;
 
     /** @param reigns returns this instance's current term in a method's election, if it is the leader */
-    LeaderOnlyInterceptor(Function<Method, Optional<Reign>> reigns) {
+    LeaderOnlyInterceptor(Function<Method, Optional<LeaderTask>> reigns) {
         this.reigns = reigns;
     }
 
@@ -27,7 +27,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         Method method = AopUtils.getMostSpecificMethod(
                 call.getMethod(), AopUtils.getTargetClass(Objects.requireNonNull(call.getThis())));
         if (method.getReturnType() == void.class) {
-            Optional<Reign> reign = reigns.apply(method);
+            Optional<LeaderTask> reign = reigns.apply(method);
             if (reign.isPresent()) {
                 reign.get().run(call);
             }

@@ -34,7 +34,7 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
     private final Duration shutdownTimeout;
     private final ApplicationEventPublisher events;
     private final Scheduler.Worker announcer = Schedulers.boundedElastic().createWorker();
-    private final Map<String, Office> offices = new ConcurrentSkipListMap<>();
+    private final Map<String, Candidacy> offices = new ConcurrentSkipListMap<>();
     private final Sinks.Many<String> names = Sinks.many().replay().all();
     private volatile boolean running;
 
@@ -53,11 +53,11 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
     /** Joins the named election, as {@link LeaderOnly} does. Does nothing if this instance has already joined it. */
     public synchronized void standFor(String office) {
         if (!offices.containsKey(office)) {
-            Office added = new Office(client, pathOf(office), leading -> announce(office, leading));
+            Candidacy added = new Candidacy(client, pathOf(office), leading -> announce(office, leading));
             offices.put(office, added);
             names.tryEmitNext(office);
             if (running) {
-                added.stand();
+                added.join();
             }
         }
     }
@@ -96,7 +96,7 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
 
     /** The current term, for fencing writes or resigning; empty unless this instance is the leader. */
     public Optional<Term> term(String office) {
-        return reign(office).map(Reign::term);
+        return reign(office).map(LeaderTask::term);
     }
 
     /** The names of the elections in which this instance is currently the leader. */
@@ -109,14 +109,14 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
         return names.asFlux();
     }
 
-    Optional<Reign> reign(String office) {
-        return Optional.ofNullable(offices.get(office)).flatMap(Office::reign);
+    Optional<LeaderTask> reign(String office) {
+        return Optional.ofNullable(offices.get(office)).flatMap(Candidacy::currentTask);
     }
 
     @Override
     public synchronized void start() {
         running = true;
-        offices.values().forEach(Office::stand);
+        offices.values().forEach(Candidacy::join);
     }
 
     @Override

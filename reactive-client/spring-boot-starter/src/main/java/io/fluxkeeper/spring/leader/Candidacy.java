@@ -18,37 +18,37 @@ import reactor.core.publisher.Mono;
  * This instance's candidacy in one election. A term begins on the client's event loop, and ends on that loop, on a
  * timer thread or during shutdown.
  */
-final class Office {
-    private static final Logger LOG = LoggerFactory.getLogger(Office.class);
+final class Candidacy {
+    private static final Logger LOG = LoggerFactory.getLogger(Candidacy.class);
 
     private final FluxkeeperClient client;
     private final ZnodePath path;
     private final Consumer<Boolean> onChange;
     private volatile Disposable candidacy = Disposables.disposed();
-    private volatile boolean standing;
-    private volatile @Nullable Reign latest;
+    private volatile boolean joined;
+    private volatile @Nullable LeaderTask latest;
 
-    Office(FluxkeeperClient client, ZnodePath path, Consumer<Boolean> onChange) {
+    Candidacy(FluxkeeperClient client, ZnodePath path, Consumer<Boolean> onChange) {
         this.client = client;
         this.path = path;
         this.onChange = onChange;
     }
 
-    void stand() {
-        standing = true;
+    void join() {
+        joined = true;
         candidacy = Elections.of(client)
                 .lead(path.value(), term -> Mono.using(() -> begin(term), reign -> Mono.never(), this::end))
                 .subscribe(null, failed -> LOG.error("This instance cannot lead {}: {}", path, failed.getMessage()));
     }
 
-    private Reign begin(Term term) {
-        Reign reign = new Reign(term);
+    private LeaderTask begin(Term term) {
+        LeaderTask reign = new LeaderTask(term);
         latest = reign;
         onChange.accept(true);
         return reign;
     }
 
-    private void end(Reign reign) {
+    private void end(LeaderTask reign) {
         reign.end();
         onChange.accept(false);
     }
@@ -57,20 +57,20 @@ final class Office {
      * Returns the current term, if any. Also checks the lease, because after a process pause a job may wake up before
      * the timer that ends the term.
      */
-    Optional<Reign> reign() {
+    Optional<LeaderTask> currentTask() {
         return Optional.ofNullable(latest)
                 .filter(reign ->
-                        standing && !reign.isOver() && !client.leaseLeft().isZero());
+                        joined && !reign.isOver() && !client.leaseLeft().isZero());
     }
 
     /** Stops the work, and leaves the election once the work has returned or the timeout has passed. */
-    Mono<Void> withdraw(Duration patience) {
-        standing = false;
+    Mono<Void> withdraw(Duration timeout) {
+        joined = false;
         return Mono.justOrEmpty(latest)
-                .doOnNext(Reign::end)
-                .flatMap(Reign::returned)
+                .doOnNext(LeaderTask::end)
+                .flatMap(LeaderTask::returned)
                 .timeout(
-                        patience,
+                        timeout,
                         Mono.fromRunnable(() -> LOG.warn("Giving up leadership of {} although the interrupted work is still running", path)))
                 .doOnTerminate(candidacy::dispose);
     }

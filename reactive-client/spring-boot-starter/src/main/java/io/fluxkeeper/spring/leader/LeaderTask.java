@@ -14,8 +14,8 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /** Tracks the work running in one term, and stops it when the term ends. */
-final class Reign {
-    private static final Logger LOG = LoggerFactory.getLogger(Reign.class);
+final class LeaderTask {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderTask.class);
 
     private final Term term;
     private final Sinks.Empty<Void> ended = Sinks.empty();
@@ -29,7 +29,7 @@ final class Reign {
 
     private volatile boolean over;
 
-    Reign(Term term) {
+    LeaderTask(Term term) {
         this.term = term;
     }
 
