@@ -27,7 +27,7 @@ class SliceTest {
         assertThat(slice.getBean(EmbeddedEnsemble.class).peers()).hasSize(3);
         assertThat(slice.getBean(FluxkeeperClient.class).exists("/config/shop").block())
                 .isNotNull();
-        assertThat(slice.getBeanNamesForType(Front.class)).isEmpty();
+        assertThat(slice.getBeanNamesForType(ShopController.class)).isEmpty();
         assertThat(slice.getBeanNamesForType(MeterRegistry.class)).isEmpty();
     }
 }

@@ -5,10 +5,10 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
 @RestController
-class Front {
+class ShopController {
     private final LiveProperties<Greeting> greeting;
 
-    Front(LiveProperties<Greeting> greeting) {
+    ShopController(LiveProperties<Greeting> greeting) {
         this.greeting = greeting;
     }
 
