@@ -46,10 +46,10 @@ import reactor.util.retry.Retry;
 public final class FluxkeeperExtension
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
     /** The timeout of every blocking call; a hang fails the test. */
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration LOOK = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private final int peers;
 
@@ -67,7 +67,7 @@ public final class FluxkeeperExtension
 
     private volatile @Nullable EmbeddedEnsemble ensemble;
 
-    private record Owned(Route route, @Nullable Scope owner) {}
+    private record Owned(ClientProxy route, @Nullable Scope owner) {}
 
     /** @param outer the enclosing scope; null for the outermost class, or for a test with its own ensemble */
     private record Scope(String id, @Nullable Scope outer) {}
@@ -144,16 +144,16 @@ public final class FluxkeeperExtension
 
     private void start() {
         EmbeddedEnsemble started =
-                EmbeddedEnsemble.start(peers).blockOptional(PATIENCE).orElseThrow();
+                EmbeddedEnsemble.start(peers).blockOptional(TIMEOUT).orElseThrow();
         ensemble = started;
-        started.ready().block(PATIENCE);
+        started.ready().block(TIMEOUT);
     }
 
     private void stop() {
         EmbeddedEnsemble over = ensemble;
         if (over != null) {
             ensemble = null;
-            over.close().block(PATIENCE);
+            over.close().block(TIMEOUT);
         }
     }
 
@@ -175,16 +175,16 @@ public final class FluxkeeperExtension
     /** Like {@link #client()}, with a session timeout of 1 to 60 seconds. */
     public FluxkeeperClient client(Duration sessionTimeout) {
         requireMajority();
-        Route route = new Route(ensemble()::addresses, PATIENCE);
+        ClientProxy route = new ClientProxy(ensemble()::addresses, TIMEOUT);
         try {
             FluxkeeperClient client = FluxkeeperClient.builder()
                     .addresses(route.addresses())
                     .givenAddressesOnly()
                     .sessionTimeout(sessionTimeout)
-                    .requestTimeout(PATIENCE)
+                    .requestTimeout(TIMEOUT)
                     .lasting()
                     .connect()
-                    .blockOptional(PATIENCE)
+                    .blockOptional(TIMEOUT)
                     .orElseThrow();
             clients.put(client, new Owned(route, CURRENT.get()));
             return client;
@@ -215,10 +215,10 @@ public final class FluxkeeperExtension
 
     /** Closes a client before its test ends. */
     public void close(FluxkeeperClient client) {
-        Route route = route(client);
+        ClientProxy route = route(client);
         clients.remove(client);
         route.heal();
-        client.close().block(PATIENCE);
+        client.close().block(TIMEOUT);
         route.close();
     }
 
@@ -229,7 +229,7 @@ public final class FluxkeeperExtension
         if (killer != null) {
             killers.put(leader, killer);
         }
-        ensemble().kill(leader).block(PATIENCE);
+        ensemble().kill(leader).block(TIMEOUT);
         if (hasMajority()) {
             awaitLeader();
         }
@@ -237,21 +237,21 @@ public final class FluxkeeperExtension
 
     private PeerId awaitLeader() {
         return Mono.defer(() -> Mono.justOrEmpty(ensemble().leader()))
-                .repeatWhenEmpty(times -> times.delayElements(LOOK))
-                .blockOptional(PATIENCE)
+                .repeatWhenEmpty(times -> times.delayElements(POLL_INTERVAL))
+                .blockOptional(TIMEOUT)
                 .orElseThrow();
     }
 
     /** Adds a peer and waits until it is a voter. The peer remains for the later tests of the class. */
     public PeerId addPeer() {
         requireMajority();
-        return ensemble().add().blockOptional(PATIENCE).orElseThrow();
+        return ensemble().add().blockOptional(TIMEOUT).orElseThrow();
     }
 
     /** Removes a peer, running or killed, from the ensemble, and waits until it is no longer a voter. */
     public void removePeer(PeerId peer) {
         requireMajority();
-        ensemble().remove(peer).block(PATIENCE);
+        ensemble().remove(peer).block(TIMEOUT);
         killers.remove(peer);
     }
 
@@ -268,9 +268,9 @@ public final class FluxkeeperExtension
                 .toList();
         if (!killed.isEmpty()) {
             Flux.fromIterable(killed)
-                    .flatMap(peer -> ensemble().start(peer).retryWhen(Retry.fixedDelay(10, LOOK)))
+                    .flatMap(peer -> ensemble().start(peer).retryWhen(Retry.fixedDelay(10, POLL_INTERVAL)))
                     .then(ensemble().ready())
-                    .block(PATIENCE);
+                    .block(TIMEOUT);
         }
     }
 
@@ -291,12 +291,12 @@ public final class FluxkeeperExtension
     public void expireSession(FluxkeeperClient client) {
         SessionId before = session(client, null);
         String witness = "/session-" + before;
-        client.inSession(before).create(witness, null, CreateMode.EPHEMERAL).block(PATIENCE);
+        client.inSession(before).create(witness, null, CreateMode.EPHEMERAL).block(TIMEOUT);
         FluxkeeperClient observer = client();
         cutOff(client);
         observer.observe(ObserveSpec.znode(witness))
                 .takeUntil(event -> event instanceof TreeEvent.Changed changed && changed.type() == EventType.DELETED)
-                .blockLast(PATIENCE);
+                .blockLast(TIMEOUT);
         close(observer);
         reconnect(client);
         session(client, before);
@@ -309,11 +309,11 @@ public final class FluxkeeperExtension
                 .map(SessionEvent::session)
                 .filter(session -> !session.equals(before))
                 .next()
-                .blockOptional(PATIENCE)
+                .blockOptional(TIMEOUT)
                 .orElseThrow();
     }
 
-    private Route route(FluxkeeperClient client) {
+    private ClientProxy route(FluxkeeperClient client) {
         Owned owned = clients.get(client);
         if (owned == null) {
             throw new IllegalArgumentException("not a client of this extension, or closed already");

@@ -22,34 +22,34 @@ import reactor.netty.tcp.TcpServer;
  * A TCP proxy between one client and the peers, which can simulate a partition. It listens on one port of 127.0.0.1 per
  * initial peer, and forwards to the current members after a membership change.
  */
-final class Route {
-    private static final String HERE = "127.0.0.1";
+final class ClientProxy {
+    private static final String LOOPBACK = "127.0.0.1";
 
-    private final List<DisposableServer> doors;
+    private final List<DisposableServer> listeners;
     private final Set<Connection> open = ConcurrentHashMap.newKeySet();
     private final AtomicInteger turns = new AtomicInteger();
     private volatile boolean cut;
 
-    Route(Supplier<List<HostPort>> peers, Duration patience) {
+    ClientProxy(Supplier<List<HostPort>> peers, Duration patience) {
         int count = peers.get().size();
-        doors = IntStream.range(0, count)
-                .mapToObj(door -> TcpServer.create()
-                        .host(HERE)
+        listeners = IntStream.range(0, count)
+                .mapToObj(listener -> TcpServer.create()
+                        .host(LOOPBACK)
                         .port(0)
                         .doOnConnection(this::opened)
-                        .handle((in, out) -> forward(behind(door, count, peers.get()), in, out))
+                        .handle((in, out) -> forward(targetOf(listener, count, peers.get()), in, out))
                         .bindNow(patience))
                 .toList();
     }
 
     /** Chooses the peer for a proxy port. With more peers than ports, connections are distributed round-robin. */
-    private HostPort behind(int door, int doorCount, List<HostPort> peers) {
+    private HostPort targetOf(int listener, int doorCount, List<HostPort> peers) {
         boolean hasOwn = peers.size() <= doorCount;
-        return peers.get((hasOwn ? door : turns.getAndIncrement() & Integer.MAX_VALUE) % peers.size());
+        return peers.get((hasOwn ? listener : turns.getAndIncrement() & Integer.MAX_VALUE) % peers.size());
     }
 
     String[] addresses() {
-        return doors.stream().map(door -> HERE + ":" + door.port()).toArray(String[]::new);
+        return listeners.stream().map(listener -> LOOPBACK + ":" + listener.port()).toArray(String[]::new);
     }
 
     private void opened(Connection connection) {
@@ -90,6 +90,6 @@ final class Route {
 
     void close() {
         cut();
-        doors.forEach(DisposableServer::disposeNow);
+        listeners.forEach(DisposableServer::disposeNow);
     }
 }
