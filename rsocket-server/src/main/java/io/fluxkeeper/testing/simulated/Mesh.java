@@ -80,7 +80,7 @@ final class Mesh {
         void open() {
             links.put(number, this);
             for (End end : List.of(first, second)) {
-                end.host.tell(new Input.LinkUp(end.partner.id(), number, SemanticsVersion.known(), true));
+                end.host.submit(new Input.LinkUp(end.partner.id(), number, SemanticsVersion.known(), true));
             }
             keepAlive(true);
         }
@@ -125,7 +125,7 @@ final class Mesh {
 
             private void receive(List<PeerMessage> messages) {
                 if (!closed) {
-                    messages.forEach(message -> host.tell(new Input.Received(partner.id(), number, message)));
+                    messages.forEach(message -> host.submit(new Input.Received(partner.id(), number, message)));
                 }
             }
 
@@ -135,7 +135,7 @@ final class Mesh {
                 }
                 closed = true;
                 out.close();
-                host.tell(new Input.LinkDown(partner.id(), number));
+                host.submit(new Input.LinkDown(partner.id(), number));
                 if (endAt(partner).closed) {
                     links.remove(number);
                     keepLinked(host, partner);

@@ -29,7 +29,7 @@ final class Network {
     private final Set<String> cutOff = new HashSet<>();
     private final Set<Set<String>> cutLinks = new HashSet<>();
     private final Set<Wire> wires = new LinkedHashSet<>();
-    private final Map<VirtualLoop, Runnable> ambushes = new HashMap<>();
+    private final Map<VirtualLoop, Runnable> pendingFaults = new HashMap<>();
 
     Network(Timeline timeline, RandomGenerator random) {
         this.timeline = timeline;
@@ -64,12 +64,12 @@ final class Network {
     }
 
     /** Schedules the fault for when the process's next request, or the response to it, is likely to be in flight. */
-    void ambush(VirtualLoop process, Runnable fault) {
-        ambushes.put(process, fault);
+    void injectOnNextSend(VirtualLoop process, Runnable fault) {
+        pendingFaults.put(process, fault);
     }
 
     void sent(VirtualLoop process) {
-        Runnable fault = ambushes.remove(process);
+        Runnable fault = pendingFaults.remove(process);
         if (fault != null) {
             timeline.after(random.nextLong(WRITE_HOPS * latencyNanos()), fault);
         }
@@ -87,7 +87,7 @@ final class Network {
     void reconnect(String machine) {
         if (cutOff.remove(machine)) {
             timeline.note(machine + " is reachable again");
-            wires.forEach(Wire::carry);
+            wires.forEach(Wire::scheduleDelivery);
         }
     }
 
@@ -96,17 +96,17 @@ final class Network {
         cutLinks.add(Set.of(one, other));
     }
 
-    void mendLink(String one, String other) {
+    void healLink(String one, String other) {
         timeline.note("the link between " + one + " and " + other + " is back");
         cutLinks.remove(Set.of(one, other));
-        wires.forEach(Wire::carry);
+        wires.forEach(Wire::scheduleDelivery);
     }
 
     void heal() {
         timeline.note("the network is healed");
         cutOff.clear();
         cutLinks.clear();
-        wires.forEach(Wire::carry);
+        wires.forEach(Wire::scheduleDelivery);
     }
 
     /** Resets all connections of the process. */

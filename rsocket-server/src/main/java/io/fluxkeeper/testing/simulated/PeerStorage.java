@@ -89,7 +89,7 @@ final class PeerStorage {
 
     private void sync() throws IOException {
         journal.append(unsynced);
-        tell(new Input.Persisted(unsynced.get(unsynced.size() - 1).number()));
+        submit(new Input.Persisted(unsynced.get(unsynced.size() - 1).number()));
         unsynced.clear();
     }
 
@@ -113,7 +113,7 @@ final class PeerStorage {
             cleaning = store.reclaimStep(false);
         }
         states.synced();
-        tell(new Input.Checkpointed(store.meta().applied()));
+        submit(new Input.Checkpointed(store.meta().applied()));
     }
 
     void readChanges(ReplicaEffect.ReadChanges asked) {
@@ -155,7 +155,7 @@ final class PeerStorage {
     private void offer(long transfer) throws IOException {
         StateStore.Pin pin = store.pin();
         offered.put(transfer, pin);
-        tell(new Input.SnapshotPinned(
+        submit(new Input.SnapshotPinned(
                 transfer, pin.meta().applied(), pin.meta().chain(), pin.meta().digest()));
     }
 
@@ -163,21 +163,21 @@ final class PeerStorage {
         StateStore.Pin pin = offered.remove(transfer);
         if (pin != null) {
             now(pin::close);
-            tell(new Input.SnapshotReleased(transfer));
+            submit(new Input.SnapshotReleased(transfer));
         }
     }
 
-    private void fetch(long transfer, @Nullable PeerStorage giver, Zxid lastChange) throws IOException {
-        StateStore.Pin pin = giver == null ? null : giver.offered.get(transfer);
-        if (giver == null || pin == null) {
-            tell(new Input.SnapshotFetchFailed(transfer, "the link is gone"));
+    private void fetch(long transfer, @Nullable PeerStorage sender, Zxid lastChange) throws IOException {
+        StateStore.Pin pin = sender == null ? null : sender.offered.get(transfer);
+        if (sender == null || pin == null) {
+            submit(new Input.SnapshotFetchFailed(transfer, "the link is gone"));
             return;
         }
         StateStores.StateReceiver receiver = stores.receive();
         pin.chunks(CHUNK_BYTES).forEachRemaining(chunk -> now(() -> receiver.accept(chunk)));
         StateMeta meta = pin.meta();
         String file = receiver.finish(meta);
-        giver.release(transfer);
+        sender.release(transfer);
         StateMachine.Loader loader = StateMachine.loader(EnsembleSettings.DEFAULT, lastChange);
         states.open(file).load(loader);
         mailbox.internal(new ReplicaInput.StateFetched(
@@ -185,7 +185,7 @@ final class PeerStorage {
                 loader.finish(meta)));
     }
 
-    private void tell(Input input) {
+    private void submit(Input input) {
         mailbox.internal(new ReplicaInput.Consensus(input));
     }
 

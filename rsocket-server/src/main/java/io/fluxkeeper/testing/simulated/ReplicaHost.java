@@ -85,7 +85,7 @@ final class ReplicaHost implements ReplicaEffect.Handler {
         return status.epoch();
     }
 
-    void tell(Input input) {
+    void submit(Input input) {
         mailbox.internal(new ReplicaInput.Consensus(input));
     }
 

@@ -92,7 +92,7 @@ public final class SimulatedEnsemble {
 
     /** Replaces {@code block()}: advances time until the Mono completes, and returns its value or throws its error. */
     public <T> @Nullable T await(Mono<T> result) {
-        return await(result, World.PATIENCE);
+        return await(result, World.DEFAULT_TIMEOUT);
     }
 
     /** Like {@link #await(Mono)}; fails after that much virtual time. */
@@ -117,7 +117,7 @@ public final class SimulatedEnsemble {
 
     /** Advances time until the condition holds. The condition is checked after every event. */
     public void runUntil(BooleanSupplier condition) {
-        runUntil(condition, World.PATIENCE);
+        runUntil(condition, World.DEFAULT_TIMEOUT);
     }
 
     /** Like {@link #runUntil(BooleanSupplier)}; fails after that much virtual time. */
@@ -132,8 +132,8 @@ public final class SimulatedEnsemble {
      * @param faults the faults to choose from; all of them if empty
      */
     public void troubleFor(Duration length, Fault... faults) {
-        new Trouble(world, peers, processes.values(), List.of(faults.length == 0 ? Fault.values() : faults), length)
-                .plan();
+        new FaultInjector(world, peers, processes.values(), List.of(faults.length == 0 ? Fault.values() : faults), length)
+                .scheduleNext();
         runFor(length);
     }
 

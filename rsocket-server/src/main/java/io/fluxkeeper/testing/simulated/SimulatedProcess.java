@@ -133,7 +133,7 @@ public final class SimulatedProcess {
 
     /** Waits until one leader has led for the whole duration, because each new leader resets all session timeouts. */
     private void runUnderOneLeader(Duration length) {
-        long giveUpNanos = world.timeline().nanos() + World.PATIENCE.toNanos();
+        long giveUpNanos = world.timeline().nanos() + World.DEFAULT_TIMEOUT.toNanos();
         while (world.timeline().nanos() < giveUpNanos) {
             ReplicaHost leader = peers.awaitLeader();
             if (!world.timeline().runUntil(() -> !leader.leads(), length.toNanos())) {

@@ -122,13 +122,13 @@ final class Timeline {
         running = true;
         try {
             long end = nanos + nanosMax;
-            settle();
+            runImmediateTasks();
             while (!condition.getAsBoolean()) {
                 if (later.isEmpty() || later.element().nanos > end) {
                     nanos = end;
                     return condition.getAsBoolean();
                 }
-                happen(later.remove());
+                runEvent(later.remove());
             }
             return true;
         } finally {
@@ -136,18 +136,18 @@ final class Timeline {
         }
     }
 
-    private void happen(Event event) {
+    private void runEvent(Event event) {
         Runnable task = event.task;
         if (task != null) {
             tasksAtOnce = event.nanos == nanos ? tasksAtOnce : 0;
             nanos = event.nanos;
             fingerprint = 31 * fingerprint + nanos;
             atOnce.add(task);
-            settle();
+            runImmediateTasks();
         }
     }
 
-    private void settle() {
+    private void runImmediateTasks() {
         for (Runnable task = atOnce.poll(); task != null; task = atOnce.poll()) {
             if (++tasksAtOnce > TASKS_AT_ONCE_MAX) {
                 throw new AssertionError(TASKS_AT_ONCE_MAX

@@ -50,12 +50,12 @@ final class VirtualLoop extends AbstractEventLoop {
     }
 
     void pause(Duration length) {
-        timeline.after(Timeline.nanosOf(length), this::goOn);
+        timeline.after(Timeline.nanosOf(length), this::resume);
         timeline.note(machine + " pauses for " + length.toMillis() + " ms");
         pauses++;
     }
 
-    private void goOn() {
+    private void resume() {
         pauses--;
         while (isRunning() && !overdue.isEmpty()) {
             run(overdue.remove());
@@ -82,8 +82,8 @@ final class VirtualLoop extends AbstractEventLoop {
     }
 
     @Override
-    public Alarm schedule(Runnable task, long delay, TimeUnit unit) {
-        return new Alarm(task, unit.toNanos(delay));
+    public VirtualTimer schedule(Runnable task, long delay, TimeUnit unit) {
+        return new VirtualTimer(task, unit.toNanos(delay));
     }
 
     @Override
@@ -145,17 +145,17 @@ final class VirtualLoop extends AbstractEventLoop {
     }
 
     /** A timer, for Netty and for Reactor. */
-    final class Alarm extends DefaultPromise<@Nullable Void> implements ScheduledFuture<@Nullable Void>, Disposable {
+    final class VirtualTimer extends DefaultPromise<@Nullable Void> implements ScheduledFuture<@Nullable Void>, Disposable {
         private final long dueNanos;
         private final Disposable event;
 
-        private Alarm(Runnable task, long delayNanos) {
+        private VirtualTimer(Runnable task, long delayNanos) {
             super(VirtualLoop.this);
             dueNanos = timeline.nanos() + delayNanos;
-            event = timeline.after(delayNanos, () -> run(() -> ring(task)));
+            event = timeline.after(delayNanos, () -> run(() -> fire(task)));
         }
 
-        private void ring(Runnable task) {
+        private void fire(Runnable task) {
             if (setUncancellable()) { // it may have been cancelled during a pause
                 task.run();
                 trySuccess(null);

@@ -13,8 +13,8 @@ final class Wire {
     private final VirtualLoop from;
     private final VirtualLoop to;
     private final Runnable ended;
-    private final ArrayDeque<Runnable> underWay = new ArrayDeque<>();
-    private boolean carrying;
+    private final ArrayDeque<Runnable> inFlight = new ArrayDeque<>();
+    private boolean deliveryScheduled;
     private boolean closed;
 
     Wire(Timeline timeline, Network network, VirtualLoop from, VirtualLoop to, Runnable ended) {
@@ -32,9 +32,9 @@ final class Wire {
     /** @param arrival runs at the receiver */
     void send(Runnable arrival) {
         if (!closed) {
-            underWay.add(arrival);
+            inFlight.add(arrival);
             network.sent(from);
-            carry();
+            scheduleDelivery();
         }
     }
 
@@ -47,26 +47,26 @@ final class Wire {
     /** Closes the wire, and drops a random number of the latest messages in flight. */
     void reset(RandomGenerator random) {
         if (!closed) {
-            for (int lost = random.nextInt(underWay.size() + 1); lost > 0; lost--) {
-                underWay.removeLast();
+            for (int lost = random.nextInt(inFlight.size() + 1); lost > 0; lost--) {
+                inFlight.removeLast();
             }
             close();
         }
     }
 
     /** Schedules the delivery of the queued messages. */
-    void carry() {
-        if (!carrying && !underWay.isEmpty()) {
-            carrying = true;
+    void scheduleDelivery() {
+        if (!deliveryScheduled && !inFlight.isEmpty()) {
+            deliveryScheduled = true;
             timeline.after(network.latencyNanos(), this::arrive);
         }
     }
 
     private void arrive() {
-        carrying = false;
+        deliveryScheduled = false;
         if (network.connects(from.machine(), to.machine())) {
-            while (!underWay.isEmpty()) {
-                to.run(underWay.remove());
+            while (!inFlight.isEmpty()) {
+                to.run(inFlight.remove());
             }
             if (closed) {
                 network.forget(this);

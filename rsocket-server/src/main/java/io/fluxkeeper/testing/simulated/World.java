@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
  */
 record World(Timeline timeline, Network network, SplittableRandom random) {
     /** The default timeout of a scenario's waits, in virtual time. */
-    static final Duration PATIENCE = Duration.ofMinutes(10);
+    static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(10);
 
     static World of(long seed) {
         Timeline timeline = new Timeline();
@@ -20,7 +20,7 @@ record World(Timeline timeline, Network network, SplittableRandom random) {
     }
 
     void runUntil(String awaited, BooleanSupplier condition) {
-        runUntil(awaited, condition, PATIENCE);
+        runUntil(awaited, condition, DEFAULT_TIMEOUT);
     }
 
     void runUntil(String awaited, BooleanSupplier condition, Duration patience) {

@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /** Injects random faults for a period. Faults may overlap, and all end by the end of the period. */
-final class Trouble {
+final class FaultInjector {
     /** The maximum time between two faults. */
-    private static final long CALM_NANOS_MAX = Duration.ofSeconds(3).toNanos();
+    private static final long GAP_NANOS_MAX = Duration.ofSeconds(3).toNanos();
 
     /** The maximum duration of a peer fault: twice the peers' failure detection timeout. */
     private static final Duration PEER_FAULT_MAX = Duration.ofSeconds(3);
@@ -23,7 +23,7 @@ final class Trouble {
     private final RandomGenerator random;
     private final long endNanos;
 
-    Trouble(World world, Peers peers, Collection<SimulatedProcess> processes, List<Fault> faults, Duration length) {
+    FaultInjector(World world, Peers peers, Collection<SimulatedProcess> processes, List<Fault> faults, Duration length) {
         this.world = world;
         this.peers = peers;
         this.processes = processes;
@@ -33,34 +33,34 @@ final class Trouble {
     }
 
     /** Schedules the next fault, which in turn schedules the one after it. */
-    void plan() {
-        long calm = random.nextLong(CALM_NANOS_MAX);
+    void scheduleNext() {
+        long calm = random.nextLong(GAP_NANOS_MAX);
         if (calm < nanosLeft()) {
             world.timeline().after(calm, () -> {
-                strike(anyOf(faults));
-                plan();
+                inject(anyOf(faults));
+                scheduleNext();
             });
         }
     }
 
-    private void strike(Fault fault) {
+    private void inject(Fault fault) {
         Network network = world.network();
         switch (fault) {
             case KILL_PEER ->
-                strikePeer((peer, length) -> during(length, () -> peers.kill(peer), () -> peers.restart(peer)));
+                injectAtPeer((peer, length) -> during(length, () -> peers.kill(peer), () -> peers.restart(peer)));
             case PAUSE_PEER ->
-                strikePeer((peer, length) -> peers.host(peer).process().pause(length));
+                injectAtPeer((peer, length) -> peers.host(peer).process().pause(length));
             case CUT_OFF_PEER ->
-                strikePeer((peer, length) -> during(
+                injectAtPeer((peer, length) -> during(
                         length,
                         () -> network.cutOff(Peers.machine(peer)),
                         () -> network.reconnect(Peers.machine(peer))));
-            case CUT_LINK -> strikePeer(this::cutLink);
-            case KILL_PROCESS -> strikeProcess((process, length) -> during(length, process::kill, process::restart));
-            case PAUSE_PROCESS -> strikeProcess(SimulatedProcess::pause);
+            case CUT_LINK -> injectAtPeer(this::cutLink);
+            case KILL_PROCESS -> injectAtProcess((process, length) -> during(length, process::kill, process::restart));
+            case PAUSE_PROCESS -> injectAtProcess(SimulatedProcess::pause);
             case CUT_OFF_PROCESS ->
-                strikeProcess((process, length) -> during(length, process::cutOff, process::reconnect));
-            case BREAK_CONNECTIONS -> strikeProcess((process, length) -> process.breakConnections());
+                injectAtProcess((process, length) -> during(length, process::cutOff, process::reconnect));
+            case BREAK_CONNECTIONS -> injectAtProcess((process, length) -> process.breakConnections());
         }
     }
 
@@ -75,31 +75,31 @@ final class Trouble {
             during(
                     length,
                     () -> world.network().cutLink(one, other),
-                    () -> world.network().mendLink(one, other));
+                    () -> world.network().healLink(one, other));
         }
     }
 
-    private void strikePeer(BiConsumer<PeerId, Duration> fault) {
+    private void injectAtPeer(BiConsumer<PeerId, Duration> fault) {
         PeerId any = anyOf(peers.ids());
         PeerId peer = random.nextBoolean() ? peers.leader().map(ReplicaHost::id).orElse(any) : any;
-        strikeIfWell(peers.host(peer).process(), PEER_FAULT_MAX, length -> fault.accept(peer, length));
+        injectIfHealthy(peers.host(peer).process(), PEER_FAULT_MAX, length -> fault.accept(peer, length));
     }
 
-    private void strikeProcess(BiConsumer<SimulatedProcess, Duration> fault) {
+    private void injectAtProcess(BiConsumer<SimulatedProcess, Duration> fault) {
         if (!processes.isEmpty()) {
             SimulatedProcess process = anyOf(List.copyOf(processes));
-            Runnable strike = () -> strikeIfWell(
+            Runnable strike = () -> injectIfHealthy(
                     process.loop(), process.sessionTimeout().multipliedBy(2), length -> fault.accept(process, length));
             if (random.nextBoolean()) {
                 strike.run();
             } else {
-                world.network().ambush(process.loop(), strike); // a random instant would rarely hit a request in flight
+                world.network().injectOnNextSend(process.loop(), strike); // a random instant would rarely hit a request in flight
             }
         }
     }
 
     /** Skips a victim that is already faulty, so that a fault injected by the scenario is not undone. */
-    private void strikeIfWell(VirtualLoop victim, Duration longest, Consumer<Duration> fault) {
+    private void injectIfHealthy(VirtualLoop victim, Duration longest, Consumer<Duration> fault) {
         if (nanosLeft() > 0 && victim.isRunning() && !world.network().isCutOff(victim.machine())) {
             fault.accept(Duration.ofNanos(Math.min(nanosLeft(), random.nextLong(longest.toNanos()))));
         }
