@@ -1,5 +1,9 @@
 package io.fluxkeeper.server;
 
+import io.fluxkeeper.server.runtime.PeerSupervisor;
+import io.fluxkeeper.server.runtime.PeerAssembly;
+import io.fluxkeeper.server.runtime.RunningPeer;
+import io.fluxkeeper.server.runtime.PeerComponents;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.ConfigText;

@@ -1,5 +1,14 @@
 package io.fluxkeeper.server;
 
+import io.fluxkeeper.server.tool.RestoreCommand;
+import io.fluxkeeper.server.process.AuditFile;
+import io.fluxkeeper.server.process.Flags;
+import io.fluxkeeper.server.process.ProcessLogging;
+import io.fluxkeeper.server.runtime.PeerComponents;
+import io.fluxkeeper.server.runtime.PeerAssembly;
+import io.fluxkeeper.server.process.HeapExhausted;
+import io.fluxkeeper.server.tool.Tools;
+import io.fluxkeeper.server.process.DataOverride;
 import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.server.config.ConfigException;
 import io.fluxkeeper.server.config.ConfigKey;
@@ -22,13 +31,13 @@ public final class Main {
     /** The peer stopped on request. */
     static final int OK = 0;
     /** Startup failed: a port is in use, or the data directory is locked or belongs to another peer or ensemble. */
-    static final int CANNOT_START = 1;
+    public static final int CANNOT_START = 1;
     /** The configuration is invalid. */
-    static final int WRONG_CONFIGURATION = 2;
+    public static final int WRONG_CONFIGURATION = 2;
     /** The backup command could not reach the peer, or lost the connection. */
-    static final int NOT_REACHED = 3;
+    public static final int NOT_REACHED = 3;
     /** A component failed while the peer was running; EX_SOFTWARE in sysexits.h. */
-    static final int FAILED = 70;
+    public static final int FAILED = 70;
 
     /** The property that selects which file the Logback configuration includes for the log format. */
     private static final String LOG_FORMAT = "fluxkeeper.log.format";

@@ -8,7 +8,7 @@ public final class PeerFailedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /** @param part the component's name, as shown to operators */
-    PeerFailedException(String part, Throwable cause) {
+    public PeerFailedException(String part, Throwable cause) {
         super(cause instanceof StateDivergedException ? reason(cause) : part + " failed: " + reason(cause), cause);
     }
 

@@ -25,11 +25,11 @@ public record PeerStatus(
         boolean serving,
         Zxid applied,
         @Nullable String note) {
-    static PeerStatus initial(PeerId peer, Zxid applied) {
+    public static PeerStatus initial(PeerId peer, Zxid applied) {
         return new PeerStatus(peer, Role.LOOKING, Membership.NONE, 0, null, false, applied, null);
     }
 
-    PeerStatus with(Effect.Status status) {
+    public PeerStatus with(Effect.Status status) {
         return new PeerStatus(
                 peer,
                 status.role(),
@@ -41,12 +41,12 @@ public record PeerStatus(
                 status.note());
     }
 
-    PeerStatus with(Zxid nowApplied) {
+    public PeerStatus with(Zxid nowApplied) {
         return new PeerStatus(peer, role, membership, epoch, leader, serving, nowApplied, note);
     }
 
     /** Whether the peer is blocked until an operator accepts data loss. Every such note mentions the flag. */
-    boolean needsOperator() {
+    public boolean needsOperator() {
         return note != null && note.contains("--accept-loss");
     }
 
@@ -55,7 +55,7 @@ public record PeerStatus(
      *
      * @param previousNote the previously logged note, which is not repeated
      */
-    String describe(@Nullable String previousNote) {
+    public String describe(@Nullable String previousNote) {
         StringBuilder words = new StringBuilder(role.name());
         if (role == Role.FOLLOWING && leader != null) {
             words.append(" peer ").append(leader);

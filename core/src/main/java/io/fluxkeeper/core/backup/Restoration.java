@@ -3,11 +3,11 @@ package io.fluxkeeper.core.backup;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.AcceptedTail;
+import io.fluxkeeper.core.consensus.log.AcceptedTail;
 import io.fluxkeeper.core.consensus.Algorithm;
-import io.fluxkeeper.core.consensus.ChainHash;
-import io.fluxkeeper.core.consensus.DurableRecord;
-import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.log.ChainHash;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.journal.JournalBatch;
@@ -34,7 +34,7 @@ import java.util.TreeSet;
 
 /**
  * Restores a backup into a peer's data directory. The directory belongs to no ensemble until the peers bootstrap one,
- * as new peers do ({@link io.fluxkeeper.core.consensus.Bootstrap}). The same backup may be restored on several peers:
+ * as new peers do ({@link io.fluxkeeper.core.consensus.membership.Bootstrap}). The same backup may be restored on several peers:
  * the entries written here are uncommitted and depend only on the backup and their epoch, so the first leader can
  * replace or commit them.
  */

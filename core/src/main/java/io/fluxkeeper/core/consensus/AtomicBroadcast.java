@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.consensus;
 
+import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.value.BlobSource;

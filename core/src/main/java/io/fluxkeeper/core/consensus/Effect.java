@@ -1,5 +1,9 @@
 package io.fluxkeeper.core.consensus;
 
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.membership.Lineage;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import org.jspecify.annotations.Nullable;

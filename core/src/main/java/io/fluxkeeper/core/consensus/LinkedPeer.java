@@ -1,8 +1,22 @@
 package io.fluxkeeper.core.consensus;
 
+import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
+import io.fluxkeeper.core.consensus.membership.PersistedMembership;
+import io.fluxkeeper.core.consensus.log.RecoveredLog;
+import io.fluxkeeper.core.consensus.membership.VoterTracker;
+import io.fluxkeeper.core.consensus.log.LogPosition;
+import io.fluxkeeper.core.consensus.membership.Ensemble;
+import io.fluxkeeper.core.consensus.membership.DuplicateIdGuard;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
+import io.fluxkeeper.core.consensus.log.BroadcastLog;
+import io.fluxkeeper.core.consensus.membership.InitialState;
+import io.fluxkeeper.core.consensus.membership.MembershipState;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.UnsafeRecovery;
+import io.fluxkeeper.core.consensus.membership.Bootstrap;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.DurableRecord.MembershipMark;
+import io.fluxkeeper.core.consensus.log.DurableRecord.MembershipMark;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -263,7 +277,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     }
 
     /** Unsafe recovery ({@code --accept-loss}): makes this peer the only voter, giving up any data that it lacks. */
-    final void forceNewEnsemble() {
+    public final void forceNewEnsemble() {
         voterTracker.forceNewEnsemble(promiseFarAhead(), this);
         bootstrap.forceVote(this);
         startElection("--accept-loss: this peer is now the only voter, with data up to " + position().last());

@@ -9,12 +9,12 @@
  * <ul>
  * <li>Leader election: {@code zab.Looking}; {@code paxos.Looking} and {@code paxos.Proposer}.
  * <li>Log replication: {@code zab.Broadcast} and {@code zab.Synchronization}; {@code paxos.Replication}.
- * <li>Membership change by joint consensus: {@link io.fluxkeeper.core.consensus.JointConfig} and
+ * <li>Membership change by joint consensus: {@link io.fluxkeeper.core.consensus.membership.JointConfig} and
  * {@code JointConsensus}.
  * <li>Leader transfer: {@code LeaderTransfer}.
  * <li>Snapshot transfer: {@link io.fluxkeeper.core.consensus.Effect.SnapshotStep}, driven by {@code zab.Synchronization}
  * and {@code PaxosSnapshotTransfers}.
- * <li>Bootstrap: {@link io.fluxkeeper.core.consensus.Bootstrap}.
+ * <li>Bootstrap: {@link io.fluxkeeper.core.consensus.membership.Bootstrap}.
  * <li>Unsafe recovery: {@code UnsafeRecovery}.
  * </ul>
  */

@@ -1,7 +1,7 @@
 package io.fluxkeeper.core.journal;
 
 import io.fluxkeeper.core.binary.BinaryWriter;
-import io.fluxkeeper.core.consensus.DurableRecord;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
 import java.io.IOException;
 import java.util.List;
 import java.util.zip.CRC32C;

@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.journal;
 
-import io.fluxkeeper.core.consensus.PersistedMembership;
+import io.fluxkeeper.core.consensus.membership.PersistedMembership;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;

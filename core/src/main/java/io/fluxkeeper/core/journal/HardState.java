@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.journal;
 
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.ChainHash;
-import io.fluxkeeper.core.consensus.DurableRecord;
+import io.fluxkeeper.core.consensus.log.ChainHash;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.Membership;
 
 /**

@@ -2,7 +2,7 @@ package io.fluxkeeper.core.journal;
 
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.DurableRecord;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
 import java.util.List;
 
 /**

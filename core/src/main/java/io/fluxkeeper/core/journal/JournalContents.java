@@ -1,9 +1,9 @@
 package io.fluxkeeper.core.journal;
 
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.AcceptedTail;
-import io.fluxkeeper.core.consensus.DurableRecord;
-import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.log.AcceptedTail;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

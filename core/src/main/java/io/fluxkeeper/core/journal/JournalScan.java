@@ -4,7 +4,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.MalformedBytesException;
-import io.fluxkeeper.core.consensus.DurableRecord;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

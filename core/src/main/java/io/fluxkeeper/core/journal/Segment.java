@@ -1,7 +1,7 @@
 package io.fluxkeeper.core.journal;
 
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.DurableRecord;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,10 +1,10 @@
 package io.fluxkeeper.core.repair;
 
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.AcceptedTail;
+import io.fluxkeeper.core.consensus.log.AcceptedTail;
 import io.fluxkeeper.core.consensus.Algorithm;
-import io.fluxkeeper.core.consensus.DurableRecord;
-import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.journal.AcknowledgedLog;
 import io.fluxkeeper.core.store.StateMeta;
 import java.io.IOException;

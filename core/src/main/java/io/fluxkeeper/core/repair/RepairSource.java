@@ -4,7 +4,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.MalformedBytesException;
-import io.fluxkeeper.core.consensus.DurableRecord;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.journal.JournalScan;
 import io.fluxkeeper.core.store.ChunkCodec;
 import io.fluxkeeper.core.store.RowPage;

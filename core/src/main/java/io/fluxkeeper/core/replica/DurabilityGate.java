@@ -2,7 +2,7 @@ package io.fluxkeeper.core.replica;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.DurableRecord;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.PeerMessage.Lane;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Numbers journal batches, and holds each peer message until the records it acknowledges are on disk. Each lane is
  * FIFO: a message that could be sent at once does not overtake one that is waiting.
  */
-final class DurabilityGate {
+public final class DurabilityGate {
     private record Waiting(PeerMessage message, long batch, long read) {}
 
     private static final class LaneQueue {
@@ -98,7 +98,7 @@ final class DurabilityGate {
         links.put(peer, new LinkQueues(link));
     }
 
-    void linkDown(PeerId peer, long link) {
+    public void linkDown(PeerId peer, long link) {
         if (isUp(peer, link)) {
             links.remove(peer);
         }

@@ -1,5 +1,7 @@
 package io.fluxkeeper.core.replica;
 
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.session.Attachments;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.protocol.ClientRequest;

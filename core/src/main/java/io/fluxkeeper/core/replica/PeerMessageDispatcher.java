@@ -1,5 +1,11 @@
 package io.fluxkeeper.core.replica;
 
+import io.fluxkeeper.core.replica.maintenance.ConsistencyChecker;
+import io.fluxkeeper.core.replica.write.WriteProcessor;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.write.ForwardedWriteProcessor;
+import io.fluxkeeper.core.replica.session.SessionProcessor;
+import io.fluxkeeper.core.replica.read.ReadProcessor;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.DigestMismatch;

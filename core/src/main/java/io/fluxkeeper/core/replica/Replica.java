@@ -1,5 +1,27 @@
 package io.fluxkeeper.core.replica;
 
+import io.fluxkeeper.core.replica.maintenance.MembershipProcessor;
+import io.fluxkeeper.core.replica.context.ReplicaProcessor;
+import io.fluxkeeper.core.replica.write.WriteProcessor;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.session.Attachments;
+import io.fluxkeeper.core.replica.context.InternalReplyHandle;
+import io.fluxkeeper.core.replica.fifo.FifoProcessor;
+import io.fluxkeeper.core.replica.session.StallEvictor;
+import io.fluxkeeper.core.replica.read.ReadProcessor;
+import io.fluxkeeper.core.replica.read.ResponseBudget;
+import io.fluxkeeper.core.replica.blob.BlobRepair;
+import io.fluxkeeper.core.replica.context.OperatorPolicy;
+import io.fluxkeeper.core.replica.maintenance.ContainerReaper;
+import io.fluxkeeper.core.replica.blob.BlobLoader;
+import io.fluxkeeper.core.replica.session.SessionProcessor;
+import io.fluxkeeper.core.replica.maintenance.SpaceReclaimer;
+import io.fluxkeeper.core.replica.maintenance.ConsistencyChecker;
+import io.fluxkeeper.core.replica.maintenance.TtlReaper;
+import io.fluxkeeper.core.replica.context.ReplicaOutput;
+import io.fluxkeeper.core.replica.write.ForwardedWriteProcessor;
+import io.fluxkeeper.core.replica.maintenance.FeatureVersionGate;
+import io.fluxkeeper.core.replica.write.LeaderSequencer;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;

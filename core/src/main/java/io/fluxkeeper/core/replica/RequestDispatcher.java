@@ -1,5 +1,14 @@
 package io.fluxkeeper.core.replica;
 
+import io.fluxkeeper.core.replica.context.OperatorPolicy;
+import io.fluxkeeper.core.replica.maintenance.MembershipProcessor;
+import io.fluxkeeper.core.replica.write.WriteProcessor;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.session.Attachments;
+import io.fluxkeeper.core.replica.session.SessionProcessor;
+import io.fluxkeeper.core.replica.read.ReadProcessor;
+import io.fluxkeeper.core.replica.write.ReplyResendThrottle;
+import io.fluxkeeper.core.replica.maintenance.FeatureVersionGate;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -8,8 +17,8 @@ import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.protocol.WriteStamp;
-import io.fluxkeeper.core.replica.Attachments.Attachment;
-import io.fluxkeeper.core.replica.OperatorPolicy.Action;
+import io.fluxkeeper.core.replica.session.Attachments.Attachment;
+import io.fluxkeeper.core.replica.context.OperatorPolicy.Action;
 import io.fluxkeeper.core.replica.contract.Caller;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplicaInput.Requested;
@@ -21,8 +30,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The entry point for client requests: runs the common checks and dispatches each request to its processor. */
-final class RequestDispatcher implements ClientRequest.Handler<Requested> {
-    static final String SHUTTING_DOWN = "this peer is shutting down; try another peer";
+public final class RequestDispatcher implements ClientRequest.Handler<Requested> {
+    public static final String SHUTTING_DOWN = "this peer is shutting down; try another peer";
 
     private final ReplicaContext context;
     private final Attachments attachments;
@@ -243,15 +252,15 @@ final class RequestDispatcher implements ClientRequest.Handler<Requested> {
 
     // Requests from the FIFO queues. They were admitted on arrival, so they proceed even during shutdown.
 
-    void open(Caller caller, ClientRequest.OpenSession request, byte[] freshPassword) {
+    public void open(Caller caller, ClientRequest.OpenSession request, byte[] freshPassword) {
         writes.open(caller, request, freshPassword);
     }
 
-    void heartbeat(ReplyHandle handle, SessionId session) {
+    public void heartbeat(ReplyHandle handle, SessionId session) {
         sessions.heartbeat(handle, session);
     }
 
-    void write(Caller caller, WriteStamp stamp, boolean multi, List<Operation> operations) {
+    public void write(Caller caller, WriteStamp stamp, boolean multi, List<Operation> operations) {
         Attachment attachment = attachedOrMoved(caller, stamp.session());
         if (attachment != null
                 && !replyIfApplied(caller.handle(), stamp)
@@ -260,7 +269,7 @@ final class RequestDispatcher implements ClientRequest.Handler<Requested> {
         }
     }
 
-    void close(Caller caller, WriteStamp stamp) {
+    public void close(Caller caller, WriteStamp stamp) {
         Attachment attachment = attachedOrMoved(caller, stamp.session());
         if (attachment != null && !replyIfApplied(caller.handle(), stamp)) {
             writes.close(caller, stamp, attachment);
@@ -275,12 +284,12 @@ final class RequestDispatcher implements ClientRequest.Handler<Requested> {
         return attachment;
     }
 
-    boolean isAttached(long connection, SessionId session) {
+    public boolean isAttached(long connection, SessionId session) {
         return attached(connection, session) != null;
     }
 
     /** Whether the session is attached on that connection. If so, also marks the session as active. */
-    boolean touchIfAttached(long connection, SessionId session) {
+    public boolean touchIfAttached(long connection, SessionId session) {
         Attachment attachment = attached(connection, session);
         if (attachment != null) {
             sessions.touch(attachment);
@@ -349,7 +358,7 @@ final class RequestDispatcher implements ClientRequest.Handler<Requested> {
         return null;
     }
 
-    static Refused sessionExpired(Zxid applied, SessionId session) {
+    public static Refused sessionExpired(Zxid applied, SessionId session) {
         return Refused.of(applied, ErrorCode.SESSION_EXPIRED, "session " + session + " has expired or was closed; open a new one");
     }
 

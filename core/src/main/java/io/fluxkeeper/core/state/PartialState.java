@@ -3,7 +3,7 @@ package io.fluxkeeper.core.state;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
-import io.fluxkeeper.core.consensus.ChainHash;
+import io.fluxkeeper.core.consensus.log.ChainHash;
 import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.store.RowPage;
 import io.fluxkeeper.core.store.StateChunk;

@@ -7,7 +7,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.binary.UnknownFormatException;
-import io.fluxkeeper.core.consensus.Lineage;
+import io.fluxkeeper.core.consensus.membership.Lineage;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;

@@ -1,7 +1,7 @@
 package io.fluxkeeper.core.watch;
 
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.ChainHash;
+import io.fluxkeeper.core.consensus.log.ChainHash;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.znode.Stat;
 import java.nio.charset.StandardCharsets;

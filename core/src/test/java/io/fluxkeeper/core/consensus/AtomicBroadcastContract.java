@@ -1,12 +1,17 @@
 package io.fluxkeeper.core.consensus;
 
+import io.fluxkeeper.core.consensus.log.ChainHash;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
+import io.fluxkeeper.core.consensus.log.DeliveryBudget;
+import io.fluxkeeper.core.consensus.membership.Lineage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AtomicBroadcast.Availability;
-import io.fluxkeeper.core.consensus.DurableRecord.MembershipMark;
+import io.fluxkeeper.core.consensus.log.DurableRecord.MembershipMark;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,8 @@
 package io.fluxkeeper.core.consensus;
 
+import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
+import io.fluxkeeper.core.consensus.membership.Quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.PeerId;

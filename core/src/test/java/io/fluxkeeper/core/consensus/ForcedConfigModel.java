@@ -1,5 +1,13 @@
 package io.fluxkeeper.core.consensus;
 
+import io.fluxkeeper.core.consensus.membership.PersistedMembership;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
+import io.fluxkeeper.core.consensus.membership.VoterTracker;
+import io.fluxkeeper.core.consensus.log.LogPosition;
+import io.fluxkeeper.core.consensus.membership.Ensemble;
+import io.fluxkeeper.core.consensus.membership.MembershipState;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.BootHistory;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.consensus;
 
+import io.fluxkeeper.core.consensus.membership.JointConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.PeerId;

@@ -3,7 +3,7 @@ package io.fluxkeeper.core.journal;
 import static io.fluxkeeper.core.journal.TestJournal.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxkeeper.core.consensus.DurableRecord;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.Membership;
 import java.io.IOException;
 import java.util.Arrays;

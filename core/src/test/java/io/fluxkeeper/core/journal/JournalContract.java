@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.DurableRecord;
-import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Membership;
 import java.io.IOException;
 import java.util.ArrayList;

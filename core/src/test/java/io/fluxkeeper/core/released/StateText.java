@@ -2,7 +2,7 @@ package io.fluxkeeper.core.released;
 
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.RecoveredLog;
+import io.fluxkeeper.core.consensus.log.RecoveredLog;
 import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ReadStamp;

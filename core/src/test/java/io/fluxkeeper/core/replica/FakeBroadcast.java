@@ -3,12 +3,12 @@ package io.fluxkeeper.core.replica;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AtomicBroadcast;
-import io.fluxkeeper.core.consensus.DiskSpaceLevel;
+import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Effects;
-import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.JointConfig;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.Role;
 import java.util.ArrayDeque;
@@ -16,7 +16,7 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /** A broadcast that delivers proposals at the end of the batch unless they are held; the test sets its status. */
-final class FakeBroadcast implements AtomicBroadcast {
+public final class FakeBroadcast implements AtomicBroadcast {
     static final PeerId SELF = new PeerId(1);
     static final PeerId OTHER = new PeerId(2);
     static final long LINK = 7;

@@ -5,14 +5,14 @@ import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AtomicBroadcast;
-import io.fluxkeeper.core.consensus.ChainHash;
-import io.fluxkeeper.core.consensus.DiskSpaceLevel;
+import io.fluxkeeper.core.consensus.log.ChainHash;
+import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Effects;
-import io.fluxkeeper.core.consensus.Ensemble;
-import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.membership.Ensemble;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.JointConfig;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -40,15 +40,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** One replica on a scripted broadcast: the test decides when an entry is delivered and which peer leads. */
-final class ReplicaHarness {
-    static final PeerId SELF = new PeerId(1);
-    static final PeerId OTHER = new PeerId(2);
-    static final long EPOCH = 1;
-    static final long LINK = 7;
-    static final int TICK_MILLIS = 100;
+public final class ReplicaHarness {
+    public static final PeerId SELF = new PeerId(1);
+    public static final PeerId OTHER = new PeerId(2);
+    public static final long EPOCH = 1;
+    public static final long LINK = 7;
+    public static final int TICK_MILLIS = 100;
 
     /** A client's reply handle. */
-    record Call(String name) implements ReplyHandle {
+    public record Call(String name) implements ReplyHandle {
         @Override
         public void deliver(ServerReply reply, Zxid applied) {
             throw new AssertionError("tests read replies in the effects");
@@ -58,12 +58,12 @@ final class ReplicaHarness {
     private final Broadcast broadcast = new Broadcast();
     private final List<ReplicaEffect> effects = new ArrayList<>();
     private final StateMachine state;
-    final Replica replica;
+    public final Replica replica;
 
     /** This peer's wall clock. */
-    long nowMillis;
+    public long nowMillis;
 
-    ReplicaHarness() {
+    public ReplicaHarness() {
         this(EnsembleSettings.DEFAULT);
     }
 
@@ -72,7 +72,7 @@ final class ReplicaHarness {
         return new ReplicaHarness(EnsembleSettings.DEFAULT, true);
     }
 
-    ReplicaHarness(EnsembleSettings settings) {
+    public ReplicaHarness(EnsembleSettings settings) {
         this(settings, false);
     }
 
@@ -102,15 +102,15 @@ final class ReplicaHarness {
         consensus(new Input.LinkUp(OTHER, LINK, settings.semanticsVersion()));
     }
 
-    ReplicaHarness leads() {
+    public ReplicaHarness leads() {
         return is(Role.LEADING, SELF, 0);
     }
 
-    ReplicaHarness follows() {
+    public ReplicaHarness follows() {
         return is(Role.FOLLOWING, OTHER, LINK);
     }
 
-    ReplicaHarness looks() {
+    public ReplicaHarness looks() {
         broadcast.handingOver = false;
         return emitted(lost());
     }
@@ -133,7 +133,7 @@ final class ReplicaHarness {
     }
 
     /** Handles these inputs, ends the batch, and completes any follow-up work. */
-    ReplicaHarness drain(ReplicaInput... inputs) {
+    public ReplicaHarness drain(ReplicaInput... inputs) {
         for (ReplicaInput input : inputs) {
             replica.handle(input, nowMillis, effects);
         }
@@ -143,11 +143,11 @@ final class ReplicaHarness {
         return this;
     }
 
-    ReplicaHarness consensus(Input input) {
+    public ReplicaHarness consensus(Input input) {
         return drain(new ReplicaInput.Consensus(input));
     }
 
-    ReplicaHarness ticks(int count) {
+    public ReplicaHarness ticks(int count) {
         for (int i = 0; i < count; i++) {
             consensus(new Input.Tick());
         }
@@ -155,17 +155,17 @@ final class ReplicaHarness {
     }
 
     /** Makes the broadcast emit these effects on its next input. */
-    void broadcastEmits(Effect... emitted) {
+    public void broadcastEmits(Effect... emitted) {
         broadcast.next = to -> List.of(emitted).forEach(to::emit);
     }
 
     /** Limits the number of in-flight entries. */
-    void hasRoomFor(int entries) {
+    public void hasRoomFor(int entries) {
         broadcast.inFlightMax = entries;
     }
 
     /** Delivers the oldest proposal. */
-    Effect.Deliver deliverOldest() {
+    public Effect.Deliver deliverOldest() {
         return new Effect.Deliver(broadcast.proposed.remove());
     }
 
@@ -175,13 +175,13 @@ final class ReplicaHarness {
     }
 
     /** Makes the broadcast emit this effect now. */
-    ReplicaHarness emitted(Effect effect) {
+    public ReplicaHarness emitted(Effect effect) {
         broadcastEmits(effect);
         return consensus(new Input.Persisted(++broadcast.batches));
     }
 
     /** Delivers everything proposed so far. */
-    ReplicaHarness deliverAll() {
+    public ReplicaHarness deliverAll() {
         while (!broadcast.proposed.isEmpty()) {
             deliver(broadcast.proposed.poll());
         }
@@ -189,7 +189,7 @@ final class ReplicaHarness {
     }
 
     /** Delivers a transaction proposed by another leader. */
-    Zxid deliver(Transaction transaction) {
+    public Zxid deliver(Transaction transaction) {
         Zxid zxid = broadcast.nextZxid();
         deliver(broadcast.entry(zxid, TransactionCodec.encode(transaction)));
         return zxid;
@@ -199,53 +199,53 @@ final class ReplicaHarness {
         emitted(new Effect.Deliver(entry));
     }
 
-    StateMachine state() {
+    public StateMachine state() {
         return state;
     }
 
-    int proposed() {
+    public int proposed() {
         return broadcast.proposed.size();
     }
 
-    List<Transaction> proposals() {
+    public List<Transaction> proposals() {
         return broadcast.proposed.stream()
                 .map(entry -> TransactionCodec.decode(entry.payload()))
                 .toList();
     }
 
     /** Delivers the oldest entry and then handles one more input, in the same batch. */
-    ReplicaHarness deliverThen(ReplicaInput input) {
+    public ReplicaHarness deliverThen(ReplicaInput input) {
         ReplicatedEntry entry = broadcast.proposed.poll();
         broadcast.next = to -> to.emit(new Effect.Deliver(entry));
         return drain(new ReplicaInput.Consensus(new Input.Persisted(++broadcast.batches)), input);
     }
 
     /** Logs an entry proposed before this peer became leader; the peer accepts writes only after applying it. */
-    Zxid log(Transaction transaction) {
+    public Zxid log(Transaction transaction) {
         Zxid zxid = broadcast.nextZxid();
         broadcast.proposed.add(broadcast.entry(zxid, TransactionCodec.encode(transaction)));
         return zxid;
     }
 
-    ReplicaInput from(ReplicaMessage message) {
+    public ReplicaInput from(ReplicaMessage message) {
         return new ReplicaInput.Consensus(new Input.Received(OTHER, LINK, message));
     }
 
-    static ReplicaInput asks(long connection, String name, ClientRequest request) {
+    public static ReplicaInput asks(long connection, String name, ClientRequest request) {
         return new ReplicaInput.Requested(connection, new Call(name), request, new byte[16], List.of());
     }
 
-    static ClientRequest open() {
+    public static ClientRequest open() {
         return new ClientRequest.OpenSession(1_000, null, null, null);
     }
 
-    static ClientRequest create(String path, SessionId session, long cxid) {
+    public static ClientRequest create(String path, SessionId session, long cxid) {
         return new ClientRequest.Create(
                 path, new byte[0], CreateMode.PERSISTENT, null, new WriteStamp(session, cxid, cxid - 1));
     }
 
     /** The single reply to that request; null if there is none yet. */
-    ServerReply reply(String name) {
+    public ServerReply reply(String name) {
         List<ServerReply> found = new ArrayList<>();
         for (ReplicaEffect effect : effects) {
             if (effect instanceof ReplicaEffect.Reply reply && reply.handle().equals(new Call(name))) {
@@ -259,23 +259,23 @@ final class ReplicaHarness {
     }
 
     /** Like {@link #reply}, but also clears all recorded effects; for tests with thousands of requests. */
-    ServerReply takeReply(String name) {
+    public ServerReply takeReply(String name) {
         ServerReply reply = reply(name);
         effects.clear();
         return reply;
     }
 
-    void forgetEffects() {
+    public void forgetEffects() {
         effects.clear();
     }
 
     /** The emitted effects of that type. */
-    <T extends ReplicaEffect> List<T> asked(Class<T> type) {
+    public <T extends ReplicaEffect> List<T> asked(Class<T> type) {
         return effects.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
     /** The messages of that type sent to the other peer. */
-    <T> List<T> told(Class<T> type) {
+    public <T> List<T> told(Class<T> type) {
         List<T> found = new ArrayList<>();
         for (ReplicaEffect effect : effects) {
             if (effect instanceof ReplicaEffect.SendFrame frame) {
@@ -289,14 +289,14 @@ final class ReplicaHarness {
     }
 
     /** Opens a session attached to that connection. */
-    SessionId session(long connection) {
+    public SessionId session(long connection) {
         drain(asks(connection, "open on " + connection, open()));
         deliverAll();
         return ((ServerReply.SessionOpened) reply("open on " + connection)).session();
     }
 
     /** Confirms all pending read index requests, as a quorum would. */
-    ReplicaHarness proven() {
+    public ReplicaHarness proven() {
         Map<Long, Zxid> asked = Map.copyOf(broadcast.readIndexes);
         broadcast.readIndexes.clear();
         asked.forEach((token, zxid) -> emitted(new Effect.ReadIndexReady(token, zxid)));

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Algorithm;
-import io.fluxkeeper.core.consensus.Ensemble;
+import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.zab.Zab;
 import io.fluxkeeper.core.consensus.zab.ZabLimits;
@@ -40,7 +40,7 @@ import java.util.TreeMap;
  * A single peer with the real journal and state file on an in-memory disk. Blob reads and compaction run only when the
  * test calls them.
  */
-final class SinglePeerOnDisk {
+public final class SinglePeerOnDisk {
     static final int SEGMENT_BYTES = 8 << 10;
 
     private static final PeerId SELF = new PeerId(1);
@@ -50,9 +50,9 @@ final class SinglePeerOnDisk {
     final PeerRecovery.Recovered recovered;
 
     /** All effects except disk operations. */
-    final List<ReplicaEffect> told = new ArrayList<>();
+    public final List<ReplicaEffect> told = new ArrayList<>();
 
-    final ArrayDeque<ReplicaEffect.ReadBlob> unread = new ArrayDeque<>();
+    public final ArrayDeque<ReplicaEffect.ReadBlob> unread = new ArrayDeque<>();
 
     final List<StateDelta> folded = new ArrayList<>();
 
@@ -64,7 +64,7 @@ final class SinglePeerOnDisk {
     }
 
     /** @param knows the newest semantics version that the peer supports, and bootstraps with */
-    SinglePeerOnDisk(FaultyFiles files, boolean acceptLoss, int knows, long cacheBytes) throws IOException {
+    public SinglePeerOnDisk(FaultyFiles files, boolean acceptLoss, int knows, long cacheBytes) throws IOException {
         this(files, acceptLoss, knows, cacheBytes, CheckpointBounds.DEFAULT);
     }
 
@@ -105,13 +105,13 @@ final class SinglePeerOnDisk {
     }
 
     /** Returns a different value for each number. */
-    static byte[] value(int number, int length) {
+    public static byte[] value(int number, int length) {
         byte[] value = new byte[length];
         new SplittableRandom(number).nextBytes(value);
         return value;
     }
 
-    void take(ReplicaInput input) throws IOException {
+    public void take(ReplicaInput input) throws IOException {
         inputs.add(input);
         while (!inputs.isEmpty() || replica.hasMoreToDo()) {
             List<ReplicaEffect> effects = new ArrayList<>();
@@ -147,7 +147,7 @@ final class SinglePeerOnDisk {
     }
 
     /** Performs all blob reads that the replica requests. */
-    void readValues() throws IOException {
+    public void readValues() throws IOException {
         for (ReplicaEffect.ReadBlob read = unread.poll(); read != null; read = unread.poll()) {
             assertThat(recovered.values().read(read.name(), read.into()))
                     .as("%s", read.name())
@@ -156,7 +156,7 @@ final class SinglePeerOnDisk {
         }
     }
 
-    <T> List<T> told(Class<T> kind) {
+    public <T> List<T> told(Class<T> kind) {
         return told.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
@@ -167,7 +167,7 @@ final class SinglePeerOnDisk {
         return told(ReplicaEffect.Reply.class).get(0).reply();
     }
 
-    void put(String path, byte[] data) throws IOException {
+    public void put(String path, byte[] data) throws IOException {
         assertThat(ask(
                         recovered.state().tree().get(path) == null
                                 ? new ClientRequest.Create(path, data, CreateMode.PERSISTENT, null, null)
@@ -175,11 +175,11 @@ final class SinglePeerOnDisk {
                 .isNotInstanceOf(ServerReply.Refused.class);
     }
 
-    static ClientRequest.GetData getData(String path) {
+    public static ClientRequest.GetData getData(String path) {
         return new ClientRequest.GetData(ZnodePath.of(path), ReadStamp.NONE);
     }
 
-    byte[] get(String path) throws IOException {
+    public byte[] get(String path) throws IOException {
         return ((ServerReply.Data) ask(getData(path))).data();
     }
 

@@ -3,7 +3,7 @@ package io.fluxkeeper.core.simulation;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.journal.BlobWriter;
-import io.fluxkeeper.core.replica.BlobReader;
+import io.fluxkeeper.core.replica.blob.BlobReader;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.simulation.check.Violation;

@@ -6,7 +6,7 @@ import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.BroadcastCluster;
 import io.fluxkeeper.core.consensus.BroadcastHost;
-import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.paxos.MultiPaxos;
 import io.fluxkeeper.core.consensus.paxos.PaxosLimits;
 import io.fluxkeeper.core.consensus.paxos.PaxosTiming;

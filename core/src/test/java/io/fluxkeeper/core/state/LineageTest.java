@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.Lineage;
+import io.fluxkeeper.core.consensus.membership.Lineage;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.store.StateMeta;
 import java.io.IOException;

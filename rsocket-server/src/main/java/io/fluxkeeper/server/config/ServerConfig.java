@@ -3,7 +3,7 @@ package io.fluxkeeper.server.config;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Algorithm;
-import io.fluxkeeper.core.consensus.Ensemble;
+import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.link.tls.TlsFiles;

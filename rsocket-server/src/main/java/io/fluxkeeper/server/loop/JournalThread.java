@@ -1,8 +1,8 @@
 package io.fluxkeeper.server.loop;
 
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.DiskSpaceLevel;
-import io.fluxkeeper.core.consensus.DurableRecord;
+import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.journal.Journal;
 import io.fluxkeeper.core.journal.JournalBatch;

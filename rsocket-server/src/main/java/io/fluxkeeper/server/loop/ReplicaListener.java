@@ -4,7 +4,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.JointConfig;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
 import java.util.List;
 
 /** Notifies the host of the replica's events. Called on the replica thread; must not block or throw. */

@@ -1,8 +1,8 @@
 package io.fluxkeeper.server.peer;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.consensus.Ensemble;
-import io.fluxkeeper.core.consensus.Quorum;
+import io.fluxkeeper.core.consensus.membership.Ensemble;
+import io.fluxkeeper.core.consensus.membership.Quorum;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;

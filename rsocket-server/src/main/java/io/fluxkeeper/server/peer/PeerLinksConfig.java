@@ -1,7 +1,7 @@
 package io.fluxkeeper.server.peer;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.consensus.Ensemble;
+import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.link.HostsFile;
 import io.fluxkeeper.link.KeepAlive;
 import io.fluxkeeper.server.tls.PeerTls;

@@ -3,7 +3,7 @@ package io.fluxkeeper.server.peer;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
-import io.fluxkeeper.core.consensus.MembershipState;
+import io.fluxkeeper.core.consensus.membership.MembershipState;
 import io.rsocket.Payload;
 import java.nio.ByteBuffer;
 

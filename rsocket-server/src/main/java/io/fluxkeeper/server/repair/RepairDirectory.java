@@ -3,7 +3,7 @@ package io.fluxkeeper.server.repair;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.consensus.Algorithm;
-import io.fluxkeeper.core.consensus.JointConfig;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.journal.EnsembleFile;
 import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.repair.RepairResponder;

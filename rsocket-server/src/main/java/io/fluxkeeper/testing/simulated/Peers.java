@@ -3,7 +3,7 @@ package io.fluxkeeper.testing.simulated;
 import io.fluxkeeper.client.connection.Address;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Algorithm;
-import io.fluxkeeper.core.consensus.Ensemble;
+import io.fluxkeeper.core.consensus.membership.Ensemble;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;

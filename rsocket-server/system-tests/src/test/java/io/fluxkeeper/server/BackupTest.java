@@ -1,5 +1,8 @@
 package io.fluxkeeper.server;
 
+import io.fluxkeeper.server.tool.RestoreCommand;
+import io.fluxkeeper.server.tool.Tools;
+import io.fluxkeeper.server.tool.InspectCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;

@@ -1,5 +1,7 @@
 package io.fluxkeeper.server;
 
+import io.fluxkeeper.server.runtime.PeerAssembly;
+import io.fluxkeeper.server.process.DataOverride;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 

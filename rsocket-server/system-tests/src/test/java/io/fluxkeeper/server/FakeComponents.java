@@ -1,5 +1,7 @@
 package io.fluxkeeper.server;
 
+import io.fluxkeeper.server.runtime.NoPeers;
+import io.fluxkeeper.server.runtime.PeerComponents;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;

@@ -1,5 +1,7 @@
 package io.fluxkeeper.server;
 
+import io.fluxkeeper.server.tool.RestoreCommand;
+import io.fluxkeeper.server.tool.Tools;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 

@@ -1,5 +1,7 @@
 package io.fluxkeeper.server;
 
+import io.fluxkeeper.server.runtime.PeerAssembly;
+import io.fluxkeeper.server.runtime.PeerComponents;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.replica.contract.ReplicaInput;

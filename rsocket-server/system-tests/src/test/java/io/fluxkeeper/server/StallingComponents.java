@@ -1,5 +1,7 @@
 package io.fluxkeeper.server;
 
+import io.fluxkeeper.server.runtime.PeerAssembly;
+import io.fluxkeeper.server.runtime.PeerComponents;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.journal.Journal;
 import io.fluxkeeper.core.journal.JournalBatch;

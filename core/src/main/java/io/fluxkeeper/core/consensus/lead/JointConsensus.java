@@ -2,11 +2,11 @@ package io.fluxkeeper.core.consensus.lead;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.MembershipState;
+import io.fluxkeeper.core.consensus.membership.MembershipState;
 import io.fluxkeeper.core.consensus.LinkedPeer;
-import io.fluxkeeper.core.consensus.VoterSet;
-import io.fluxkeeper.core.consensus.JointConfig;
-import io.fluxkeeper.core.consensus.Quorum;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.Quorum;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 

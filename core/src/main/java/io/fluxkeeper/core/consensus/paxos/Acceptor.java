@@ -2,8 +2,8 @@ package io.fluxkeeper.core.consensus.paxos;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.AcceptedTail;
-import io.fluxkeeper.core.consensus.DurableRecord;
+import io.fluxkeeper.core.consensus.log.AcceptedTail;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,13 +2,13 @@ package io.fluxkeeper.core.consensus.paxos;
 
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.consensus.Ensemble;
-import io.fluxkeeper.core.consensus.Bootstrap;
+import io.fluxkeeper.core.consensus.membership.Ensemble;
+import io.fluxkeeper.core.consensus.membership.Bootstrap;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.MembershipStatus;
+import io.fluxkeeper.core.consensus.membership.MembershipStatus;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.PeerMessage;
-import io.fluxkeeper.core.consensus.RecoveredLog;
+import io.fluxkeeper.core.consensus.log.RecoveredLog;
 import io.fluxkeeper.core.consensus.RolePeer;
 import java.util.Map;
 import java.util.SortedSet;

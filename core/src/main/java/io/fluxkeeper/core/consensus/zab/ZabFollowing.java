@@ -2,10 +2,10 @@ package io.fluxkeeper.core.consensus.zab;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.ReplicatedEntry;
-import io.fluxkeeper.core.consensus.InMemoryLog;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.log.InMemoryLog;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.Lineage;
+import io.fluxkeeper.core.consensus.membership.Lineage;
 import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.consensus.zab.ZabMessage.Vote;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package io.fluxkeeper.core.consensus.zab;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.PeerHealth;
+import io.fluxkeeper.core.consensus.health.PeerHealth;
 import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.consensus.lead.LeaderRole;
 import io.fluxkeeper.core.consensus.zab.ZabFollower.Phase;

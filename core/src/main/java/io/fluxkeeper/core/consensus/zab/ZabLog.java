@@ -2,17 +2,17 @@ package io.fluxkeeper.core.consensus.zab;
 
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.BroadcastLog;
-import io.fluxkeeper.core.consensus.DeliveryBudget;
-import io.fluxkeeper.core.consensus.DurableRecord;
+import io.fluxkeeper.core.consensus.log.BroadcastLog;
+import io.fluxkeeper.core.consensus.log.DeliveryBudget;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Effects;
-import io.fluxkeeper.core.consensus.PersistedMembership;
-import io.fluxkeeper.core.consensus.ReplicatedEntry;
-import io.fluxkeeper.core.consensus.InMemoryLog;
-import io.fluxkeeper.core.consensus.LogRetention;
+import io.fluxkeeper.core.consensus.membership.PersistedMembership;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.log.InMemoryLog;
+import io.fluxkeeper.core.consensus.log.LogRetention;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.RecoveredLog;
+import io.fluxkeeper.core.consensus.log.RecoveredLog;
 import java.util.ArrayDeque;
 
 /**

@@ -1,6 +1,6 @@
 package io.fluxkeeper.core.replica.contract;
 
-import io.fluxkeeper.core.consensus.Ensemble;
+import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.memory.MemoryBudgets;
 
 /**

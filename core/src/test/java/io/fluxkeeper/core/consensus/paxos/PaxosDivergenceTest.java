@@ -8,7 +8,7 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.BroadcastDisk;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.Lineage;
+import io.fluxkeeper.core.consensus.membership.Lineage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -12,12 +12,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.AcceptedTail;
+import io.fluxkeeper.core.consensus.log.AcceptedTail;
 import io.fluxkeeper.core.consensus.BroadcastCluster;
-import io.fluxkeeper.core.consensus.DurableRecord.Accepted;
-import io.fluxkeeper.core.consensus.DurableRecord.Promised;
+import io.fluxkeeper.core.consensus.log.DurableRecord.Accepted;
+import io.fluxkeeper.core.consensus.log.DurableRecord.Promised;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.Role;
 import java.nio.charset.StandardCharsets;

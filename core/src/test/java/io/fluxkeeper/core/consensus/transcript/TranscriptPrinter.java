@@ -3,7 +3,7 @@ package io.fluxkeeper.core.consensus.transcript;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.BroadcastCluster;
 import io.fluxkeeper.core.consensus.BroadcastHost;
-import io.fluxkeeper.core.consensus.DurableRecord;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import java.lang.reflect.RecordComponent;

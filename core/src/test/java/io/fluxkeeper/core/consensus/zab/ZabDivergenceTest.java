@@ -8,9 +8,9 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.BroadcastDisk;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.Lineage;
+import io.fluxkeeper.core.consensus.membership.Lineage;
 import io.fluxkeeper.core.consensus.Role;
 import org.junit.jupiter.api.Test;
 

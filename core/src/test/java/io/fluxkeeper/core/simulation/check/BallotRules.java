@@ -2,7 +2,7 @@ package io.fluxkeeper.core.simulation.check;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.DurableRecord;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.simulation.check;
 
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.ReplicatedEntry;
-import io.fluxkeeper.core.consensus.JointConfig;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.Membership;
 import java.util.Collection;
 

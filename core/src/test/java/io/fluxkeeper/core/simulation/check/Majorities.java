@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.simulation.check;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.consensus.VoterSet;
-import io.fluxkeeper.core.consensus.JointConfig;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

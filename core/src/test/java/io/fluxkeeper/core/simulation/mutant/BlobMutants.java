@@ -42,31 +42,31 @@ final class BlobMutants {
                     Mutant.of(
                             "an answer leaves before its value is read",
                             "reads, watch events, exact state",
-                            "replica/HeldEffects",
+                            "replica/blob/HeldEffects",
                             "read <= filled &&",
                             ""),
                     Mutant.of(
                             "a damaged value is not fetched",
                             HEALS + ", only expected refusals",
-                            "replica/BlobRepair",
+                            "replica/blob/BlobRepair",
                             "source.unasked.addFirst(name)",
                             "source.unasked.size()"),
                     Mutant.of(
                             "a peer that returns is not asked for lost values",
                             HEALS,
-                            "replica/BlobRepair",
+                            "replica/blob/BlobRepair",
                             "source.unasked.addAll(lost);\n            sources.put(up.peer(), source);",
                             "if (lost.isEmpty()) { sources.put(up.peer(), source); }"),
                     Mutant.of(
                             "a value is never given up",
                             HEALS,
-                            "replica/BlobRepair",
+                            "replica/blob/BlobRepair",
                             "!damaged.isEmpty() && hasAskedEnoughPeers()",
                             "false"),
                     Mutant.of(
                             "a repaired value stays lost",
                             HEALS,
-                            "replica/BlobRepair",
+                            "replica/blob/BlobRepair",
                             "context.state.tree().values().restore(name);",
                             ""),
                     Mutant.of(
@@ -96,7 +96,7 @@ final class BlobMutants {
                     Mutant.of(
                             "an answer overtakes one that waits for its value",
                             "replies in order, one-shot watches",
-                            "replica/HeldEffects",
+                            "replica/blob/HeldEffects",
                             "&& countOf(receiver) == 0",
                             ""))
             .map(Mutant::whereValuesAreLarge)

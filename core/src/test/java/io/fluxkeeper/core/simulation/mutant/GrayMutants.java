@@ -5,7 +5,7 @@ import java.util.List;
 /** Mutants of the handling of stalled and slow peers. */
 final class GrayMutants {
 
-    private static final String HEALTH = "consensus/PeerHealth";
+    private static final String HEALTH = "consensus/health/PeerHealth";
     private static final String DETECTOR = "consensus/lead/SlowDiskDetector";
     private static final String HANDS_OVER = "slow leaders hand over";
 
@@ -19,7 +19,7 @@ final class GrayMutants {
             Mutant.of(
                     "gray: a stall never ends",
                     "stalled peers recover, liveness",
-                    "consensus/DiskStall",
+                    "consensus/health/DiskStall",
                     "healthyTicks > timeoutTicks / 4",
                     "false"),
             Mutant.of(

@@ -12,7 +12,7 @@ final class MembershipMutants {
             Mutant.of(
                             "one majority only during a change of members",
                             DISAGREEMENT,
-                            "consensus/JointConfig",
+                            "consensus/membership/JointConfig",
                             "        proposed.forEach(set -> sets.add(set.peers()));\n        return Quorum",
                             "        return Quorum")
                     .overMistakes(1),
@@ -34,18 +34,18 @@ final class MembershipMutants {
             Mutant.of(
                             "a peer that was set back votes, and others count it",
                             "liveness, " + DISAGREEMENT,
-                            "consensus/VoterTracker",
+                            "consensus/membership/VoterTracker",
                             "            if (votes && persisted.boots().isMissing(seenBoot)) {",
                             "            if (false) {")
                     .and(
-                            "consensus/VoterTracker",
+                            "consensus/membership/VoterTracker",
                             "        return peerState == null || met == null || !peerState.boots().isMissing(met);",
                             "        return true;")
                     .overMistakes(1),
             Mutant.of(
                             "a new vote takes no leap in the count of starts",
                             "liveness",
-                            "consensus/BootHistory",
+                            "consensus/membership/BootHistory",
                             "NEW_VOTE_STEP = 1_000;",
                             "NEW_VOTE_STEP = 0;")
                     .overMistakes(1),
@@ -70,14 +70,14 @@ final class MembershipMutants {
             Mutant.of(
                             "--accept-loss counts as long as the process lives",
                             "loss is accepted once",
-                            "consensus/UnsafeRecovery",
+                            "consensus/membership/UnsafeRecovery",
                             "        accepted = false;\n",
                             "")
                     .whereLossIsAccepted(),
             Mutant.of(
                             "members are those that are written down, as soon as they are",
                             DISAGREEMENT + ", liveness",
-                            "consensus/VoterTracker",
+                            "consensus/membership/VoterTracker",
                             "return members == null ? ensemble.quorum() : members.quorum();",
                             "return ensemble.quorum();")
                     .whereMembersAreWritten(),
@@ -91,14 +91,14 @@ final class MembershipMutants {
             Mutant.of(
                             "majorities are those of --ensemble",
                             DISAGREEMENT + ", liveness",
-                            "consensus/VoterTracker",
+                            "consensus/membership/VoterTracker",
                             "return members == null ? ensemble.quorum() : members.quorum();",
                             "return ensemble.quorum();")
                     .overMistakes(1),
             Mutant.of(
                             "members in a state file or a transfer are overlooked",
                             "liveness, newcomers are near",
-                            "replica/MembershipProcessor",
+                            "replica/maintenance/MembershipProcessor",
                             "if (!znode.mzxid().equals(listZxid)) {",
                             "if (!znode.mzxid().equals(listZxid) && znode.mzxid().equals(context.state.applied())) {")
                     .whereMembersAreWritten(),
@@ -112,21 +112,21 @@ final class MembershipMutants {
             Mutant.of(
                             "a peer that missed getting its vote hears of it from a leader only",
                             DISAGREEMENT + ", liveness",
-                            "consensus/VoterTracker",
+                            "consensus/membership/VoterTracker",
                             "        JointConfig theirs = peerState.members();\n        JointConfig ours = persisted.members();\n        if",
                             "        JointConfig theirs = peerState.serves() ? peerState.members() : null;\n        JointConfig ours = persisted.members();\n        if")
                     .whereMembersAreWritten(),
             Mutant.of(
                             "a voter that is back with its disk must wait for its vote",
                             "liveness",
-                            "consensus/Bootstrap",
+                            "consensus/membership/Bootstrap",
                             "this.membership = membership;",
                             "this.membership = membership == Membership.FOUNDED ? Membership.LEARNER : membership;")
                     .whereMembersAreWritten(),
             Mutant.of(
                             "the lower generation wins",
                             "one history serves",
-                            "consensus/ForcedConfigResolver",
+                            "consensus/membership/ForcedConfigResolver",
                             "counts && other.isNewerThan(ours.committed())",
                             "counts && !other.isNewerThan(ours.committed())")
                     .whereLossIsAccepted(),
@@ -140,42 +140,42 @@ final class MembershipMutants {
             Mutant.of(
                             "restore: the earliest restore counts",
                             DISAGREEMENT + ", liveness",
-                            "consensus/Bootstrap",
+                            "consensus/membership/Bootstrap",
                             ".max(Comparator.comparingLong(InitialState::epoch))",
                             ".min(Comparator.comparingLong(InitialState::epoch))")
                     .whereABackupIsRestored(),
             Mutant.of(
                             "addresses: a claimed peer founds an ensemble",
                             "a claimed peer founds nothing, " + DISAGREEMENT,
-                            "consensus/ForeignContacts",
+                            "consensus/membership/ForeignContacts",
                             "now >= bootstrapNotBefore && !isClaimed()",
                             "now >= bootstrapNotBefore")
                     .wherePeersAreRelocated(),
             Mutant.of(
                             "addresses: contact with another ensemble is not reported",
                             "foreign peers are reported",
-                            "consensus/ForeignContacts",
+                            "consensus/membership/ForeignContacts",
                             "if (contacts.isEmpty()) {",
                             "if (now >= 0) {")
                     .wherePeersAreRelocated(),
             Mutant.of(
                             "addresses: every peer uses the stored ones",
                             "a copy finds nobody, liveness",
-                            "replica/AddressBook",
+                            "replica/maintenance/AddressBook",
                             "return own == null || isListedAt(list, self, own);",
                             "return true;")
                     .wherePeersAreRelocated(),
             Mutant.of(
                             "addresses: a peer does not learn the members from others",
                             "liveness",
-                            "replica/MembershipProcessor",
+                            "replica/maintenance/MembershipProcessor",
                             "learned = addresses.announcedListAfter(listZxid);",
                             "learned = null;")
                     .wherePeersAreRelocated(),
             Mutant.of(
                             "addresses: the list may contradict a running peer",
                             "addresses are checked",
-                            "replica/AddressBook",
+                            "replica/maintenance/AddressBook",
                             "!mayBeAliases(running.getValue(), wanted)",
                             "false")
                     .wherePeersAreRelocated(),

@@ -88,7 +88,7 @@ public final class Mutants {
             Mutant.of(
                     "commit by a minority",
                     "a quorum an epoch, committed is durable",
-                    "consensus/Quorum",
+                    "consensus/membership/Quorum",
                     "return values[values.length - majorityOf(set)];",
                     "return values[values.length - majorityOf(set) + 1];"),
             Mutant.of(
@@ -110,7 +110,7 @@ public final class Mutants {
             Mutant.of(
                     "a wiped peer votes",
                     "one promise an epoch, one leader an epoch, leader completeness, delivered prefix, committed is durable, replica invariant",
-                    "consensus/Bootstrap",
+                    "consensus/membership/Bootstrap",
                     "become(Membership.LEARNER, status.ensembleId(), callbacks);",
                     "become(Membership.FOUNDED, status.ensembleId(), callbacks);"),
             Mutant.of(
@@ -177,17 +177,17 @@ public final class Mutants {
                             "session/SessionTable",
                             "if (stamp.cxid() > found.lastCxid() + 1) {",
                             "if (false) {")
-                    .and("replica/LeaderSequencer", "if (cxid > last + 1) {", "if (false) {"),
+                    .and("replica/write/LeaderSequencer", "if (cxid > last + 1) {", "if (false) {"),
             Mutant.of(
                     "a write that is under way gets no second place",
                     "liveness",
-                    "replica/LeaderSequencer",
+                    "replica/write/LeaderSequencer",
                     "\" came before cxid \" + (last + 1));\n            }\n",
                     "\" came before cxid \" + (last + 1));\n            }\n            if (cxid <= last && cxid > applied) {\n                return null;\n            }\n"),
             Mutant.of(
                     "a write that finds no room in the tree takes no number",
                     "exactly once, write outcomes, session order, liveness",
-                    "replica/WriteProcessor",
+                    "replica/write/WriteProcessor",
                     "if (stamp == null || why.isTemporary()) {",
                     "if (stamp == null || why.isTemporary() || why.code() == ErrorCode.TREE_FULL) {"),
             Mutant.of(
@@ -205,27 +205,27 @@ public final class Mutants {
             Mutant.of(
                     "a leader does not count what followers heard",
                     "sessions",
-                    "replica/SessionProcessor",
+                    "replica/session/SessionProcessor",
                     "        for (SessionId session : touches.sessions()) {\n            expiry.touch(session, context.tick);\n        }",
                     ""),
             Mutant.of(
                             "a heartbeat confirmed without a quorum, and before what was logged is executed",
                             "sessions",
-                            "replica/SessionProcessor",
+                            "replica/session/SessionProcessor",
                             "reads.whenLeadershipConfirmed(() -> context.output.send(from, link, counted));",
                             "context.output.send(from, link, counted);")
                     .and(
-                            "replica/SessionProcessor",
+                            "replica/session/SessionProcessor",
                             "reads.whenLeadershipConfirmed(() -> counted(sequence, upTo));",
                             "counted(sequence, upTo);")
                     .and(
-                            "replica/SessionProcessor",
+                            "replica/session/SessionProcessor",
                             "while (!counted.isEmpty() && !counted.peek().upTo().isAfter(applied)) {",
                             "while (!counted.isEmpty()) {"),
             Mutant.of(
                     "a heartbeat of a session that is over is confirmed",
                     "sessions",
-                    "replica/SessionProcessor",
+                    "replica/session/SessionProcessor",
                     "boolean over = context.state.session(heartbeat.session()) == null;",
                     "boolean over = false;"),
             Mutant.of(
@@ -251,19 +251,19 @@ public final class Mutants {
             Mutant.of(
                     "a read does not wait for what its client has seen",
                     "reads never go back",
-                    "replica/ReadProcessor",
+                    "replica/read/ReadProcessor",
                     "if (WaitingReads.isFresh(context.state, request.stamp(), atLeast)) {",
                     "if (WaitingReads.isFresh(context.state, request.stamp(), Zxid.ZERO)) {"),
             Mutant.of(
                     "a sync does not wait for its read index",
                     "sync is linearizable, registers",
-                    "replica/ReadProcessor",
+                    "replica/read/ReadProcessor",
                     "if (WaitingReads.isFresh(context.state, read.request().stamp(), atLeast)) {",
                     "if (WaitingReads.isFresh(context.state, read.request().stamp(), Zxid.ZERO)) {"),
             Mutant.of(
                     "a read does not wait for its session's writes",
                     "a read comes behind its session's writes",
-                    "replica/WaitingReads",
+                    "replica/read/WaitingReads",
                     "return view == null || view.lastCxid() >= stamp.after();",
                     "return true;"),
             Mutant.of(
@@ -319,7 +319,7 @@ public final class Mutants {
             Mutant.of(
                     "no bound on writes under way",
                     "queue bounds",
-                    "replica/WriteProcessor",
+                    "replica/write/WriteProcessor",
                     "if (pendingWrites.size() >= context.config.bounds().pendingWritesMax()) {",
                     "if (false) {"),
             Mutant.of(
@@ -329,8 +329,8 @@ public final class Mutants {
                     "return items.size() < subscription.demand;",
                     "return true;"));
 
-    private static final String LINE = "replica/FifoQueue";
-    private static final String LINE_DESK = "replica/FifoProcessor";
+    private static final String LINE = "replica/fifo/FifoQueue";
+    private static final String LINE_DESK = "replica/fifo/FifoProcessor";
     private static final String REGISTRATIONS = "watch/ZooKeeperWatches";
 
     private static final List<Mutant> LINES = List.of(
@@ -433,24 +433,24 @@ public final class Mutants {
             Mutant.of(
                             "the version is raised before every peer knows it",
                             UNKNOWN,
-                            "replica/FeatureVersionGate",
+                            "replica/maintenance/FeatureVersionGate",
                             "            if (peer.knows == null) {",
                             "            if (false) {")
-                    .and("replica/FeatureVersionGate", "            if (peer.knows < version) {", "            if (false) {")
-                    .and("replica/FeatureVersionGate", "        if (knows < needed) {", "        if (false) {")
-                    .and("replica/FeatureVersionGate", "            if (of.knows < version) {", "            if (false) {")
+                    .and("replica/maintenance/FeatureVersionGate", "            if (peer.knows < version) {", "            if (false) {")
+                    .and("replica/maintenance/FeatureVersionGate", "        if (knows < needed) {", "        if (false) {")
+                    .and("replica/maintenance/FeatureVersionGate", "            if (of.knows < version) {", "            if (false) {")
                     .overAnUpgrade(),
             Mutant.of(
                             "who has the new version in its log is linked with a peer that does not know it",
                             UNKNOWN,
-                            "replica/FeatureVersionGate",
+                            "replica/maintenance/FeatureVersionGate",
                             "        if (knows < needed) {",
                             "        if (false) {")
                     .overAnUpgrade(),
             Mutant.of(
                             "an older leader is given what it cannot read",
                             UNKNOWN,
-                            "replica/FeatureVersionGate",
+                            "replica/maintenance/FeatureVersionGate",
                             "return !encoded.isNew() || ",
                             "return true || ")
                     .overAnUpgrade(),

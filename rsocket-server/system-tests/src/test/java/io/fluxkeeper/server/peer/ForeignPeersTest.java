@@ -4,7 +4,7 @@ import static io.fluxkeeper.server.peer.TestPeer.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.consensus.Ensemble;
+import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import java.net.InetSocketAddress;
 import java.time.Duration;

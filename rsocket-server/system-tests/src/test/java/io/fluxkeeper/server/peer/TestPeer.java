@@ -3,7 +3,7 @@ package io.fluxkeeper.server.peer;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.Ensemble;
+import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.journal.BlobWriter;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;

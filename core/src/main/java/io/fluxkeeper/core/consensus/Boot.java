@@ -1,9 +1,0 @@
-package io.fluxkeeper.core.consensus;
-
-/**
- * Identifies one boot of a peer on its data directory.
- *
- * @param number one higher than the previous boot's
- * @param nonce random, so that boots of two clones of a directory differ
- */
-public record Boot(long number, int nonce) {}

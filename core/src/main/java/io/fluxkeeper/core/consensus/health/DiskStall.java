@@ -1,0 +1,54 @@
+package io.fluxkeeper.core.consensus.health;
+
+import org.jspecify.annotations.Nullable;
+
+/** Detects that this peer's journal or state store has stopped making progress, and that it has recovered. */
+final class DiskStall {
+
+    /** The state store lags for seconds under full load, so its timeout is this many times the journal's. */
+    private static final int STORE_TIMEOUTS = 3;
+
+    private static final String ADVICE = " for longer than timing.diskStallTicks allows. Check the disk; this peer"
+            + " serves again when the disk responds";
+    private static final String JOURNAL = "Disk stalled: a journal write has been pending" + ADVICE;
+    private static final String STORE = "Disk stalled: the state store has been behind" + ADVICE;
+
+    private final int timeoutTicks;
+    private boolean storeBehind;
+    private long storeBehindTicks;
+    private long healthyTicks;
+    private @Nullable String reason;
+
+    DiskStall(int timeoutTicks) {
+        this.timeoutTicks = timeoutTicks;
+    }
+
+    void storeBehind(boolean behind) {
+        storeBehind = behind;
+        storeBehindTicks = behind ? storeBehindTicks : 0;
+    }
+
+    /** @param pendingTicks the age of the oldest journal batch that is not durable */
+    void tick(long pendingTicks) {
+        storeBehindTicks += storeBehind ? 1 : 0;
+        long waited = Math.max(pendingTicks, storeBehindTicks);
+        if (reason == null) {
+            // While the store is behind, the replica withholds the journal's acknowledgements.
+            if (waited > (storeBehind ? (long) STORE_TIMEOUTS * timeoutTicks : timeoutTicks)) {
+                reason = storeBehind ? STORE : JOURNAL;
+                healthyTicks = 0;
+            }
+            return;
+        }
+        // The delay lets the peer catch up, and keeps a barely working disk from flapping.
+        healthyTicks = waited <= timeoutTicks / 2 ? healthyTicks + 1 : 0;
+        if (healthyTicks > timeoutTicks / 4) {
+            reason = null;
+        }
+    }
+
+    /** A message for the operator; null while the disk works. */
+    @Nullable String reason() {
+        return reason;
+    }
+}

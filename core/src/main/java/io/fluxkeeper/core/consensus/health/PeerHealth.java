@@ -1,0 +1,117 @@
+package io.fluxkeeper.core.consensus.health;
+
+import io.fluxkeeper.core.consensus.Effect;
+import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.consensus.LinkedPeer;
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.SemanticsVersion;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks gray failures, in which a peer still responds but is stalled or slow, for this peer and from the other peers'
+ * reports. The state survives role changes. Safety never depends on it.
+ */
+public final class PeerHealth {
+
+    /** A process that is paused for this share of the time is starved of CPU. */
+    private static final int STARVED_PERCENT = 75;
+
+    /**
+     * This many consecutive starved reports trigger a leader transfer. Ticks would not do: a paused peer loses them.
+     */
+    private static final int STARVED_REPORTS = 5;
+
+    /** A leader that stepped down for slowness counts as slow for this many disk timeouts, to prevent flapping. */
+    private static final int COOLDOWN_TIMEOUTS = 100;
+
+    private final LinkedPeer peer;
+    private final int diskStallTicks;
+    private final DiskStall stall;
+    private final TreeSet<PeerId> recipients = new TreeSet<>();
+    private final TreeMap<PeerId, HealthReport> reports = new TreeMap<>();
+    private HealthReport sent = HealthReport.HEALTHY;
+    private int starvedReports;
+    private long pausesUntil;
+    private long cooldownUntil;
+
+    public PeerHealth(LinkedPeer peer, int diskStallTicks) {
+        this.peer = peer;
+        this.diskStallTicks = diskStallTicks;
+        this.stall = new DiskStall(diskStallTicks);
+    }
+
+    public void tick() {
+        stall.tick(peer.log().stalledTicks());
+        HealthReport report = new HealthReport(isSlow(), isDiskFull());
+        if (!report.equals(sent)) {
+            sent = report;
+            recipients.forEach(this::sendReport);
+        }
+    }
+
+    public void storeBehind(boolean behind) {
+        stall.storeBehind(behind);
+    }
+
+    public void paused(int percent) {
+        starvedReports = percent >= STARVED_PERCENT ? Math.min(starvedReports + 1, STARVED_REPORTS) : 0;
+        if (percent >= Input.ProcessPaused.NOTABLE_PERCENT) {
+            pausesUntil = peer.now() + diskStallTicks;
+        }
+    }
+
+    public void linkUp(Input.LinkUp up) {
+        if (up.knows() >= SemanticsVersion.HEALTH_REPORTS) {
+            recipients.add(up.peer());
+            if (!sent.equals(HealthReport.HEALTHY)) {
+                sendReport(up.peer());
+            }
+        }
+    }
+
+    public void linkDown(PeerId other) {
+        recipients.remove(other);
+        reports.remove(other);
+    }
+
+    private void sendReport(PeerId to) {
+        peer.emit(new Effect.Send(to, peer.linkTo(to), sent, Effect.When.NOW));
+    }
+
+    public void received(PeerId from, HealthReport report) {
+        reports.put(from, report);
+    }
+
+    /** Why this peer's disk counts as stalled; null if it does not. */
+    public @Nullable String stallReason() {
+        return stall.reason();
+    }
+
+    /** The last report of another peer. */
+    public HealthReport of(PeerId other) {
+        return reports.getOrDefault(other, HealthReport.HEALTHY);
+    }
+
+    /** Whether this process has been paused for most of the last few seconds. */
+    public boolean isStarved() {
+        return starvedReports >= STARVED_REPORTS;
+    }
+
+    /** Whether this peer should let another one lead. */
+    public boolean isSlow() {
+        return stall.reason() != null || peer.now() < Math.max(pausesUntil, cooldownUntil);
+    }
+
+    /** Whether this peer's disk has no room for any proposal. */
+    public boolean isDiskFull() {
+        return peer.diskFullError() != null;
+    }
+
+    /** Starts the cooldown after this peer gives up leadership because it is too slow. */
+    public void demoted() {
+        starvedReports = 0;
+        cooldownUntil = peer.now() + (long) COOLDOWN_TIMEOUTS * diskStallTicks;
+    }
+}

@@ -1,0 +1,54 @@
+package io.fluxkeeper.core.consensus.log;
+
+import io.fluxkeeper.core.consensus.Effects;
+import io.fluxkeeper.core.consensus.membership.PersistedMembership;
+import io.fluxkeeper.core.Zxid;
+
+/** The part of a peer's log that is common to both consensus algorithms. */
+public interface BroadcastLog {
+    /** Starts a step, whose effects go to {@code stepEffects}. */
+    void begin(Effects stepEffects, long tick);
+
+    /** The last transaction, durable or not. */
+    Zxid last();
+
+    /** The last transaction known to be committed. */
+    Zxid committed();
+
+    LogRetention retention();
+
+    /** Whether there is room for one more proposal. */
+    boolean hasRoom();
+
+    /** The age in ticks of the oldest journal batch that is not durable yet; 0 if all are durable. */
+    long stalledTicks();
+
+    /** Reports that this batch and all earlier ones are durable. */
+    void persisted(long batch);
+
+    /** Whether this batch and all earlier ones are durable. */
+    boolean isDurable(long batch);
+
+    /** The last entry that is durable locally: the leader's own acknowledgement in a commit quorum. */
+    Zxid lastDurable();
+
+    /** The highest epoch or ballot that this peer has promised. */
+    long promisedNumber();
+
+    /**
+     * Persists the membership state.
+     *
+     * @return the number of the batch that contains it
+     */
+    long persistMembership(PersistedMembership memory);
+
+    /** Delivers entries that are committed and locally durable, within the {@link DeliveryBudget}. */
+    void deliver();
+
+    boolean hasMoreToDeliver();
+
+    void endOfBatch();
+
+    /** Reports that the state store has a durable checkpoint at this zxid. */
+    void checkpointed(Zxid zxid);
+}

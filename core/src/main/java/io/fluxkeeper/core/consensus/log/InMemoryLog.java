@@ -1,0 +1,292 @@
+package io.fluxkeeper.core.consensus.log;
+
+import io.fluxkeeper.core.Invariant;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.binary.ArrayHeap;
+import io.fluxkeeper.core.value.BlobSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The in-memory tail of a peer's log: the consecutive, hash-chained entries after {@link #base}. It mirrors what was
+ * written to the journal, durable or not. Delivered entries are packed into byte arrays.
+ */
+public final class InMemoryLog {
+    /** The maximum number of entries in a packed block. */
+    private static final int BLOCK_ENTRIES_MAX = 256;
+
+    /** The maximum size of a packed block, not counting its last entry. */
+    private static final long BLOCK_BYTES_MAX = 64 << 10;
+
+    /** Even a small log is split into this many blocks, so that trimming one block drops only part of it. */
+    private static final int BLOCKS_MIN = 4;
+
+    /** A payload kept only in the journal counts as its size divided by this, which bounds the disk space retained. */
+    private static final int BLOB_SIZE_DIVISOR = 8;
+
+    /** The position before the first entry. */
+    private Cursor base;
+
+    private final PackedEntries packed = new PackedEntries();
+
+    /** The unpacked entries, which follow the packed ones. */
+    private final ArrayList<SizedEntry> entries = new ArrayList<>();
+
+    /** A hint for where the next search starts. Any value is correct. */
+    private int lastFound;
+
+    /**
+     * A log position, with the approximate cumulative heap size of all entries up to it, which retention limits use.
+     */
+    record Cursor(Zxid zxid, long chain, long endOffset) {
+        Cursor after(ReplicatedEntry entry) {
+            return after(entry.zxid(), entry.chain(), entry.size());
+        }
+
+        Cursor after(Zxid next, long nextChain, int size) {
+            return new Cursor(next, nextChain, endOffset + ArrayHeap.bytes(size));
+        }
+    }
+
+    private record SizedEntry(ReplicatedEntry entry, long endOffset) {}
+
+    /** @throws Invariant.Broken if the entries are not consecutive */
+    public InMemoryLog(Zxid base, long baseChain, List<ReplicatedEntry> entries) {
+        this.base = new Cursor(base, baseChain, 0);
+        entries.forEach(this::append);
+    }
+
+    /** The position before the first entry in memory. */
+    public Zxid base() {
+        return base.zxid;
+    }
+
+    public Zxid last() {
+        return entries.isEmpty() ? packed.end(base).zxid : lastSized().entry().zxid();
+    }
+
+    public long lastChain() {
+        return entries.isEmpty() ? packed.end(base).chain : lastSized().entry().chain();
+    }
+
+    /** Appends an existing entry, after checking that it continues the log. */
+    public void append(ReplicatedEntry entry) {
+        Invariant.check(
+                entry.zxid().follows(last()) && entry.isChainedTo(last(), lastChain()),
+                "gap in history: %s (after %s) does not continue %s",
+                entry.zxid(),
+                entry.previous(),
+                last());
+        add(entry);
+    }
+
+    /** Creates and appends an entry. */
+    public ReplicatedEntry append(Zxid zxid, byte[] payload) {
+        Invariant.check(zxid.follows(last()), "gap in history: %s does not follow %s", zxid, last());
+        ReplicatedEntry entry = ReplicatedEntry.after(last(), lastChain(), zxid, payload);
+        add(entry);
+        return entry;
+    }
+
+    /** The chain hash at the base or at an entry; empty for any other position. */
+    public OptionalLong chainAt(Zxid position) {
+        Cursor at = at(position);
+        return at != null && at.zxid.equals(position) ? OptionalLong.of(at.chain) : OptionalLong.empty();
+    }
+
+    /** Whether this log has the given chain hash at {@code position}, which proves that two logs match up to there. */
+    public boolean contains(Zxid position, long chain) {
+        OptionalLong mine = chainAt(position);
+        return mine.isPresent() && mine.getAsLong() == chain;
+    }
+
+    /** The last entry (or the base) at or before {@code position}; null if {@code position} is before the base. */
+    public @Nullable Zxid floor(Zxid position) {
+        Cursor at = at(position);
+        return at == null ? null : at.zxid;
+    }
+
+    /** The entries after {@code position}, which must be in this log: up to {@code bytesMax}, but at least one. */
+    public List<ReplicatedEntry> after(Zxid position, long bytesMax) {
+        List<ReplicatedEntry> found = new ArrayList<>();
+        long[] bytes = {0};
+        forEachAfter(position, entry -> {
+            bytes[0] += entry.size();
+            return (bytes[0] <= bytesMax || found.isEmpty()) && found.add(entry);
+        });
+        return found;
+    }
+
+    /** The entries after {@code position}, up to and including {@code end}. */
+    public List<ReplicatedEntry> between(Zxid position, Zxid end) {
+        return between(position, end, Integer.MAX_VALUE);
+    }
+
+    /** At most {@code countMax} entries after {@code position}, up to and including {@code end}. */
+    public List<ReplicatedEntry> between(Zxid position, Zxid end, int countMax) {
+        List<ReplicatedEntry> found = new ArrayList<>();
+        forEachAfter(position, entry -> found.size() < countMax && !entry.zxid().isAfter(end) && found.add(entry));
+        return found;
+    }
+
+    /** The cumulative size of the log up to and including {@code position}. Subtract two offsets to get a size. */
+    public long offsetOf(Zxid position) {
+        Cursor at = at(position);
+        return at == null ? base.endOffset : at.endOffset;
+    }
+
+    /** The size of all retained entries, as counted against retention limits. */
+    long bytes() {
+        return bytesKeptAfter(base.zxid);
+    }
+
+    /** The size of the entries after {@code position}, as counted against retention limits. */
+    long bytesKeptAfter(Zxid position) {
+        long all = position.equals(base.zxid) ? endOffset() - base.endOffset : bytesAfter(position);
+        long blobBytes = Math.min(all, packed.blobBytesAfter(position));
+        return all - blobBytes + blobBytes / BLOB_SIZE_DIVISOR;
+    }
+
+    /**
+     * From now on, packs large entries as blob references. Their payloads are needed only for messages to other peers,
+     * and may be loaded lazily ({@link BlobSource}).
+     */
+    public void keepBlobsIn(BlobSource journal) {
+        packed.keepBlobsIn(journal, last());
+    }
+
+    public long bytesAfter(Zxid position) {
+        return endOffset() - offsetOf(position);
+    }
+
+    /** The number of packed entries. */
+    int packedCount() {
+        return packed.count();
+    }
+
+    public int countAfter(Zxid position) {
+        int index = indexAfter(position);
+        return entries.size() - index + (index == 0 ? packed.countAfter(position) : 0);
+    }
+
+    /** Removes all entries after {@code position}, which must be in this log. */
+    public void truncateAfter(Zxid position) {
+        Invariant.check(chainAt(position).isPresent(), "cannot truncate to %s, which is not in the log", position);
+        entries.subList(indexAfter(position), entries.size()).clear();
+        packed.cutAfter(position).forEach(this::add);
+    }
+
+    /** Discards all entries and restarts the log after {@code position}. */
+    public void restartAt(Zxid position, long chain) {
+        base = new Cursor(position, chain, endOffset());
+        entries.clear();
+        packed.clear();
+    }
+
+    /**
+     * Packs the entries up to {@code position} that fill whole blocks. The block size derives from the retention
+     * limits, which are the same as for {@link #trim}.
+     */
+    public void pack(Zxid position, int entriesKept, long bytesKept) {
+        pack(indexAfter(position), entriesKept, bytesKept, false);
+    }
+
+    /**
+     * Packs the entries up to {@code position}, then drops the oldest blocks until both retention limits are met.
+     * Entries after {@code position} are never dropped.
+     */
+    public void trim(Zxid position, int entriesKept, long bytesKept) {
+        pack(indexAfter(position), entriesKept, bytesKept, true);
+        while (!packed.isEmpty()
+                && (packed.count() + entries.size() > entriesKept || bytes() > bytesKept)
+                && !packed.firstEnd().zxid.isAfter(position)) {
+            base = packed.firstEnd();
+            packed.removeFirst();
+        }
+    }
+
+    /** @param rest whether to pack the remainder into a partial block too, provided that a full block is due */
+    private void pack(int deliveredCount, int entriesKept, long bytesKept, boolean rest) {
+        int blockEntries = Math.max(1, Math.min(BLOCK_ENTRIES_MAX, entriesKept / BLOCKS_MIN));
+        long blockBytes = Math.min(BLOCK_BYTES_MAX, bytesKept / BLOCKS_MIN);
+        if (deliveredCount >= blockEntries || deliveredCount > 0 && bytesNotPacked(deliveredCount) >= blockBytes) {
+            List<ReplicatedEntry> due =
+                    entries.subList(0, deliveredCount).stream().map(SizedEntry::entry).toList();
+            int visitor = packed.add(due, packed.end(base), blockEntries, blockBytes, rest);
+            entries.subList(0, visitor).clear();
+        }
+    }
+
+    private void forEachAfter(Zxid position, Predicate<ReplicatedEntry> visitor) {
+        int index = indexAfter(position);
+        boolean all = index > 0 || packed.forEachAfter(position, visitor);
+        for (int i = index; all && i < entries.size(); i++) {
+            all = visitor.test(entries.get(i).entry());
+        }
+    }
+
+    /** The last entry (or the base) at or before {@code position}; null if {@code position} is before the base. */
+    private @Nullable Cursor at(Zxid position) {
+        int index = indexAfter(position) - 1;
+        if (index >= 0) {
+            ReplicatedEntry entry = entries.get(index).entry();
+            return new Cursor(entry.zxid(), entry.chain(), entries.get(index).endOffset());
+        }
+        return base.zxid.isAfter(position) ? null : packed.at(position, base);
+    }
+
+    /** The size of the first {@code count} unpacked entries. */
+    private long bytesNotPacked(int count) {
+        return entries.get(count - 1).endOffset() - packed.end(base).endOffset;
+    }
+
+    private void add(ReplicatedEntry entry) {
+        entries.add(new SizedEntry(entry, endOffset() + heapBytes(entry)));
+    }
+
+    private static long heapBytes(ReplicatedEntry entry) {
+        return ArrayHeap.bytes(entry.size());
+    }
+
+    private long endOffset() {
+        return entries.isEmpty() ? packed.end(base).endOffset : lastSized().endOffset();
+    }
+
+    private SizedEntry lastSized() {
+        return entries.get(entries.size() - 1);
+    }
+
+    /**
+     * The index of the first unpacked entry after {@code position}. Uses exponential search from the previous result,
+     * because a leader calls this for every proposal, nearly always with the same position.
+     */
+    private int indexAfter(Zxid position) {
+        int low = Math.min(lastFound, entries.size());
+        int high = low;
+        for (int step = 1; low > 0 && isAfter(low - 1, position); step *= 2) {
+            high = low - 1;
+            low = Math.max(0, low - step);
+        }
+        for (int step = 1; high < entries.size() && !isAfter(high, position); step *= 2) {
+            low = high + 1;
+            high = Math.min(entries.size(), high + step);
+        }
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (isAfter(middle, position)) {
+                high = middle;
+            } else {
+                low = middle + 1;
+            }
+        }
+        lastFound = low;
+        return low;
+    }
+
+    private boolean isAfter(int index, Zxid position) {
+        return entries.get(index).entry().zxid().isAfter(position);
+    }
+}

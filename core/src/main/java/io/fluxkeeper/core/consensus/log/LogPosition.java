@@ -1,0 +1,18 @@
+package io.fluxkeeper.core.consensus.log;
+
+import io.fluxkeeper.core.Zxid;
+
+/**
+ * How up to date a peer's log is. Positions compare by epoch first, then by last zxid.
+ *
+ * @param current the epoch of the last leader that the peer synchronized with; 0 under Multi-Paxos, where decided logs
+ *     never diverge
+ * @param last the log's last zxid
+ */
+public record LogPosition(long current, Zxid last) implements Comparable<LogPosition> {
+    @Override
+    public int compareTo(LogPosition other) {
+        int byEpoch = Long.compare(current, other.current);
+        return byEpoch != 0 ? byEpoch : last.compareTo(other.last);
+    }
+}

@@ -1,0 +1,189 @@
+package io.fluxkeeper.core.consensus.log;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.Zxid;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides how far the in-memory log can be trimmed. The log must reach back to the last checkpoint, to the snapshot of
+ * every running snapshot transfer, and to every follower that is still catching up after a snapshot.
+ */
+public final class LogRetention {
+    /** The bytes retained for reconnecting followers while disk space is low. */
+    private static final long DISK_LOW_BYTES_KEPT = 256 << 10;
+
+    private final InMemoryLog history;
+    private final int entriesKept;
+    private final long bytesKept;
+    /** By snapshot transfer id. */
+    private final TreeMap<Long, RetentionPin> pins = new TreeMap<>();
+
+    /**
+     * The last position sent to each follower that is catching up after a snapshot. Such a follower may lag by more
+     * than normal retention covers.
+     */
+    private final TreeMap<PeerId, RetentionPin> catchingUp = new TreeMap<>();
+
+    private final SnapshotThrottle throttle;
+
+    private Zxid checkpointed;
+    private boolean diskLow;
+
+    /** The newest entry whose payload cannot be read. */
+    private Zxid lostEntry = Zxid.ZERO;
+
+    /**
+     * @param after the log is retained after this position
+     * @param slowsWrites whether writes may be throttled for this peer; false for an observer
+     */
+    private record RetentionPin(Zxid after, boolean slowsWrites) {}
+
+    /**
+     * @param checkpointed the zxid of the last checkpoint
+     * @param entriesKept the number of entries retained even if no longer needed, up to {@code bytesKept}
+     * @param bytesPinnedMax the maximum size of the log while it is retained for other peers
+     */
+    public LogRetention(
+            InMemoryLog history, Zxid checkpointed, int entriesKept, long bytesKept, long bytesPinnedMax) {
+        this.history = history;
+        this.checkpointed = checkpointed;
+        this.entriesKept = entriesKept;
+        this.bytesKept = bytesKept;
+        this.throttle = new SnapshotThrottle(bytesPinnedMax);
+    }
+
+    public InMemoryLog history() {
+        return history;
+    }
+
+    /** Stops retaining the log for followers that lag too far, and sets the write budget until the next tick. */
+    public void tick(long now) {
+        throttle.tick(now, bytesAwaited());
+        for (PeerId follower : List.copyOf(catchingUp.keySet())) {
+            RetentionPin need = catchingUp.get(follower);
+            if (need != null && throttle.isOutrun(history.bytesKeptAfter(need.after()))) {
+                forget(follower);
+            }
+        }
+    }
+
+    /** Whether the running snapshot transfers allow more client writes in this tick. */
+    public boolean hasTransferRoom() {
+        return throttle.hasRoom(bytesAwaited());
+    }
+
+    /** Whether writes have outrun the snapshot transfers, which must then be aborted. */
+    public boolean isOutrun() {
+        return throttle.isOutrun(bytesPinned());
+    }
+
+    private long bytesPinned() {
+        return pins.isEmpty() && catchingUp.isEmpty() ? 0 : history.bytes();
+    }
+
+    private long bytesAwaited() {
+        long bytes = bytesPinned();
+        return bytes > 0 && allPins().anyMatch(RetentionPin::slowsWrites) ? bytes : 0;
+    }
+
+    private Stream<RetentionPin> allPins() {
+        return Stream.concat(pins.values().stream(), catchingUp.values().stream());
+    }
+
+    /**
+     * Packs the delivered entries. This happens early, because objects that live for a second or two cost the garbage
+     * collector the most.
+     */
+    public void delivered(Zxid delivered) {
+        history.pack(delivered, entriesKept, bytesKept);
+    }
+
+    /** Records a checkpoint at {@code zxid}, and trims the log up to it unless other peers still need the entries. */
+    public void checkpointed(Zxid zxid, Zxid delivered) {
+        checkpointed = Zxid.max(checkpointed, Zxid.min(zxid, delivered));
+        trim();
+    }
+
+    /** The log keeps deleted blobs on disk, so less of it is retained while disk space is low. */
+    public void diskLow(boolean low) {
+        diskLow = low;
+    }
+
+    private void trim() {
+        Zxid unneeded = allPins().map(RetentionPin::after).reduce(checkpointed, Zxid::min);
+        long kept = diskLow ? Math.min(bytesKept, DISK_LOW_BYTES_KEPT) : bytesKept;
+        boolean keeps = !lostEntry.isAfter(history.base());
+        history.trim(unneeded, keeps ? entriesKept : 0, keeps ? kept : 0);
+    }
+
+    /** Drops the log up to the unreadable entry as soon as a checkpoint covers it. */
+    public void entryLost(Zxid zxid) {
+        lostEntry = Zxid.max(lostEntry, zxid);
+        trim();
+    }
+
+    /** Records that a snapshot at {@code zxid} was installed durably. */
+    public void snapshotInstalled(Zxid zxid) {
+        checkpointed = zxid;
+    }
+
+    // ---- retention for other peers
+
+    /**
+     * Retains the log after {@code position} until {@link #snapshotReceived} or {@link #unpin}.
+     *
+     * @param slowsWrites whether to throttle writes for this transfer if they have outrun earlier ones
+     */
+    public void pin(long transfer, Zxid position, boolean slowsWrites) {
+        pins.put(transfer, new RetentionPin(position, slowsWrites));
+    }
+
+    /**
+     * Records that a follower has installed the snapshot and was sent the entries up to {@code sent}. The rest is
+     * retained until the follower catches up or is outrun.
+     */
+    public void snapshotReceived(long transfer, PeerId by, Zxid sent) {
+        RetentionPin pinned = pins.remove(transfer);
+        if (pinned != null) {
+            catchingUp.put(by, new RetentionPin(sent, pinned.slowsWrites()));
+        }
+    }
+
+    /**
+     * Records the last position sent to a follower. It has caught up once its lag is within half of normal retention.
+     */
+    public void sent(PeerId to, Zxid position) {
+        RetentionPin need = catchingUp.get(to);
+        if (need == null) {
+            return;
+        }
+        catchingUp.put(to, new RetentionPin(position, need.slowsWrites()));
+        if (history.bytesKeptAfter(position) <= bytesKept / 2 && history.countAfter(position) <= entriesKept / 2) {
+            forget(to);
+        }
+    }
+
+    /** Stops retaining the log for a follower that has caught up, left or rejoined. */
+    public void forget(PeerId follower) {
+        ended(catchingUp.remove(follower));
+    }
+
+    /** Stops retaining the log for an aborted transfer. */
+    public void unpin(long transfer) {
+        ended(pins.remove(transfer));
+    }
+
+    /** Trims immediately; otherwise the next transfer would start with this one's backlog. */
+    private void ended(@Nullable RetentionPin need) {
+        if (need == null) {
+            return;
+        }
+        if (need.slowsWrites()) {
+            throttle.ended(history.bytes());
+        }
+        trim();
+    }
+}

@@ -1,0 +1,75 @@
+package io.fluxkeeper.core.consensus.log;
+
+/**
+ * Throttles writes while a leader retains its log for snapshot transfers. Transfers are aborted when the retained log
+ * reaches its size limit. Writes that outran one transfer would outrun every retry too, so retries get more time by
+ * throttling writes. Only a few retries do, so that a slow peer cannot slow the ensemble forever.
+ */
+final class SnapshotThrottle {
+    /** The minimum ticks to fill the second half of the limit in the first throttled transfer. Doubles per retry. */
+    static final int SLOW_TICKS = 200;
+
+    /** The maximum number of consecutive transfers that throttle writes. */
+    static final int SLOWED_MAX = 3;
+
+    /** The count resets after this long (ten minutes) without an outrun or throttled transfer. */
+    static final int FORGET_TICKS = 12_000;
+
+    private final long bytesMax;
+
+    /** The number of recent transfers that were outrun or throttled writes. */
+    private int counted;
+
+    /** The tick of the last increment. Concurrent transfers are outrun in the same tick and count as one. */
+    private long countedAt;
+
+    private long now;
+
+    /** The tick at which throttling started, when the retained log passed half of the limit; -1 if not throttling. */
+    private long slowSince = -1;
+
+    private long slowTicks;
+    private long slowFrom;
+
+    /** The retained size above which writes must wait for the next tick. */
+    private long bytesNow = Long.MAX_VALUE;
+
+    /** @param bytesMax the size limit of the retained log */
+    SnapshotThrottle(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
+
+    /** @param bytesKept the size of the log retained for transfers; 0 if there are none */
+    void tick(long tick, long bytesKept) {
+        now = tick;
+        if (now - countedAt > FORGET_TICKS) {
+            counted = 0;
+        }
+        if (slowSince < 0 && counted > 0 && counted <= SLOWED_MAX && bytesKept > bytesMax / 2) {
+            slowSince = now;
+            slowTicks = (long) SLOW_TICKS << counted - 1;
+            slowFrom = bytesKept;
+        }
+        bytesNow = slowSince < 0
+                ? Long.MAX_VALUE
+                : slowFrom + Math.max(0, bytesMax - slowFrom) * (now - slowSince) / slowTicks;
+    }
+
+    boolean hasRoom(long bytesKept) {
+        return bytesKept <= bytesNow;
+    }
+
+    /** Whether the transfers must be aborted. */
+    boolean isOutrun(long bytesKept) {
+        return bytesKept > bytesMax;
+    }
+
+    /** Records that a transfer has succeeded or failed. */
+    void ended(long bytesKept) {
+        if (isOutrun(bytesKept) || slowSince >= 0) {
+            counted += countedAt == now ? 0 : 1;
+            countedAt = now;
+            slowSince = -1;
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.fluxkeeper.core.consensus.membership;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A peer's recent boots, for rollback detection. Other peers remember the latest boot that they have seen. A data
+ * directory that lacks this boot was cloned or rolled back, and may have lost writes that the peer acknowledged.
+ *
+ * @param newest the number of the latest boot; 0 before the first
+ * @param votesSince the boot in which this peer got its current vote; earlier boots are ignored
+ * @param nonces the random bits of the most recent boots, newest first
+ */
+public record BootHistory(long newest, long votesSince, List<Integer> nonces) {
+    public static final BootHistory NONE = new BootHistory(0, 0, List.of());
+
+    /** The number of boots recorded. An older boot that another peer remembers cannot be verified. */
+    private static final int KEPT = 16;
+
+    /** How far a peer that regains its vote skips ahead, past any boot numbers that its lost data may have used. */
+    private static final long NEW_VOTE_STEP = 1_000;
+
+    public BootHistory {
+        nonces = List.copyOf(nonces);
+    }
+
+    public BootHistory next(int newBits) {
+        List<Integer> all = new ArrayList<>(List.of(newBits));
+        all.addAll(nonces.subList(0, Math.min(nonces.size(), KEPT - 1)));
+        return new BootHistory(newest + 1, votesSince, all);
+    }
+
+    /**
+     * Restarts the boot history when this peer has caught up and regains its vote.
+     *
+     * @param highestReported the highest boot number of this peer that any other peer has reported
+     */
+    public BootHistory withNewVote(long highestReported) {
+        long number = Math.max(newest, highestReported) + NEW_VOTE_STEP;
+        return new BootHistory(number, number, nonces.isEmpty() ? List.of() : nonces.subList(0, 1));
+    }
+
+    public Boot last() {
+        return new Boot(newest, nonces.isEmpty() ? 0 : nonces.get(0));
+    }
+
+    /** Whether a boot that another peer saw is missing from this history. Ignores boots before the current vote. */
+    public boolean isMissing(Boot seen) {
+        if (seen.number() < votesSince) {
+            return false;
+        }
+        long ago = newest - seen.number();
+        return ago < 0 || ago < nonces.size() && nonces.get((int) ago) != seen.nonce();
+    }
+}

@@ -1,0 +1,350 @@
+package io.fluxkeeper.core.consensus.membership;
+
+import io.fluxkeeper.core.consensus.log.DurableRecord;
+import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.Invariant;
+import io.fluxkeeper.core.PeerId;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bootstraps a new ensemble, and keeps a peer that has lost its data from voting.
+ *
+ * <p>The <em>founders</em> bootstrap the ensemble. They are all configured peers, or those that the operator names with
+ * {@code --found} because the others are unavailable; the others still get some time to report an existing ensemble. An
+ * empty founder takes part only after every other founder has reported, since this boot, that it is not a voter of an
+ * ensemble. This is safe because, if the peer was a voter before its disk was wiped, the leader that it acknowledged is
+ * still a voter and says so. With {@code --found}, the operator vouches that the unnamed peers have no ensemble yet. A
+ * peer that is not a founder waits for the bootstrap and joins as a learner.
+ *
+ * <p>A restore is a bootstrap with an {@link InitialState}: each founder is empty or has the same backup, and the
+ * latest restore among them wins. A restored peer never joins an existing ensemble, because that would discard either
+ * its data or theirs.
+ */
+public final class Bootstrap {
+    private final Ensemble ensemble;
+    private final SortedSet<PeerId> founders;
+    private final Set<PeerId> otherFounders;
+    private final long freshEnsembleId;
+    private final TreeMap<PeerId, MembershipStatus> heard = new TreeMap<>();
+    private Membership membership;
+    private long ensembleId;
+    /** The backup that this data directory was restored from, if it had joined no ensemble at boot; otherwise null. */
+    private @Nullable InitialState restored;
+
+    /** Whether the peers that are not founders have had time to report an existing ensemble. */
+    private boolean waited;
+
+    /** Callbacks to the owning peer. */
+    public interface Callbacks {
+        /** Writes the new membership status to the journal, and sends it to all peers once it is durable. */
+        void recordMembership(DurableRecord.MembershipMark mark);
+
+        /** Disconnects a peer that belongs to another ensemble. */
+        void reject(PeerId peer, String reason);
+    }
+
+    /**
+     * @param founders at least a quorum, so that they can admit a learner and any two sets of founders overlap
+     * @param freshEnsembleId a random id for the ensemble, used if this peer is the one to propose it
+     */
+    public Bootstrap(
+            Ensemble ensemble,
+            SortedSet<PeerId> founders,
+            Membership membership,
+            long ensembleId,
+            long freshEnsembleId) {
+        Invariant.check(
+                ensemble.quorum().isReachedBy(founders) && ensemble.peers().containsAll(founders),
+                "founders %s must be a quorum of %s",
+                founders,
+                ensemble.peers());
+        Invariant.check(freshEnsembleId > 0, "an ensemble id must be positive, not %d", freshEnsembleId);
+        this.ensemble = ensemble;
+        this.founders = Collections.unmodifiableSortedSet(new TreeSet<>(founders));
+        this.otherFounders = new TreeSet<>(founders);
+        otherFounders.remove(ensemble.self());
+        this.membership = membership;
+        this.ensembleId = ensembleId;
+        this.freshEnsembleId = freshEnsembleId;
+    }
+
+    /** Call before {@link #start}. */
+    public void restoredWith(@Nullable InitialState state) {
+        restored = state;
+    }
+
+    /** Whether this peer has a restored backup and belongs to no ensemble yet. */
+    public boolean holdsBackup() {
+        return restored != null && membership == Membership.NONE;
+    }
+
+    public Membership membership() {
+        return membership;
+    }
+
+    /** The ensemble id; 0 if this peer has none yet. */
+    public long ensembleId() {
+        return ensembleId;
+    }
+
+    /**
+     * Explains to the operator why this peer is not serving; null if there is nothing to report.
+     *
+     * @param reason another reason to append; may be empty
+     * @param quorum the quorum that a leader needs
+     * @param newestPeerNote a sentence ending that names the connected peer with the newest data
+     */
+    public @Nullable String note(String reason, Quorum quorum, Supplier<String> newestPeerNote) {
+        if (membership == Membership.NONE && !ensemble.foreign().allowsBootstrap()) {
+            return ensemble.foreign().whyNoBootstrap();
+        }
+        String conflict = membership == Membership.NONE ? backupConflict() : null;
+        if (conflict != null) {
+            return conflict;
+        }
+        String waiting = otherFounders.isEmpty() ? "" : waiting(quorum, newestPeerNote);
+        String note = waiting + (waiting.isEmpty() || reason.isEmpty() ? "" : "; ") + reason;
+        return note.isEmpty() ? null : note;
+    }
+
+    /** Describes which peers the bootstrap or the election is waiting for; empty if none. */
+    private String waiting(Quorum quorum, Supplier<String> newestPeerNote) {
+        return switch (membership) {
+            case NONE ->
+                "not in an ensemble yet: bootstrap starts when peers " + joinIds(founders) + " are all up"
+                        + missingFounders(heard::containsKey, "still waiting for: ");
+            case FOUNDING -> "bootstrapping an ensemble" + missingFounders(this::agrees, "waiting for agreement from: ");
+            case LEARNER, FOUNDED -> missingVotes(quorum, newestPeerNote);
+        };
+    }
+
+    /**
+     * Explains the deadlock in which too many peers are learners: only a leader can restore their votes, and electing
+     * one needs those votes. Empty if a quorum may still vote; peers that have not reported count as voters.
+     */
+    private String missingVotes(Quorum quorum, Supplier<String> newestPeerNote) {
+        List<PeerId> learners = quorum.voters().stream().filter(this::isLearner).toList();
+        if (quorum.isReachedWhere(voter -> !learners.contains(voter))) {
+            return "";
+        }
+        return "no leader can be elected: an election needs the votes of " + quorum.size()
+                + " peers, but these are learners and cannot vote until a leader promotes them: " + joinIds(learners)
+                + ". Wait for the other peers. Damaged peers try to repair each other first; see their logs. If the"
+                + " data is lost, start one of the connected peers once with --accept-loss: the peer"
+                + " with the newest data then becomes the only voter" + newestPeerNote.get();
+    }
+
+    private boolean isLearner(PeerId peer) {
+        if (peer.equals(ensemble.self())) {
+            return membership == Membership.LEARNER;
+        }
+        MembershipStatus status = heard.get(peer);
+        return status != null && status.membership() == Membership.LEARNER;
+    }
+
+    private String missingFounders(Predicate<PeerId> there, String what) {
+        List<PeerId> missing =
+                otherFounders.stream().filter(Predicate.not(there)).toList();
+        return missing.isEmpty() ? "" : "; " + what + joinIds(missing);
+    }
+
+    private static String joinIds(Collection<PeerId> peers) {
+        return peers.stream().map(PeerId::toString).collect(Collectors.joining(", "));
+    }
+
+    public MembershipStatus status() {
+        return new MembershipStatus(membership, restored != null && holdsBackup() ? restored.ensembleId(0) : ensembleId);
+    }
+
+    /** Whether this peer's votes, promises and acknowledgements count. */
+    public boolean isVoter() {
+        return membership == Membership.FOUNDED;
+    }
+
+    /** Whether that peer last reported that it is a voter. */
+    public boolean isVoter(PeerId peer) {
+        MembershipStatus status = heard.get(peer);
+        return status != null && status.membership() == Membership.FOUNDED;
+    }
+
+    /** Call at startup and on every tick until this peer has an ensemble. A single peer bootstraps by itself. */
+    public void start(Callbacks callbacks) {
+        advance(callbacks);
+    }
+
+    /** Ends the wait for peers that are not founders. */
+    public void onWaitElapsed(Callbacks callbacks) {
+        if (!waited) {
+            waited = true;
+            advance(callbacks);
+        }
+    }
+
+    public void heard(PeerId from, MembershipStatus status, Callbacks callbacks) {
+        boolean belongs = status.membership() != Membership.NONE && status.ensembleId() != 0;
+        if (ensembleId != 0 && belongs && status.ensembleId() != ensembleId) {
+            callbacks.reject(
+                    from,
+                    "peer " + from + " belongs to ensemble " + Long.toHexString(status.ensembleId())
+                            + ", but this peer belongs to " + Long.toHexString(ensembleId));
+            return;
+        }
+        heard.put(from, status);
+        advance(callbacks);
+    }
+
+    /** Unsafe recovery: makes this peer a voter, whatever data it has lost. */
+    public void forceVote(Callbacks callbacks) {
+        if (membership != Membership.FOUNDED) {
+            become(Membership.FOUNDED, ensembleId, callbacks);
+        }
+    }
+
+    /** Demotes this peer to a learner, because it may have lost writes that it acknowledged. */
+    public void loseVote(Callbacks callbacks) {
+        if (membership == Membership.FOUNDED) {
+            become(Membership.LEARNER, ensembleId, callbacks);
+        }
+    }
+
+    /** Promotes this learner to a voter, after its leader has confirmed leadership with a quorum of other peers. */
+    public void promoteToVoter(Callbacks callbacks) {
+        if (membership == Membership.LEARNER) {
+            become(Membership.FOUNDED, ensembleId, callbacks);
+        }
+    }
+
+    private void advance(Callbacks callbacks) {
+        if (membership == Membership.NONE) {
+            joinOrBootstrap(callbacks);
+        }
+        if (membership == Membership.FOUNDING && (heardFounded() || allFoundersAgree())) {
+            become(Membership.FOUNDED, ensembleId, callbacks);
+        }
+    }
+
+    private void joinOrBootstrap(Callbacks callbacks) {
+        long proposed = 0;
+        boolean othersAreNew = heard.keySet().containsAll(otherFounders);
+        for (MembershipStatus status : heard.values()) {
+            if (status.membership() == Membership.FOUNDED && restored == null) {
+                become(Membership.LEARNER, status.ensembleId(), callbacks);
+                return;
+            }
+            if (status.membership() == Membership.LEARNER) {
+                othersAreNew = false;
+            }
+            if (status.membership() == Membership.FOUNDING) {
+                proposed = status.ensembleId();
+            }
+        }
+        if (!othersAreNew
+                || !founders.contains(ensemble.self())
+                || !ensemble.foreign().allowsBootstrap()) {
+            return;
+        }
+        if (backupConflict() != null) {
+            return;
+        }
+        if (!waited && !heard.keySet().containsAll(ensemble.others())) {
+            return;
+        }
+        if (proposed != 0) {
+            become(Membership.FOUNDING, proposed, callbacks);
+        } else if (ensemble.self().equals(founders.first())) {
+            InitialState initial = foundersBackup();
+            become(Membership.FOUNDING, initial == null ? freshEnsembleId : initial.ensembleId(freshEnsembleId), callbacks);
+        }
+    }
+
+    /** The backups that this peer and the peers still bootstrapping were restored from. */
+    private SortedMap<PeerId, InitialState> backups() {
+        SortedMap<PeerId, InitialState> backups = new TreeMap<>();
+        heard.forEach((peer, status) -> {
+            InitialState state = InitialState.ofEnsemble(status.ensembleId());
+            Membership stage = status.membership();
+            if (state != null && (stage == Membership.NONE || stage == Membership.FOUNDING)) {
+                backups.put(peer, state);
+            }
+        });
+        if (restored != null) {
+            backups.put(ensemble.self(), restored);
+        }
+        return backups;
+    }
+
+    /** The latest restore among the founders; null if all are empty. */
+    private @Nullable InitialState foundersBackup() {
+        return backups().entrySet().stream()
+                .filter(backup -> founders.contains(backup.getKey()))
+                .map(Map.Entry::getValue)
+                .max(Comparator.comparingLong(InitialState::epoch))
+                .orElse(null);
+    }
+
+    /** Explains why a restored backup blocks the bootstrap; null if it does not. For a peer without an ensemble. */
+    private @Nullable String backupConflict() {
+        List<PeerId> elsewhere = heard.entrySet().stream()
+                .filter(peer -> excludesOwnBackup(peer.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+        if (!elsewhere.isEmpty()) {
+            return "this peer was restored from a backup, but peers " + elsewhere + " belong to an ensemble already. To"
+                    + " go back to the backup, stop all of them, empty their data directories and start them again. To"
+                    + " keep their data, empty this peer's data directory";
+        }
+        SortedMap<PeerId, InitialState> backups = backups();
+        if (backups.values().stream().map(InitialState::fingerprint).distinct().count() > 1) {
+            return "peers " + backups.keySet()
+                    + " were not all restored from the same backup. Stop those with the wrong"
+                    + " one, empty their data directories and start them again";
+        }
+        return backups.isEmpty() || foundersBackup() != null
+                ? null
+                : "peers " + backups.keySet() + " were restored from a backup, but --found names only " + founders
+                        + ". Start all peers with a --found that names a restored peer";
+    }
+
+    private boolean excludesOwnBackup(MembershipStatus other) {
+        if (restored == null || other.membership() == Membership.NONE) {
+            return false;
+        }
+        InitialState theirs = InitialState.ofEnsemble(other.ensembleId());
+        return other.membership() != Membership.FOUNDING || theirs == null || !theirs.supersedes(restored);
+    }
+
+    private boolean heardFounded() {
+        return heard.values().stream()
+                .anyMatch(i -> i.membership() == Membership.FOUNDED && i.ensembleId() == ensembleId);
+    }
+
+    private boolean allFoundersAgree() {
+        return otherFounders.stream().allMatch(this::agrees);
+    }
+
+    private boolean agrees(PeerId peer) {
+        MembershipStatus status = heard.get(peer);
+        return status != null
+                && status.membership() == Membership.FOUNDING
+                && status.ensembleId() == ensembleId;
+    }
+
+    private void become(Membership next, long id, Callbacks callbacks) {
+        membership = next;
+        ensembleId = id;
+        callbacks.recordMembership(new DurableRecord.MembershipMark(next, id));
+    }
+}

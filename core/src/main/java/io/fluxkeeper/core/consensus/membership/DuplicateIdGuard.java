@@ -1,0 +1,41 @@
+package io.fluxkeeper.core.consensus.membership;
+
+import io.fluxkeeper.core.PeerId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks reports of a second process that uses this peer's id. A newly started peer that gets such a report stays out
+ * of elections for a while; otherwise, clones of two data directories could elect a leader while the real ensemble is
+ * serving. A serving peer that has been up for a while carries on, since the other process may be the clone.
+ */
+public final class DuplicateIdGuard {
+    private final int timeoutTicks;
+    private @Nullable PeerId reportedBy;
+    private long until;
+
+    public DuplicateIdGuard(int timeoutTicks) {
+        this.timeoutTicks = timeoutTicks;
+    }
+
+    /** @return whether this peer must leave its role */
+    public boolean onReport(PeerId by, boolean serves, long now) {
+        if (serves && now >= timeoutTicks) {
+            return false;
+        }
+        boolean isNew = !isActive(now);
+        reportedBy = by;
+        until = now + timeoutTicks;
+        return isNew;
+    }
+
+    /** Clears the report once the reporting peer accepts this peer's link, since the other process has then left it. */
+    public void linkedWith(PeerId peer) {
+        if (peer.equals(reportedBy)) {
+            reportedBy = null;
+        }
+    }
+
+    public boolean isActive(long now) {
+        return reportedBy != null && now < until;
+    }
+}

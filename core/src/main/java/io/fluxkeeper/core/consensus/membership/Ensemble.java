@@ -1,0 +1,153 @@
+package io.fluxkeeper.core.consensus.membership;
+
+import io.fluxkeeper.core.PeerId;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.NavigableMap;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The desired members of the ensemble, as one peer sees them: those in its {@code --ensemble} flag, until an operator
+ * stores a member list in the tree. Confined to the replica's thread.
+ */
+public final class Ensemble {
+    private final PeerId self;
+    private final SortedSet<PeerId> startedWith;
+    private final NavigableMap<PeerId, String> startupAddresses;
+    private SortedSet<PeerId> peers;
+    private Quorum quorum;
+    private NavigableMap<PeerId, String> addresses;
+    private boolean written;
+    private boolean atListedAddress = true;
+    private final ForeignContacts foreign = new ForeignContacts();
+
+    /** @throws IllegalArgumentException if {@code self} is not among {@code peers} */
+    public Ensemble(PeerId self, Collection<PeerId> peers) {
+        this(self, peers, Collections.emptyNavigableMap());
+    }
+
+    /**
+     * @param addresses the peers' addresses, as {@code HOST:PEERPORT:CLIENTPORT}
+     * @throws IllegalArgumentException if {@code self} is not among {@code peers}
+     */
+    public Ensemble(PeerId self, Collection<PeerId> peers, NavigableMap<PeerId, String> addresses) {
+        if (!peers.contains(self)) {
+            throw new IllegalArgumentException("peer " + self + " is not in the ensemble " + peers);
+        }
+        this.self = self;
+        this.quorum = new Quorum(peers);
+        this.startedWith = quorum.voters();
+        this.startupAddresses = Collections.unmodifiableNavigableMap(new TreeMap<>(addresses));
+        this.peers = startedWith;
+        this.addresses = startupAddresses;
+    }
+
+    /**
+     * Adopts a new member list, which need not include this peer.
+     *
+     * @param allMembers the addresses of all members, voters and observers
+     */
+    public void adoptMemberList(SortedSet<PeerId> voters, SortedMap<PeerId, String> allMembers) {
+        written = true;
+        quorum = new Quorum(voters);
+        SortedSet<PeerId> all = new TreeSet<>(allMembers.keySet());
+        all.add(self);
+        peers = Collections.unmodifiableSortedSet(all);
+        addresses = Collections.unmodifiableNavigableMap(new TreeMap<>(allMembers));
+    }
+
+    /** Records whether this peer runs at its address in the member list. A clone of its data directory does not. */
+    public void setAtListedAddress(boolean atListedAddress) {
+        this.atListedAddress = atListedAddress;
+    }
+
+    /**
+     * Whether this peer cannot reach any other: it knows none, or its {@code --ensemble} names none and the member
+     * list's addresses must not be used.
+     */
+    boolean isIsolated() {
+        return others().isEmpty() || startedWith.size() == 1 && !atListedAddress;
+    }
+
+    public ForeignContacts foreign() {
+        return foreign;
+    }
+
+    /** Whether there is a member list, which overrides the members in {@code --ensemble}. */
+    public boolean hasMemberList() {
+        return written;
+    }
+
+    /** Whether there is a member list that does not include this peer. */
+    public boolean isSelfRemoved() {
+        return written && !addresses.containsKey(self);
+    }
+
+    /** Appends the other peers' addresses to a message for the operator. */
+    public @Nullable String withAddresses(@Nullable String note) {
+        if (note == null || addresses.isEmpty() || others().isEmpty()) {
+            return note;
+        }
+        StringBuilder addressList = new StringBuilder();
+        for (PeerId peer : others()) {
+            String address = (atListedAddress ? addresses : startupAddresses).get(peer);
+            if (address != null) {
+                addressList.append(addressList.isEmpty() ? "" : ", ")
+                        .append(peer)
+                        .append(" at ")
+                        .append(peerAddress(address));
+            }
+        }
+        return addressList.isEmpty() ? note : note + " (peers: " + addressList + ")";
+    }
+
+    /** Returns the {@code HOST:PEERPORT} part of {@code HOST:PEERPORT:CLIENTPORT}. */
+    public static String peerAddress(String address) {
+        return address.substring(0, address.lastIndexOf(':'));
+    }
+
+    /** The peers' addresses, as {@code HOST:PEERPORT:CLIENTPORT}. Peers without a known address are omitted. */
+    public NavigableMap<PeerId, String> addresses() {
+        return addresses;
+    }
+
+    /** The peers in this process's {@code --ensemble}, including itself, regardless of later membership changes. */
+    public SortedSet<PeerId> startedWith() {
+        return startedWith;
+    }
+
+    /** The addresses in this process's {@code --ensemble}. */
+    public NavigableMap<PeerId, String> startupAddresses() {
+        return startupAddresses;
+    }
+
+    public PeerId self() {
+        return self;
+    }
+
+    /** All voters and observers, in id order. Always includes this peer. */
+    public SortedSet<PeerId> peers() {
+        return peers;
+    }
+
+    /** All peers except this one, in id order. */
+    public SortedSet<PeerId> others() {
+        SortedSet<PeerId> others = new TreeSet<>(peers);
+        others.remove(self);
+        return others;
+    }
+
+    /** The desired voters, in id order. */
+    public SortedSet<PeerId> voters() {
+        return quorum.voters();
+    }
+
+    /** A quorum of the desired voters. Decisions use {@link VoterTracker#quorum} instead. */
+    public Quorum quorum() {
+        return quorum;
+    }
+}

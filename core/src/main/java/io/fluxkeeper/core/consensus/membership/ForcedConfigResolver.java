@@ -1,0 +1,71 @@
+package io.fluxkeeper.core.consensus.membership;
+
+import io.fluxkeeper.core.PeerId;
+
+/**
+ * Decides which configuration wins when two peers meet and one may have a forced configuration (from unsafe recovery).
+ * A forced configuration is provisional until a majority commits a new one: it yields to an ordinary configuration that
+ * is serving.
+ *
+ * @param self this peer
+ * @param ours this peer's configuration
+ * @param serves whether this peer is part of an established quorum
+ * @param promised the highest epoch or ballot that this peer has promised
+ */
+record ForcedConfigResolver(PeerId self, JointConfig ours, boolean serves, long promised) {
+    /**
+     * Returns the configuration that this peer should use after receiving the message.
+     *
+     * @param theirs the configuration in the message
+     */
+    JointConfig resolve(PeerId from, MembershipState peerState, JointConfig theirs) {
+        if (isOursObsolete(from, peerState, theirs)) {
+            return theirs;
+        }
+        VoterSet other = theirs.committed();
+        if (other.equals(ours.committed()) || !other.isForced() && !ours.committed().isForced()) {
+            return ours.merge(theirs);
+        }
+        // Never merge across a forced configuration: one side's pending changes mean nothing to the other.
+        boolean counts = !other.isForced() || isCredible(from, peerState, theirs);
+        return counts && other.isNewerThan(ours.committed()) ? theirs : ours;
+    }
+
+    /**
+     * Whether our configuration is forced and obsolete: an ordinary configuration is serving, or the peer that forced
+     * ours has abandoned it.
+     */
+    private boolean isOursObsolete(PeerId from, MembershipState peerState, JointConfig theirs) {
+        VoterSet settled = ours.committed();
+        if (!settled.isForced() || theirs.committed().equals(settled)) {
+            return false;
+        }
+        boolean abandoned = settled.peers().contains(from) && peerState.promised() >= settled.leadership();
+        return abandoned || peerState.serves() && !theirs.committed().isForced();
+    }
+
+    /**
+     * Whether to trust a report of a forced configuration. A second-hand report may be stale, because the configuration
+     * may have been overruled since. So it is trusted only from the peer that forced it, or after a majority has
+     * followed that peer and it has started a membership change to make them voters.
+     */
+    private boolean isCredible(PeerId from, MembershipState peerState, JointConfig theirs) {
+        VoterSet forced = theirs.committed();
+        if (serves && !ours.committed().isForced() || forced.peers().contains(self)) {
+            return false;
+        }
+        return forced.peers().contains(from)
+                ? peerState.votes()
+                : !theirs.proposed().isEmpty() && forced.leadership() > promised;
+    }
+
+    /** Whether this peer created or followed a forced configuration that {@code next} does not descend from. */
+    boolean isOverruledBy(JointConfig next) {
+        VoterSet forced = ours.committed();
+        if (!forced.isForced() || !forced.peers().contains(self) && promised < forced.leadership()) {
+            return false;
+        }
+        VoterSet settled = next.committed();
+        return !settled.equals(forced) && (settled.isForced() || !settled.isNewerThan(forced));
+    }
+}

@@ -1,0 +1,88 @@
+package io.fluxkeeper.core.consensus.membership;
+
+import io.fluxkeeper.core.PeerId;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks peers of other ensembles whose connections to or from this peer were recently rejected. A connecting peer that
+ * is not in this peer's configuration <em>claims</em> this peer: its ensemble has a member with this id at this
+ * address. Confined to the replica's thread.
+ */
+public final class ForeignContacts {
+    private record Contact(long ensembleId, boolean claims, long expiresAt) {}
+
+    /** At most one entry for each possible id. */
+    private final Map<PeerId, Contact> contacts = new TreeMap<>();
+
+    private long now;
+    private long bootstrapNotBefore;
+
+    /** Gives the members of an existing ensemble this many ticks to connect before this peer bootstraps a new one. */
+    public void delayBootstrap(int ticks) {
+        bootstrapNotBefore = now + ticks;
+    }
+
+    /** @param ticks how long until the contact expires, unless it is repeated */
+    public void met(PeerId peer, long ensembleId, boolean claims, int ticks) {
+        contacts.put(peer, new Contact(ensembleId, claims, now + ticks));
+    }
+
+    public void linked(PeerId peer) {
+        contacts.remove(peer);
+    }
+
+    public void tick() {
+        now++;
+        contacts.values().removeIf(contact -> contact.expiresAt <= now);
+    }
+
+    public int count() {
+        return contacts.size();
+    }
+
+    public boolean isClaimed() {
+        return !contacts.isEmpty() && contacts.values().stream().anyMatch(Contact::claims);
+    }
+
+    boolean allowsBootstrap() {
+        return now >= bootstrapNotBefore && !isClaimed();
+    }
+
+    /** Why {@link #allowsBootstrap} is false. */
+    String whyNoBootstrap() {
+        return isClaimed()
+                ? claim() + ", so it does not start a new one. To rejoin them, restart it with all members in"
+                        + " --ensemble. To start a new ensemble, stop them first"
+                : "waiting briefly for connections from an existing ensemble before starting a new one";
+    }
+
+    /** Explains why the only voter of an ensemble stops serving while another ensemble claims it. */
+    public String whySuspended() {
+        return claim() + ", but its data belongs to another one, so it has stopped serving. To rejoin them, move its"
+                + " data directory away and restart it with all members in --ensemble. To keep its data, stop them";
+    }
+
+    private String claim() {
+        List<PeerId> claimants = contacts.entrySet().stream()
+                .filter(contact -> contact.getValue().claims)
+                .map(Map.Entry::getKey)
+                .toList();
+        return "peers " + claimants + " count this peer as a member of their ensemble";
+    }
+
+    /** A warning for the operator; null if there are no contacts. */
+    public @Nullable String warning() {
+        if (contacts.isEmpty()) {
+            return null;
+        }
+        List<String> peers = contacts.entrySet().stream()
+                .map(contact ->
+                        "peer " + contact.getKey() + " of ensemble " + Long.toHexString(contact.getValue().ensembleId))
+                .toList();
+        return "in contact with another ensemble (" + String.join(", ", peers)
+                + "): check --ensemble and the data directory of each peer";
+    }
+}

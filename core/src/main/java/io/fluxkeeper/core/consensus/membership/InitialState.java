@@ -1,0 +1,51 @@
+package io.fluxkeeper.core.consensus.membership;
+
+import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.log.RecoveredLog;
+import io.fluxkeeper.core.Zxid;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The restored backup that an ensemble is bootstrapped from. It is encoded in the ensemble id, so that empty founders
+ * persist it together with their membership. Such ids are even and have bit 62 set; all other ids are odd or small.
+ *
+ * @param fingerprint identifies the backup
+ * @param epoch the epoch of the last entry that the restore wrote, which depends on the time of the restore
+ */
+public record InitialState(int fingerprint, long epoch) {
+    private static final long RESTORED = 1L << 62;
+    private static final int EPOCH_AT = 39;
+    private static final int FINGERPRINT_AT = 19;
+    private static final int FINGERPRINT_MASK = (1 << (EPOCH_AT - FINGERPRINT_AT)) - 1;
+    private static final long RANDOM_MASK = (1L << FINGERPRINT_AT) - 2;
+
+    /** The initial state of a restored data directory that has joined no ensemble yet; null for any other directory. */
+    public static @Nullable InitialState of(RecoveredLog log) {
+        if (log.membership() != Membership.NONE || log.base().equals(Zxid.ZERO)) {
+            return null;
+        }
+        Zxid last = log.accepted().isEmpty()
+                ? log.last()
+                : log.accepted().get(log.accepted().size() - 1).slot();
+        return new InitialState((int) log.baseChain() & FINGERPRINT_MASK, last.epoch());
+    }
+
+    /** Decodes an ensemble id; null if the ensemble was not bootstrapped from a backup. */
+    public static @Nullable InitialState ofEnsemble(long ensembleId) {
+        return (ensembleId & (RESTORED | 1)) != RESTORED
+                ? null
+                : new InitialState(
+                        (int) (ensembleId >>> FINGERPRINT_AT) & FINGERPRINT_MASK,
+                        ensembleId >>> EPOCH_AT & Zxid.EPOCH_MAX);
+    }
+
+    /** The id of an ensemble with this initial state. */
+    long ensembleId(long random) {
+        return RESTORED | epoch << EPOCH_AT | (long) fingerprint << FINGERPRINT_AT | (random & RANDOM_MASK);
+    }
+
+    /** Whether a peer with {@code other} can follow a leader with this state: the same backup, restored no later. */
+    public boolean supersedes(InitialState other) {
+        return fingerprint == other.fingerprint && epoch >= other.epoch;
+    }
+}

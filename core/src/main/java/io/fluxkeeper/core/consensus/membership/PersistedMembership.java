@@ -1,0 +1,66 @@
+package io.fluxkeeper.core.consensus.membership;
+
+import io.fluxkeeper.core.PeerId;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The membership state that a peer persists outside the log.
+ *
+ * @param members the voting configuration; null if the peer has not joined an ensemble or has not learned it yet
+ * @param boots this peer's boot history
+ * @param met for each other peer, the latest boot in which it was seen as a voter
+ * @param lossAccepted whether {@code --accept-loss} is used up: the peer has served with the flag, and has not been
+ *     started without it since
+ * @param hasMemberList whether there is a member list, which overrides the members in {@code --ensemble}
+ */
+public record PersistedMembership(
+        @Nullable JointConfig members, BootHistory boots, SortedMap<PeerId, Boot> met, boolean lossAccepted, boolean hasMemberList) {
+    public static final PersistedMembership NONE = new PersistedMembership(null, BootHistory.NONE, new TreeMap<>(), false, false);
+
+    public PersistedMembership {
+        met = Collections.unmodifiableSortedMap(new TreeMap<>(met));
+    }
+
+    public PersistedMembership with(@Nullable JointConfig newMembers) {
+        return Objects.equals(newMembers, members)
+                ? this
+                : new PersistedMembership(newMembers, boots, met, lossAccepted, hasMemberList);
+    }
+
+    /** Uses the configured peers as the initial configuration, unless a configuration is already known. */
+    public PersistedMembership withInitialConfig(Collection<PeerId> configured) {
+        return members == null ? with(JointConfig.initial(configured)) : this;
+    }
+
+    public PersistedMembership with(BootHistory newStarts) {
+        return new PersistedMembership(members, newStarts, met, lossAccepted, hasMemberList);
+    }
+
+    public PersistedMembership withLossAccepted(boolean accepted) {
+        return accepted == lossAccepted ? this : new PersistedMembership(members, boots, met, accepted, hasMemberList);
+    }
+
+    /** Whether there is a member list, and {@code self} alone is not a quorum. */
+    public boolean listsVotersOtherThan(PeerId self) {
+        return hasMemberList && members != null && !members.quorum().isReachedWhere(self::equals);
+    }
+
+    /** Returns a copy which records that there is a member list. */
+    public PersistedMembership withMemberList() {
+        return hasMemberList ? this : new PersistedMembership(members, boots, met, lossAccepted, true);
+    }
+
+    public PersistedMembership met(PeerId peer, Boot start) {
+        if (start.equals(met.get(peer))) {
+            return this;
+        }
+        TreeMap<PeerId, Boot> next = new TreeMap<>(met);
+        next.put(peer, start);
+        return new PersistedMembership(members, boots, next, lossAccepted, hasMemberList);
+    }
+}

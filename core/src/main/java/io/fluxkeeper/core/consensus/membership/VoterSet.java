@@ -1,0 +1,38 @@
+package io.fluxkeeper.core.consensus.membership;
+
+import io.fluxkeeper.core.PeerId;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * One configuration of voters, with a version that orders it among the others.
+ *
+ * @param leadership the epoch or ballot of the leader that proposed it; 0 for the bootstrap configuration
+ * @param number its sequence number under that leader; negative for a forced configuration
+ */
+public record VoterSet(long leadership, int number, SortedSet<PeerId> peers) {
+    public VoterSet {
+        peers = Collections.unmodifiableSortedSet(new TreeSet<>(peers));
+    }
+
+    /** The initial configuration of a new ensemble, or of a peer that has none stored. */
+    public static VoterSet initial(Collection<PeerId> peers) {
+        return new VoterSet(0, 0, new TreeSet<>(peers));
+    }
+
+    /** The forced configuration of unsafe recovery, with {@code peer} as the only voter. */
+    public static VoterSet forced(PeerId peer, long leadership) {
+        return new VoterSet(leadership, -peer.value(), new TreeSet<>(java.util.List.of(peer)));
+    }
+
+    /** Whether this configuration was forced by unsafe recovery rather than agreed by a majority. */
+    public boolean isForced() {
+        return number < 0;
+    }
+
+    public boolean isNewerThan(VoterSet other) {
+        return leadership != other.leadership ? leadership > other.leadership : number > other.number;
+    }
+}

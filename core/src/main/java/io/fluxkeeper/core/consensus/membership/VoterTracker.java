@@ -1,0 +1,245 @@
+package io.fluxkeeper.core.consensus.membership;
+
+import io.fluxkeeper.core.consensus.log.LogPosition;
+import io.fluxkeeper.core.PeerId;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the voting configuration (joint during a membership change), and the peers whose votes are ignored because
+ * their data directory was cloned or rolled back. Knowledge from connected peers is merged in, and is persisted before
+ * this peer sends any message that depends on it.
+ */
+public final class VoterTracker {
+    private final Ensemble ensemble;
+    private PersistedMembership persisted;
+    private Quorum quorum;
+    /** The latest {@link MembershipState} from each connected peer. Early releases send none. */
+    private final TreeMap<PeerId, MembershipState> received = new TreeMap<>();
+
+    /** The highest boot number of this peer that any other peer has reported. */
+    private long highestReportedBoot;
+
+    /** Callbacks to the owning peer. */
+    public interface Callbacks {
+        /** The highest epoch or ballot that this peer has promised. */
+        long promised();
+
+        /** Persists the membership state, then sends it to all connected peers. */
+        void persistMembership(PersistedMembership memory);
+
+        /** Peer {@code by} has seen a boot that this data directory lacks, so it was cloned or rolled back. */
+        void onRollbackDetected(PeerId by);
+
+        /** The forced configuration that this peer created or followed was overruled by a message from {@code to}. */
+        void onForcedConfigOverruled(PeerId to);
+    }
+
+    public VoterTracker(Ensemble ensemble, PersistedMembership persisted) {
+        this.ensemble = ensemble;
+        this.persisted = persisted;
+        this.quorum = quorumOf(persisted.members());
+    }
+
+    private Quorum quorumOf(@Nullable JointConfig members) {
+        return members == null ? ensemble.quorum() : members.quorum();
+    }
+
+    /** The quorum that every decision currently needs. */
+    public Quorum quorum() {
+        return quorum;
+    }
+
+    /** The voting configuration; null if this peer has not joined an ensemble or has not learned it yet. */
+    public @Nullable JointConfig members() {
+        return persisted.members();
+    }
+
+    /** The peer's latest {@link MembershipState}; null if it is not connected or runs an early release. */
+    public @Nullable MembershipState stateOf(PeerId peer) {
+        return received.get(peer);
+    }
+
+    /** Whether the peer's vote may count: its boot history includes the last boot that this peer saw of it. */
+    public boolean trusts(PeerId peer) {
+        MembershipState peerState = received.get(peer);
+        Boot met = persisted.met().get(peer);
+        return peerState == null || met == null || !peerState.boots().isMissing(met);
+    }
+
+    /**
+     * Whether this peer may follow that one. False if their committed configurations differ and either is forced. Null
+     * until that peer has sent its configuration.
+     */
+    public @Nullable Boolean mayLead(PeerId peer) {
+        MembershipState peerState = received.get(peer);
+        if (peerState == null) {
+            return null;
+        }
+        JointConfig theirs = peerState.members();
+        JointConfig ours = persisted.members();
+        return theirs == null
+                || ours == null
+                || !theirs.committed().isForced() && !ours.committed().isForced()
+                || theirs.committed().equals(ours.committed());
+    }
+
+    /** A warning about members that are missing from this peer's {@code --ensemble}; empty if there are none. */
+    public String missingMembersNote() {
+        JointConfig members = persisted.members();
+        if (ensemble.hasMemberList()) {
+            return "";
+        }
+        TreeSet<PeerId> leftOut =
+                new TreeSet<>(members == null ? Set.of() : members.committed().peers());
+        leftOut.removeAll(ensemble.peers());
+        return leftOut.isEmpty()
+                ? ""
+                : "members " + leftOut
+                        + " are missing from this peer's --ensemble. If one of them is the leader, this"
+                        + " peer cannot serve until a majority has been restarted without them";
+    }
+
+    /** A message for the operator if this peer was removed from the member list; otherwise empty. */
+    public String removedNote() {
+        PeerId self = ensemble.self();
+        return ensemble.isSelfRemoved()
+                ? "peer " + self + " is no longer a member: stop it, or add it again with `fluxkeeper ensemble " + self
+                        + "=HOST:PEERPORT:CLIENTPORT`"
+                : "";
+    }
+
+    /** Whether the peer is a voter in the current, possibly joint, configuration. */
+    public boolean isVoter(PeerId peer) {
+        return quorum.voters().contains(peer);
+    }
+
+    /** Records that the ensemble has a member list. */
+    public void onMemberListStored(Callbacks callbacks) {
+        change(persisted.withMemberList(), callbacks);
+    }
+
+    /** Whether the state has a member list that the replica has not passed on yet. */
+    boolean awaitsMemberList() {
+        return persisted.hasMemberList() && !ensemble.hasMemberList();
+    }
+
+    /** Whether this peer alone is a quorum. */
+    public boolean isSoleVoter() {
+        return quorum.isReachedWhere(ensemble.self()::equals);
+    }
+
+    /** The latest {@link MembershipState} from each connected peer. */
+    SortedMap<PeerId, MembershipState> peerStates() {
+        return received;
+    }
+
+    /** Builds the {@link MembershipState} for a peer. Only the receiver's last seen boot differs between receivers. */
+    public MembershipState stateFor(
+            PeerId peer, boolean votes, long promised, boolean serves, LogPosition position, boolean acceptsLoss) {
+        return new MembershipState(
+                persisted.boots(),
+                votes,
+                persisted.met().get(peer),
+                persisted.members(),
+                ensemble.voters(),
+                promised,
+                serves,
+                position,
+                acceptsLoss);
+    }
+
+    /**
+     * Merges another peer's membership state into this peer's.
+     *
+     * @param votes whether this peer is a voter
+     * @param serves whether this peer is part of an established quorum
+     */
+    public void received(PeerId from, MembershipState peerState, boolean votes, boolean serves, Callbacks callbacks) {
+        received.put(from, peerState);
+        Boot seenBoot = peerState.receiverBoot();
+        if (seenBoot != null) {
+            highestReportedBoot = Math.max(highestReportedBoot, seenBoot.number());
+            if (votes && persisted.boots().isMissing(seenBoot)) {
+                callbacks.onRollbackDetected(from);
+            }
+        }
+        if (!trusts(from)) {
+            return;
+        }
+        PersistedMembership next = persisted;
+        JointConfig theirs = peerState.members();
+        JointConfig ours = persisted.members();
+        if (theirs != null && ours != null) {
+            ForcedConfigResolver resolver = new ForcedConfigResolver(ensemble.self(), ours, serves, callbacks.promised());
+            JointConfig known = resolver.resolve(from, peerState, theirs);
+            if (resolver.isOverruledBy(known)) {
+                callbacks.onForcedConfigOverruled(from);
+            }
+            next = next.with(known);
+        } else if (theirs != null) {
+            next = next.with(theirs);
+        }
+        if (peerState.votes()) {
+            next = next.met(from, peerState.boots().last());
+        }
+        change(next, callbacks);
+    }
+
+    public void linkDown(PeerId peer) {
+        received.remove(peer);
+    }
+
+    /** Records that this peer has joined an ensemble. */
+    public void onBootstrapped(Callbacks callbacks) {
+        change(persisted.withInitialConfig(ensemble.voters()), callbacks);
+    }
+
+    /** Records that this peer has caught up and regained its vote. */
+    public void onVoteRegained(Callbacks callbacks) {
+        change(persisted.with(persisted.boots().withNewVote(highestReportedBoot)), callbacks);
+    }
+
+    /** Unsafe recovery: forces a configuration with this peer as the only voter. */
+    public void forceNewEnsemble(long leadership, Callbacks callbacks) {
+        JointConfig alone = new JointConfig(VoterSet.forced(ensemble.self(), leadership), List.of());
+        change(persisted.with(alone), callbacks);
+    }
+
+    /**
+     * Records that this peer has started serving.
+     *
+     * @param lossAccepted whether {@code --accept-loss} is in effect
+     */
+    public void onServing(boolean lossAccepted, Callbacks callbacks) {
+        change(persisted.withLossAccepted(lossAccepted || persisted.lossAccepted()), callbacks);
+    }
+
+    public void enterJoint(VoterSet next, Callbacks callbacks) {
+        change(persisted.with(Objects.requireNonNull(persisted.members()).enterJoint(next)), callbacks);
+    }
+
+    public void commitConfig(VoterSet next, Callbacks callbacks) {
+        change(persisted.with(Objects.requireNonNull(persisted.members()).commit(next)), callbacks);
+    }
+
+    private void change(PersistedMembership next, Callbacks callbacks) {
+        if (!next.equals(persisted)) {
+            persisted = next;
+            quorum = quorumOf(next.members());
+            callbacks.persistMembership(next);
+        }
+    }
+
+    /** The newest configuration that is proposed but not committed; null if no membership change is in progress. */
+    public @Nullable VoterSet newestProposed() {
+        JointConfig members = persisted.members();
+        List<VoterSet> proposed = members == null ? List.of() : members.proposed();
+        return proposed.isEmpty() ? null : proposed.get(proposed.size() - 1);
+    }
+}

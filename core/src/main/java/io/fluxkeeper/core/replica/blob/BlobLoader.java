@@ -1,0 +1,167 @@
+package io.fluxkeeper.core.replica.blob;
+
+import io.fluxkeeper.core.replica.context.ReplicaProcessor;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.PeerMessage;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.replica.contract.ReplicaEffect;
+import io.fluxkeeper.core.tree.Change;
+import io.fluxkeeper.core.value.BlobCache;
+import io.fluxkeeper.core.value.BlobRef;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Loads blobs from disk without blocking the replica. A response is built immediately from the current state, with
+ * empty arrays for uncached blobs, and is sent once the host has filled them. Repeating the read after the load would
+ * be wrong: a ZooKeeper client could see writes that it sent after the read.
+ */
+public final class BlobLoader implements ReplicaProcessor {
+    /** While this many bytes are being read from disk, responses and streams that might need more blobs wait. */
+    static final long IN_FLIGHT_BYTES_MAX = 8 << 20;
+
+    /** A connection is closed when this many of its responses and events are queued behind a blob read. */
+    static final int HELD_MAX = 100_000;
+
+    /** A pseudo-connection for replies that need no ordering. No real connection has this number. */
+    private static final long UNORDERED = -1;
+
+    private static final String READ_FAILED = "A value is damaged, and no reachable peer has a copy; try again";
+
+    private final ReplicaContext context;
+    private final Consumer<ReplicaEffect> out;
+    private final BlobCache cache;
+    private final BlobCache.Source forClients;
+    private final BlobCache.Source forPeers;
+    private final HeldEffects connections;
+    private final HeldEffects subscriptions;
+
+    /** The blob read that all output to clients must wait for. */
+    private long awaitedByAll;
+
+    /** The last evicted entry reported to the host; null while the log history holds all payloads in memory. */
+    private @Nullable Zxid forgotten;
+
+    public BlobLoader(ReplicaContext context, Consumer<ReplicaEffect> out) {
+        this.context = context;
+        this.out = out;
+        cache = new BlobCache(
+                context.config.bounds().valueCacheBytes(),
+                (number, name, into) -> out.accept(new ReplicaEffect.ReadBlob(number, name, into)));
+        forClients = cache.forClients();
+        forPeers = cache.forPeers();
+        connections = new HeldEffects(out);
+        subscriptions = new HeldEffects(out);
+        stateReplaced();
+    }
+
+    @Override
+    public void stateReplaced() {
+        context.state.tree().values().setSource(forClients);
+    }
+
+    @Override
+    public void endOfBatch() {
+        if (!context.state.leavesValuesInJournal()) {
+            return;
+        }
+        if (forgotten == null) {
+            context.broadcast.leaveLargeEntriesIn(forPeers);
+        }
+        Zxid now = context.broadcast.lastTrimmed();
+        if (!now.equals(forgotten)) {
+            forgotten = now;
+            out.accept(new ReplicaEffect.EntriesForgotten(now));
+        }
+    }
+
+    public void applied(List<Change> changes) {
+        for (int i = 0; i < changes.size(); i++) {
+            BlobRef name = changes.get(i).blobRef();
+            byte[] data = changes.get(i).data();
+            if (name != null && data != null) {
+                cache.written(name, data);
+            }
+        }
+    }
+
+    public boolean hasRoom() {
+        return cache.bytesInFlight() < IN_FLIGHT_BYTES_MAX;
+    }
+
+    /** Sends an effect that was just built for a connection, once its blobs are loaded. */
+    public void sendToConnection(long connection, ReplicaEffect effect) {
+        connections.send(connection, effect, takeAwaited());
+        if (connections.countOf(connection) == HELD_MAX) {
+            out.accept(
+                    new ReplicaEffect.CloseConnection(connection, HELD_MAX + " responses and events are waiting for disk reads"));
+        }
+    }
+
+    /** Sends an effect that was just built for a subscription, once its blobs are loaded. */
+    public void sendToSubscription(long subscription, ReplicaEffect effect) {
+        subscriptions.send(subscription, effect, takeAwaited());
+    }
+
+    /** Sends a reply that contains no blob. It may overtake replies that do. */
+    public void sendUnordered(ReplicaEffect effect) {
+        connections.send(UNORDERED, effect, awaitedByAll);
+    }
+
+    /** Holds all output to clients until the blobs that were just requested are loaded. */
+    public void holdAll() {
+        awaitedByAll = takeAwaited();
+    }
+
+    private long takeAwaited() {
+        return Math.max(awaitedByAll, forClients.takeAwaited());
+    }
+
+    public boolean holdsBack(long subscription) {
+        return subscriptions.countOf(subscription) > 0;
+    }
+
+    /** The blob read that a newly built peer message must wait for; 0 for none. */
+    public long awaitedBy(PeerMessage message) {
+        return message.lane() == PeerMessage.Lane.LOG ? forPeers.takeAwaited() : 0;
+    }
+
+    /**
+     * Handles a failed blob read. Responses built with its array cannot be withdrawn individually, so their connections
+     * are closed. A client that retries gets an explanatory error.
+     *
+     * @param cancel receives the subscriptions that were ended
+     */
+    public void failed(long read, LongConsumer cancel) {
+        cache.failed(read);
+        Set<Long> closed = new TreeSet<>(
+                connections.failed(read, connection -> connection == UNORDERED).keySet());
+        subscriptions.failed(read, subscription -> false).forEach((subscription, first) -> {
+            if (first instanceof ReplicaEffect.Emit emit) {
+                closed.add(emit.connection());
+            }
+            cancel.accept(subscription);
+            out.accept(new ReplicaEffect.EndSubscription(
+                    subscription, ServerReply.Refused.of(context.state.applied(), ErrorCode.NOT_SERVING, READ_FAILED)));
+        });
+        closed.forEach(connection -> out.accept(new ReplicaEffect.CloseConnection(connection, READ_FAILED)));
+    }
+
+    /**
+     * Marks all blob reads up to this one as complete.
+     *
+     * @return the subscriptions that may resume
+     */
+    public List<Long> filled(long read) {
+        cache.filled(read);
+        List<Long> served = subscriptions.filled(read); // events must precede replies that reveal the changes
+        connections.filled(read);
+        return served;
+    }
+}

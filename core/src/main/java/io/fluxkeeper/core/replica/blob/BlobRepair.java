@@ -1,0 +1,170 @@
+package io.fluxkeeper.core.replica.blob;
+
+import io.fluxkeeper.core.replica.context.ReplicaProcessor;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.Quorum;
+import io.fluxkeeper.core.replica.contract.ReplicaEffect;
+import io.fluxkeeper.core.tree.ZnodeDataSource;
+import io.fluxkeeper.core.value.BlobCondition;
+import io.fluxkeeper.core.value.BlobRef;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Decides which peer to ask for a damaged blob, and when to declare the blob lost. A blob reference includes a
+ * checksum, so a copy from any connected peer will do, and repair needs no leader.
+ *
+ * <p>Declaring a blob lost changes neither the replicated state nor the disk. It is therefore not final: every peer
+ * that connects later is asked again.
+ */
+public final class BlobRepair implements ReplicaProcessor {
+    static final int FETCH_VALUES_MAX = 256;
+
+    /** A fetch ends with the blob that reaches this size. */
+    static final int FETCH_BYTES_MAX = 8 << 20;
+
+    /** While a member is disconnected, no blob is declared lost until the links have been stable for this long. */
+    static final int ABSENT_PEER_WAIT_MILLIS = 5_000;
+
+    /** How often connected peers are asked again for lost blobs, since they may have repaired their copies. */
+    static final int RETRY_MILLIS = 30_000;
+
+    /** @param unasked the blobs not yet requested from this source; some may have been repaired since */
+    private record Source(long link, ArrayDeque<BlobRef> unasked) {}
+
+    private final ReplicaContext context;
+    private final Consumer<ReplicaEffect> effects;
+    private final Set<BlobRef> damaged = new TreeSet<>();
+    private final Set<BlobRef> lost = new TreeSet<>();
+
+    /** The connected peers that support blob repair. */
+    private final Map<PeerId, Source> sources = new TreeMap<>();
+
+    /** All connected peers, including those of older releases. */
+    private final Map<PeerId, Long> links = new TreeMap<>();
+
+    private long linksChangedTick;
+    private boolean fetching;
+
+    public BlobRepair(ReplicaContext context, Consumer<ReplicaEffect> effects) {
+        this.context = context;
+        this.effects = effects;
+    }
+
+    public void linkUp(Input.LinkUp up) {
+        links.put(up.peer(), up.link());
+        linksChangedTick = context.tick;
+        sources.remove(up.peer());
+        if (up.knows() >= SemanticsVersion.REPAIR) {
+            Source source = new Source(up.link(), new ArrayDeque<>(damaged));
+            source.unasked.addAll(lost);
+            sources.put(up.peer(), source);
+        }
+    }
+
+    public void linkDown(Input.LinkDown down) {
+        if (links.remove(down.peer(), down.link())) {
+            sources.remove(down.peer());
+            linksChangedTick = context.tick;
+        }
+    }
+
+    public void checked(BlobRef name, BlobCondition condition) {
+        boolean wasDamaged = damaged.remove(name);
+        boolean wasLost = lost.remove(name);
+        if (condition == BlobCondition.LOST) {
+            lost.add(name);
+            context.state.tree().values().markLost(name);
+            if (!wasDamaged && !wasLost) {
+                sources.values().forEach(source -> source.unasked.add(name));
+            }
+            return;
+        }
+        context.state.tree().values().restore(name);
+        if (condition == BlobCondition.DAMAGED) {
+            damaged.add(name);
+            sources.values().forEach(source -> source.unasked.addFirst(name)); // a read may be waiting for it
+        }
+    }
+
+    public void fetchEnded() {
+        fetching = false;
+    }
+
+    /** A snapshot marks the blobs that its sender had lost. Replaces those marks with the ones for this disk. */
+    @Override
+    public void stateReplaced() {
+        context.state.tree().values().setLost(lost);
+    }
+
+    @Override
+    public void tick() {
+        if (!lost.isEmpty() && context.tick % context.ticksOf(RETRY_MILLIS) == 0) {
+            sources.values().stream()
+                    .filter(source -> source.unasked.isEmpty())
+                    .forEach(source -> source.unasked.addAll(lost));
+        }
+    }
+
+    @Override
+    public void endOfBatch() {
+        if (fetching || damaged.isEmpty() && lost.isEmpty()) {
+            return;
+        }
+        for (Map.Entry<PeerId, Source> source : sources.entrySet()) {
+            List<BlobRef> names = nextBatch(source.getValue().unasked);
+            if (!names.isEmpty()) {
+                fetching = true;
+                effects.accept(new ReplicaEffect.FetchBlobs(source.getKey(), source.getValue().link, names));
+                return;
+            }
+        }
+        if (!damaged.isEmpty() && hasAskedEnoughPeers()) {
+            declareLost();
+        }
+    }
+
+    private List<BlobRef> nextBatch(ArrayDeque<BlobRef> unasked) {
+        Set<BlobRef> batch = new TreeSet<>();
+        long bytes = 0;
+        while (!unasked.isEmpty() && batch.size() < FETCH_VALUES_MAX && bytes < FETCH_BYTES_MAX) {
+            BlobRef name = unasked.remove();
+            if ((damaged.contains(name) || lost.contains(name)) && batch.add(name)) {
+                bytes += name.length();
+            }
+        }
+        return new ArrayList<>(batch);
+    }
+
+    /** Without a quorum this peer serves no clients, so waiting for more peers costs nothing. */
+    private boolean hasAskedEnoughPeers() {
+        if (links.keySet().containsAll(context.config.ensemble().others())) {
+            return true;
+        }
+        JointConfig members = context.broadcast.members();
+        Quorum quorum = members == null ? context.config.ensemble().quorum() : members.quorum();
+        PeerId self = context.config.ensemble().self();
+        return quorum.isReachedWhere(peer -> peer.equals(self) || links.containsKey(peer))
+                && context.tick - linksChangedTick >= context.ticksOf(ABSENT_PEER_WAIT_MILLIS);
+    }
+
+    /**
+     * Declares the damaged blobs lost. The host reports each blob's final condition, since it may have been repaired.
+     */
+    private void declareLost() {
+        Set<BlobRef> names = new TreeSet<>(damaged);
+        lost.addAll(names);
+        damaged.clear();
+        effects.accept(new ReplicaEffect.DeclareBlobsLost(names, ZnodeDataSource.describe(context.state.tree(), names)));
+    }
+}

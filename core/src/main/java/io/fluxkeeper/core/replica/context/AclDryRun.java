@@ -1,0 +1,113 @@
+package io.fluxkeeper.core.replica.context;
+
+import io.fluxkeeper.core.replica.write.WriteChecks;
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.ClientRequest.ReadRequest;
+import io.fluxkeeper.core.protocol.LogSanitizer;
+import io.fluxkeeper.core.tree.EffectiveIdentities;
+import io.fluxkeeper.core.tree.Znode;
+import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.znode.AccessRules;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.QuotaPaths;
+import io.fluxkeeper.core.znode.Users;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Dry run for ACLs. While ACLs are not enforced, reports what they would deny to this peer's clients or hide from them,
+ * so that an operator can see the effect before enabling enforcement.
+ */
+public final class AclDryRun {
+    /** The most distinct denials (by client, permission and path) to remember. Further ones are reported as repeats. */
+    static final int REPORTED_MAX = 1_000;
+
+    /** The most characters to log of each client identity. */
+    private static final int LOGGED_CHARACTERS_MAX = 100;
+
+    private final ReplicaContext context;
+    private final Set<String> reported = new HashSet<>();
+
+    AclDryRun(ReplicaContext context) {
+        this.context = context;
+    }
+
+    /** Checks a read that is about to be answered. */
+    public void checkRead(ReadRequest request, List<Identity> identities) {
+        if (request instanceof ClientRequest.MultiRead several) {
+            several.reads().forEach(each -> checkRead(each.alone(), identities));
+            return;
+        }
+        ZnodePath path = request.subject();
+        if (path == null || !context.state.tree().hasAcls() || context.state.enforcesAcls()) {
+            return; // the common case
+        }
+        check(path.value(), request.permission(), identities);
+        String used = QuotaPaths.usedIn(path.value());
+        if (used != null) {
+            check(used, Acl.ADMIN, identities);
+        }
+        if (request instanceof ClientRequest.ListChildren list) {
+            checkListing(list, identities);
+        }
+    }
+
+    /** Checks each listed child: with enforcement, a listing shows only the name of a child the client may not read. */
+    private void checkListing(ClientRequest.ListChildren list, List<Identity> identities) {
+        ZnodeTree tree = context.state.tree();
+        if (tree.get(list.path().value()) == null) {
+            return;
+        }
+        int limit = Objects.requireNonNullElse(list.limit(), ClientRequest.CHILDREN_LIMIT_MAX);
+        int bytesMax = context.config.bounds().replyBytesMax();
+        for (String name : tree.children(list.path().value(), list.after(), limit, bytesMax)
+                .names()) {
+            check(list.path().child(name).value(), Acl.READ, identities);
+        }
+    }
+
+    /** Checks a watch when it is registered, since the znode may never change during the dry run. */
+    public void checkWatch(String path, List<Identity> identities) {
+        if (!context.state.enforcesAcls()) {
+            check(path, Acl.READ, identities);
+        }
+    }
+
+    private void check(String path, int permission, List<Identity> identities) {
+        ZnodeTree tree = context.state.tree();
+        Znode znode = tree.get(path);
+        if (znode != null
+                && !Users.isWithin(path)
+                && !AccessRules.allow(znode.acl(), permission, EffectiveIdentities.of(identities, tree))) {
+            reportDenied((permission == Acl.ADMIN ? "ADMIN on " : "READ on ") + path, identities);
+        }
+    }
+
+    /** Reports that a client was shown a znode, or a change to it, without having READ permission. */
+    public void reportExposed(String path, List<Identity> identities) {
+        reportDenied("READ on " + path, identities);
+    }
+
+    /** Reports a write that passed validation only because ACLs are not enforced. */
+    public void checkWrite(WriteChecks checks, List<Identity> identities) {
+        String path = checks.invalidOnceEnforced();
+        if (path != null) {
+            reportDenied("an invalid ACL for " + path, identities);
+        }
+    }
+
+    /** Reports that a request succeeded although its client lacked the permission. */
+    public void reportDenied(String what, List<Identity> identities) {
+        String client = identities.stream()
+                .map(Identity::withoutSecret)
+                .map(identity -> LogSanitizer.sanitize(identity.scheme() + ":" + identity.id(), LOGGED_CHARACTERS_MAX))
+                .collect(Collectors.joining(", "));
+        boolean first = reported.size() < REPORTED_MAX && reported.add(client + " " + what);
+        context.output.wouldRefuse(client, what, first);
+    }
+}

@@ -1,0 +1,133 @@
+package io.fluxkeeper.core.replica.context;
+
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.replica.contract.PeerAccess;
+import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.tree.WriteAuthorizer;
+import io.fluxkeeper.core.tree.Znode;
+import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.znode.AccessRules;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.Identity;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Authorizes administrative actions on all ports. Operators may perform all of them; other clients may perform some, as
+ * long as the ensemble is open. The client's peer decides before anything is logged.
+ */
+public final class OperatorPolicy {
+    private static final String EXPOSED_PEER_PORT = "access control is in use, but the peer port accepts connections"
+            + " without TLS: any process that reaches it can take an absent member's id and copy all data."
+            + " Set tls.peers to required";
+
+    private static final String HOW_TO_AUTHENTICATE =
+            "; authenticate with operator.token or as an identity in access.super";
+
+    /** The condition under which an action is reserved for operators. */
+    private enum Reserved {
+        ALWAYS,
+        ONCE_ACCESS_CONTROL_IS_USED,
+        ONCE_CLOSED
+    }
+
+    public enum Action {
+        ACCESS_USERS("read or change /zookeeper/users", Reserved.ALWAYS),
+        CHANGE_ACL_ENFORCEMENT("change enforceAcls", Reserved.ALWAYS),
+        WRITE_CONFIG("write /zookeeper/config", Reserved.ALWAYS),
+        /** A new member copies every znode and has an operator token, so it would bypass even a single ACL. */
+        CHANGE_MEMBERS("change its members", Reserved.ONCE_ACCESS_CONTROL_IS_USED),
+        CHANGE_SETTINGS("change settings", Reserved.ONCE_CLOSED),
+        TRANSFER_LEADERSHIP("hand over leadership", Reserved.ONCE_CLOSED),
+        LIST_CLIENTS("list clients", Reserved.ONCE_CLOSED),
+        WRITE_SYSTEM_ZNODES("make this change in /zookeeper", Reserved.ONCE_CLOSED);
+
+        private final String description;
+        private final Reserved reserved;
+
+        Action(String description, Reserved reserved) {
+            this.description = description;
+            this.reserved = reserved;
+        }
+    }
+
+    public record Denial(ErrorCode code, String message) {}
+
+    private final PeerAccess local;
+    private final Supplier<StateMachine> state;
+    private final BooleanSupplier caughtUp;
+
+    /** @param caughtUp whether this peer has served since it started; until then, its state may be empty or old */
+    public OperatorPolicy(PeerAccess local, Supplier<StateMachine> state, BooleanSupplier caughtUp) {
+        this.local = local;
+        this.state = state;
+        this.caughtUp = caughtUp;
+    }
+
+    /** Returns null if a client with these identities may perform the action. */
+    public @Nullable Denial check(Action action, List<Identity> identities) {
+        if (AccessRules.isSuper(identities)) {
+            return null;
+        }
+        if (action.reserved == Reserved.ALWAYS) {
+            return new Denial(ErrorCode.NO_AUTH, "only operators may " + action.description + HOW_TO_AUTHENTICATE);
+        }
+        String reason = action.reserved == Reserved.ONCE_CLOSED ? whyClosed() : whyAccessControlled();
+        if (reason != null) {
+            return new Denial(
+                    ErrorCode.NO_AUTH,
+                    reason + ", so only an operator may " + action.description + HOW_TO_AUTHENTICATE);
+        }
+        return caughtUp.getAsBoolean()
+                ? null
+                : new Denial(
+                        ErrorCode.NOT_SERVING,
+                        "this peer has not joined a quorum yet, so it cannot tell whether you may " + action.description
+                                + "; try another peer");
+    }
+
+    public boolean allows(Action action, List<Identity> identities) {
+        return check(action, identities) == null;
+    }
+
+    /** Returns a warning if access control is in use but the peer port bypasses it; otherwise null. */
+    public @Nullable String warning() {
+        return local.peerPortExposed() && whyAccessControlled() != null ? EXPOSED_PEER_PORT : null;
+    }
+
+    private @Nullable String whyClosed() {
+        StateMachine current = state.get();
+        if (current.hasUsers()) {
+            return "this ensemble has users";
+        }
+        Znode root = current.tree().get("/");
+        if (current.enforcesAcls() && root != null && !isOpen(root.acl())) {
+            return "the ACL of / is restricted";
+        }
+        return local.restricted() ? "this peer has access.super or access.required" : null;
+    }
+
+    private @Nullable String whyAccessControlled() {
+        String closed = whyClosed();
+        StateMachine current = state.get();
+        return closed == null && current.enforcesAcls() && hasAcls(current.tree()) ? "this ensemble has ACLs" : closed;
+    }
+
+    /** Data imported from ZooKeeper has an ACL on {@code /zookeeper/config} even if no user has ever set one. */
+    private static boolean hasAcls(ZnodeTree tree) {
+        Znode config = tree.get(WriteAuthorizer.CONFIG);
+        return tree.aclCount() > (config == null || config.acl() == null ? 0 : 1);
+    }
+
+    /** Whether the ACL gives every permission to everybody. */
+    public static boolean isOpen(@Nullable List<Acl> acl) {
+        for (int permission = Acl.READ; permission <= Acl.ADMIN; permission <<= 1) {
+            if (!AccessRules.allow(acl, permission, List.of())) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

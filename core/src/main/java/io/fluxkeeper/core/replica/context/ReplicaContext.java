@@ -1,0 +1,102 @@
+package io.fluxkeeper.core.replica.context;
+
+import io.fluxkeeper.core.replica.maintenance.QuotaMonitor;
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.consensus.AtomicBroadcast;
+import io.fluxkeeper.core.consensus.Effect;
+import io.fluxkeeper.core.consensus.Effects;
+import io.fluxkeeper.core.consensus.Role;
+import io.fluxkeeper.core.replica.contract.ReplicaConfig;
+import io.fluxkeeper.core.replica.contract.ReplicaMessage;
+import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.state.Transaction;
+
+/** What all components of a replica share: the state, the peer's role in the ensemble, and the current time. */
+public final class ReplicaContext {
+    public final ReplicaConfig config;
+    public final AtomicBroadcast broadcast;
+    public final Effects effects;
+    public final ReplicaOutput output;
+    public final AclDryRun aclDryRun = new AclDryRun(this);
+    public final QuotaMonitor quotas = new QuotaMonitor(this);
+    public final OperatorPolicy operators;
+
+    /** Replaced when a snapshot is installed. */
+    public StateMachine state;
+
+    public Effect.Status status;
+
+    /** Ticks since this replica was created. */
+    public long tick;
+
+    /** The host's clock at the current input. */
+    public long nowMillis;
+
+    public boolean shuttingDown;
+
+    /** The tick at which this peer stopped serving; meaningless while it is serving. */
+    public long notServingSinceTick;
+
+    /** Whether this peer has served since it started. Until it has, its state is not fit to answer reads. */
+    public boolean everServed;
+
+    public ReplicaContext(
+            ReplicaConfig config,
+            AtomicBroadcast broadcast,
+            Effects effects,
+            ReplicaOutput output,
+            StateMachine state) {
+        this.config = config;
+        this.broadcast = broadcast;
+        this.effects = effects;
+        this.output = output;
+        this.state = state;
+        this.status = broadcast.status();
+        this.operators = new OperatorPolicy(config.access(), () -> this.state, () -> everServed);
+    }
+
+    /** Converts milliseconds to ticks; returns at least 1. */
+    public int ticksOf(int millis) {
+        return Math.max(1, millis / config.tickMillis());
+    }
+
+    public boolean isLeading() {
+        return status.role() == Role.LEADING && status.serving();
+    }
+
+    public boolean isFollowing() {
+        return status.role() == Role.FOLLOWING && status.serving();
+    }
+
+    /** Whether this peer has been removed from the ensemble, and so will never have a leader again. */
+    public boolean hasLeft() {
+        return !status.serving() && config.ensemble().isSelfRemoved();
+    }
+
+    /** Whether waiting for a leader election is pointless, so that clients must go to another peer at once. */
+    public boolean shouldRedirectClients() {
+        return status.stalled() || hasLeft();
+    }
+
+    /** How long a client's request waits for a leader before the client is sent elsewhere. */
+    public int leaderWaitTicks() {
+        return shouldRedirectClients() ? 0 : config.bounds().readWaitTicks();
+    }
+
+    /** Whether local reads are allowed: while serving, and for a grace period afterwards. */
+    public boolean mayRead() {
+        return status.serving() || everServed && !shouldRedirectClients() && tick - notServingSinceTick <= leaderWaitTicks();
+    }
+
+    /** The origin for transactions that this peer proposes itself, with no client waiting. */
+    public Transaction.Origin ownOrigin() {
+        return new Transaction.Origin(config.ensemble().self(), config.incarnation(), 0);
+    }
+
+    public void sendToLeader(ReplicaMessage message) {
+        PeerId leader = status.leader();
+        if (leader != null) {
+            output.send(leader, status.link(), message);
+        }
+    }
+}

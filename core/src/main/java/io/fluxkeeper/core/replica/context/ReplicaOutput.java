@@ -1,0 +1,37 @@
+package io.fluxkeeper.core.replica.context;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.replica.contract.Caller;
+import io.fluxkeeper.core.replica.contract.ReplicaMessage;
+import io.fluxkeeper.core.replica.contract.ReplyHandle;
+
+/** The outputs available to the components of a replica. */
+public interface ReplicaOutput {
+    void reply(ReplyHandle handle, ServerReply reply);
+
+    /** Replies to a read, after the connection's earlier reads and once the reply's blobs are loaded. */
+    void answer(Caller to, ServerReply reply);
+
+    /** @param applied the newest zxid that the client may be shown */
+    void replyInOrder(long connection, ReplyHandle handle, ServerReply reply, Zxid applied);
+
+    /** Sends a message to a peer over that link, without waiting for the journal to sync. */
+    void send(PeerId to, long link, ReplicaMessage message);
+
+    /** See {@link io.fluxkeeper.core.replica.contract.ReplicaEffect.WouldRefuse}. */
+    void wouldRefuse(String who, String what, boolean first);
+
+    /** See {@link io.fluxkeeper.core.replica.contract.ReplicaEffect.QuotaReached}. */
+    void quotaReached(String path, String what);
+
+    /** See {@link io.fluxkeeper.core.replica.contract.ReplicaEffect.LimitReached}. */
+    void limitReached(String message);
+
+    /** See {@link io.fluxkeeper.core.replica.contract.ReplicaEffect.SessionExpired}. */
+    void sessionExpired(SessionId session, Zxid zxid);
+
+    void closeConnection(long connection, String reason);
+}

@@ -1,0 +1,5 @@
+/** What all processors of one replica share. */
+@NullMarked
+package io.fluxkeeper.core.replica.context;
+
+import org.jspecify.annotations.NullMarked;

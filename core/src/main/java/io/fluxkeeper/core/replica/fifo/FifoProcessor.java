@@ -1,0 +1,413 @@
+package io.fluxkeeper.core.replica.fifo;
+
+import io.fluxkeeper.core.replica.context.ReplicaProcessor;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.RequestDispatcher;
+import io.fluxkeeper.core.replica.read.ResponseBudget;
+import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.memory.WatchBudget;
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.ServerReply.Refused;
+import io.fluxkeeper.core.replica.fifo.FifoQueue.QueuedRequest;
+import io.fluxkeeper.core.replica.contract.FifoRequest;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.session.EnsembleSettings;
+import io.fluxkeeper.core.state.Applied;
+import io.fluxkeeper.core.tree.Change;
+import io.fluxkeeper.core.tree.EffectiveIdentities;
+import io.fluxkeeper.core.watch.EventBatch;
+import io.fluxkeeper.core.watch.PendingEvents;
+import io.fluxkeeper.core.watch.ZooKeeperWatches;
+import io.fluxkeeper.core.znode.AccessRules;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.Identity;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/**
+ * Serves ZooKeeper clients, which rely on FIFO order; each connection has a {@link FifoQueue}. A write gets its cxid and is
+ * submitted on arrival, which keeps the pipeline full. A read runs once all earlier requests are answered, in the same
+ * step that applied the preceding write. Replies are sent only from the head of the queue.
+ *
+ * <p>ZooKeeper's protocol has no "try again later" error. A write that meets back-pressure is therefore resubmitted on
+ * every tick, in order and with the same cxid. A connection that can no longer be served is closed, and its client
+ * moves to another peer.
+ */
+public final class FifoProcessor implements ReplicaProcessor, FifoRequest.Handler<QueuedRequest>, FifoRequest.Submitter<QueuedRequest> {
+    private final ReplicaContext context;
+    private final RequestDispatcher dispatcher;
+    private final ResponseBudget responseBudget;
+    private final Function<List<Identity>, ServerReply> status;
+    private final ZooKeeperWatches registrations;
+    private final PendingEvents events;
+    private final WatchBudget watchBudget;
+    private final FifoReadProcessor answers;
+    private final Map<Long, FifoQueue> queues = new HashMap<>();
+    private final Map<SessionId, FifoQueue> bySession = new HashMap<>();
+
+    /** The queues that have writes to resubmit. */
+    private final Set<FifoQueue> held = new LinkedHashSet<>();
+
+    public FifoProcessor(
+            ReplicaContext context,
+            RequestDispatcher dispatcher,
+            ResponseBudget responseBudget,
+            Function<List<Identity>, ServerReply> status,
+            WatchBudget watchBudget,
+            BiConsumer<Long, EventBatch.Selection> eventOutput) {
+        this.context = context;
+        this.dispatcher = dispatcher;
+        this.responseBudget = responseBudget;
+        this.status = status;
+        this.watchBudget = watchBudget;
+        this.events = new PendingEvents(eventOutput);
+        this.registrations = new ZooKeeperWatches(events, new EventAccess(), watchBudget);
+        this.answers = new FifoReadProcessor(context, registrations, watchBudget);
+    }
+
+    // Incoming requests.
+
+    public void requested(ReplicaInput.FifoRequested input) {
+        FifoQueue queue = queues.computeIfAbsent(input.connection(), connection -> new FifoQueue(connection, this::answered));
+        if (!queue.isEnded()) {
+            queue.identities = input.identities();
+            FifoRequest request = input.request().knownTo(context.state.semanticsVersion());
+            request.handledBy(this, queue.newRequest(request == input.request() ? input : input.with(request)));
+        }
+    }
+
+    /** Checks ACLs for the receivers of events. */
+    private final class EventAccess implements ZooKeeperWatches.ReadAuthorizer {
+        @Override
+        public boolean mayRead(long connection, String path, List<Acl> acl) {
+            List<Identity> identities = identitiesOf(connection);
+            if (AccessRules.allow(acl, Acl.READ, identities)) {
+                return true;
+            }
+            boolean onTrial = AccessRules.allow(acl, Acl.READ, identities, enforcesAcls());
+            if (onTrial) {
+                context.aclDryRun.reportExposed(path, identities);
+            }
+            return onTrial;
+        }
+
+        @Override
+        public Predicate<List<Acl>> permissions(long connection, boolean enforced) {
+            List<Identity> identities = identitiesOf(connection);
+            return acl -> AccessRules.allow(acl, Acl.READ, identities, enforced);
+        }
+
+        @Override
+        public boolean enforcesAcls() {
+            return context.state.enforcesAcls();
+        }
+
+        @Override
+        public void wouldHide(long connection, String path) {
+            context.aclDryRun.reportExposed(path, identitiesOf(connection));
+        }
+
+        private List<Identity> identitiesOf(long connection) {
+            FifoQueue queue = queues.get(connection);
+            return queue == null ? List.of() : EffectiveIdentities.of(queue.identities, context.state.tree());
+        }
+    }
+
+    /** Events come before any reply that could show their changes. */
+    private void reply(QueuedRequest pending, ServerReply reply) {
+        events.flush(pending.queue.connection);
+        context.output.replyInOrder(pending.queue.connection, pending.input.handle(), reply, context.state.applied());
+    }
+
+    /** Sends the events that no reply has flushed. Call after the last step of a batch that can apply transactions. */
+    public void flushEvents() {
+        events.flushAll();
+    }
+
+    @Override
+    public void onStatus(QueuedRequest pending, FifoRequest.Status request) {
+        reply(pending, status.apply(pending.input.identities()));
+    }
+
+    @Override
+    public void onHeartbeat(QueuedRequest pending, FifoRequest.Heartbeat request) {
+        if (checkAttached(pending.queue)) {
+            dispatcher.heartbeat(pending, pending.queue.session());
+        }
+    }
+
+    @Override
+    public void onConnect(QueuedRequest pending, FifoRequest.Connect request) {
+        if (isOpen(pending.queue)) {
+            pending.queue.add(pending);
+            open(pending, request);
+        }
+    }
+
+    @Override
+    public void onLogged(QueuedRequest pending, FifoRequest.Logged request) {
+        FifoQueue queue = pending.queue;
+        if (checkAttached(queue)) {
+            queue.add(pending);
+            if (queue.isHeld()) {
+                hold(pending); // must not overtake the writes that are already held
+            } else {
+                request.submittedBy(this, pending);
+            }
+        }
+    }
+
+    @Override
+    public void onLocal(QueuedRequest pending, FifoRequest.LocalRequest request) {
+        if (checkAttached(pending.queue)) {
+            pending.queue.add(pending);
+            advance(pending.queue);
+        }
+    }
+
+    private boolean isOpen(FifoQueue queue) {
+        if (context.shuttingDown) {
+            end(queue, RequestDispatcher.SHUTTING_DOWN);
+        }
+        return !queue.isEnded();
+    }
+
+    /** Whether the queue's session is still attached here. If so, marks it as active; if not, closes the connection. */
+    private boolean checkAttached(FifoQueue queue) {
+        if (isOpen(queue) && !dispatcher.touchIfAttached(queue.connection, queue.session())) {
+            end(queue, "the session is not attached to this connection");
+        }
+        return !queue.isEnded();
+    }
+
+    // Submission to the log, including retries.
+
+    @Override
+    public void open(QueuedRequest pending, FifoRequest.Connect connect) {
+        SessionId session = connect.session();
+        EnsembleSettings settings = context.state.settings();
+        int timeoutMillis = Math.max(
+                settings.zooKeeperTimeoutMillisMin(),
+                Math.min(settings.zooKeeperTimeoutMillisMax(), connect.timeoutMillis()));
+        byte[] password = session == null ? null : connect.password();
+        dispatcher.open(pending, new ClientRequest.OpenSession(timeoutMillis, session, password, null), connect.password());
+    }
+
+    @Override
+    public void write(QueuedRequest pending, FifoRequest.Write write) {
+        dispatcher.write(pending, pending.queue.stamp(pending), write.multi(), write.operations());
+    }
+
+    @Override
+    public void close(QueuedRequest pending, FifoRequest.Close close) {
+        dispatcher.close(pending, pending.queue.stamp(pending));
+    }
+
+    // Replies from the log.
+
+    private void answered(QueuedRequest pending, ServerReply reply) {
+        FifoQueue queue = pending.queue;
+        if (queue.isEnded() || pending.answer != null) {
+            return; // an earlier copy of this request was already answered
+        }
+        ErrorCode refused = reply instanceof Refused why ? why.code() : null;
+        if (refused != null && isRetryable(refused, queue)) {
+            hold(pending);
+        } else if (refused != null && requiresReconnect(refused)) {
+            end(queue, "this peer cannot serve the request: " + refused);
+        } else if (pending.input.request() instanceof FifoRequest.Heartbeat) {
+            reply(pending, reply);
+        } else {
+            pending.answer = reply;
+            advance(queue);
+        }
+    }
+
+    /** Whether the rejection is temporary and consumed no cxid, so that the same write may be resubmitted. */
+    private boolean isRetryable(ErrorCode code, FifoQueue queue) {
+        return switch (code) {
+            case TOO_BUSY, DISK_FULL, GAP, WINDOW_FULL -> true;
+            case SESSION_MOVED -> queue.isConnected() && dispatcher.isAttached(queue.connection, queue.session());
+            default -> false;
+        };
+    }
+
+    /**
+     * Whether the error has no ZooKeeper equivalent. The connection is then closed, and the client tries another peer.
+     */
+    private static boolean requiresReconnect(ErrorCode code) {
+        return switch (code) {
+            case NOT_SERVING,
+                    READ_TIMEOUT,
+                    SHUTTING_DOWN,
+                    OUTCOME_UNKNOWN,
+                    UNKNOWN_SESSION,
+                    SESSION_MOVED,
+                    PEER_BEHIND -> true;
+            default -> false;
+        };
+    }
+
+    private void hold(QueuedRequest pending) {
+        pending.queue.hold(pending);
+        held.add(pending.queue);
+    }
+
+    // Answering from the head of the queue.
+
+    private void advance(FifoQueue queue) {
+        QueuedRequest head = queue.head();
+        while (head != null && isAnswered(head)) {
+            sendHeadReply(head);
+            head = queue.head();
+        }
+    }
+
+    /** Whether the request has its reply. Answers a local request now if the response budget allows. */
+    private boolean isAnswered(QueuedRequest head) {
+        if (head.answer == null && head.input.request() instanceof FifoRequest.LocalRequest request) {
+            answer(head, request);
+        }
+        return head.answer != null;
+    }
+
+    private void answer(QueuedRequest head, FifoRequest.LocalRequest request) {
+        FifoQueue queue = head.queue;
+        if (!context.mayRead()) {
+            end(queue, "this peer is not part of a quorum");
+        } else if (!responseBudget.hasRoomFor(queue.connection) && request.mayBeLarge(read -> responseBudget.mustWait(queue.connection, read))) {
+            awaitBudget(queue);
+        } else {
+            head.answer = request.answeredBy(answers, queue);
+            if (head.answer == null) {
+                end(queue, watchBudget.exhaustedMessage());
+            }
+        }
+    }
+
+    private void awaitBudget(FifoQueue queue) {
+        if (!queue.awaitsBudget) {
+            queue.awaitsBudget = true;
+            responseBudget.await(queue.connection, () -> {
+                queue.awaitsBudget = false;
+                advance(queue);
+            });
+        }
+    }
+
+    private void sendHeadReply(QueuedRequest head) {
+        FifoQueue queue = head.queue;
+        ServerReply answer = queue.removeHead();
+        if (answer instanceof ServerReply.SessionOpened opened) {
+            if (isFromAnotherHistory(head, opened)) {
+                end(queue, "the client has seen a newer zxid, from another ensemble or from before a restore");
+                return;
+            }
+            bySession.put(queue.session(), queue);
+        }
+        responseBudget.charge(queue.connection, answer);
+        reply(head, answer);
+    }
+
+    /** Whether the client has seen a zxid at or after its own attachment, which must come from a different history. */
+    private static boolean isFromAnotherHistory(QueuedRequest pending, ServerReply.SessionOpened opened) {
+        return pending.input.request() instanceof FifoRequest.Connect connect
+                && !opened.zxid().isAfter(connect.seen());
+    }
+
+    // Notifications from the replica.
+
+    /** Fires the watches for an applied transaction. Call before any reply that could reveal the changes. */
+    public void applied(List<Change> changes) {
+        registrations.applied(changes, context.state.tree(), context.state.changes());
+    }
+
+    /**
+     * Called after the transaction's reply. Closes the connection of a session that ended without its client closing
+     * it.
+     */
+    public void executed(Applied applied) {
+        SessionId ended = applied.ended();
+        FifoQueue queue = ended == null ? null : bySession.remove(ended);
+        if (queue != null && !queue.hasClosed()) {
+            end(queue, "session " + ended + " has ended");
+        }
+    }
+
+    /** Resubmits held writes, and closes connections that have waited too long. */
+    @Override
+    public void tick() {
+        if (!context.mayRead()) {
+            endAll("this peer is not part of a quorum");
+        }
+        for (FifoQueue queue : new ArrayList<>(held)) {
+            held.remove(queue);
+            if (queue.retries() >= context.config.bounds().readWaitTicks()) {
+                end(queue, "timed out waiting for the leader to accept this connection's writes");
+                continue;
+            }
+            for (QueuedRequest pending : queue.takeHeld()) {
+                if (queue.isHeld()) {
+                    hold(pending); // the previous write was held again; keep the order
+                } else if (!queue.isEnded()) {
+                    ((FifoRequest.Logged) pending.input.request()).submittedBy(this, pending); // only these are held
+                }
+            }
+        }
+    }
+
+    /** Watches and reads referred to the old state, so all clients must reconnect, here or to another peer. */
+    @Override
+    public void stateReplaced() {
+        endAll("this peer has installed a snapshot");
+    }
+
+    @Override
+    public void connectionClosed(long connection) {
+        FifoQueue queue = queues.remove(connection);
+        if (queue != null) {
+            queue.end();
+            bySession.remove(queue.session(), queue);
+            held.remove(queue);
+            registrations.connectionClosed(connection);
+        }
+    }
+
+    private void endAll(String reason) {
+        if (!queues.isEmpty()) {
+            List.copyOf(queues.values()).forEach(queue -> end(queue, reason));
+        }
+    }
+
+    /** Stops answering. The host closes the connection and then reports the close. */
+    private void end(FifoQueue queue, String reason) {
+        if (!queue.isEnded()) {
+            queue.end();
+            held.remove(queue);
+            registrations.connectionClosed(queue.connection);
+            events.flush(queue.connection);
+            context.output.closeConnection(queue.connection, reason);
+        }
+    }
+
+    int size() {
+        return queues.size();
+    }
+
+    public int watches() {
+        return registrations.size();
+    }
+
+    public int watchesOf(long connection) {
+        return registrations.sizeOf(connection);
+    }
+}

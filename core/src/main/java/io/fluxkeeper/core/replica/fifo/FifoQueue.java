@@ -1,0 +1,174 @@
+package io.fluxkeeper.core.replica.fifo;
+
+import io.fluxkeeper.core.replica.context.InternalReplyHandle;
+import io.fluxkeeper.core.Invariant;
+import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.replica.contract.Caller;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.replica.contract.ReplyHandle;
+import io.fluxkeeper.core.znode.Identity;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** The requests of one ZooKeeper connection in arrival order, and the cxids assigned to its session's writes. */
+public final class FifoQueue {
+    /** A queued request. Other processors see it as the caller and deliver the reply to it. */
+    public static final class QueuedRequest extends InternalReplyHandle implements Caller {
+        final FifoQueue queue;
+        final ReplicaInput.FifoRequested input;
+
+        /** Null until the reply is known. */
+        @Nullable ServerReply answer;
+
+        /** A write's cxid, assigned when the write is first submitted. */
+        private long cxid;
+
+        private QueuedRequest(FifoQueue queue, ReplicaInput.FifoRequested input) {
+            this.queue = queue;
+            this.input = input;
+        }
+
+        @Override
+        public void deliver(ServerReply reply, Zxid applied) {
+            queue.answers.accept(this, reply);
+        }
+
+        @Override
+        public long connection() {
+            return queue.connection;
+        }
+
+        @Override
+        public ReplyHandle handle() {
+            return this;
+        }
+
+        @Override
+        public List<Identity> identities() {
+            return input.identities();
+        }
+    }
+
+    final long connection;
+
+    /** Receives the replies from other processors. */
+    private final BiConsumer<QueuedRequest, ServerReply> answers;
+
+    private final ArrayDeque<QueuedRequest> requests = new ArrayDeque<>();
+    private List<QueuedRequest> held = new ArrayList<>();
+    private int retries;
+    /** The client's authenticated identities, as of its latest request. */
+    public List<Identity> identities = List.of(Identity.ANYONE);
+
+    private @Nullable SessionId session;
+    private long lastCxid;
+
+    /** The replies up to this cxid have been sent. */
+    private long acked;
+
+    /** Whether the first request is waiting for the client to read earlier responses. */
+    boolean awaitsBudget;
+
+    private boolean closed;
+    private boolean ended;
+
+    public FifoQueue(long connection, BiConsumer<QueuedRequest, ServerReply> answers) {
+        this.connection = connection;
+        this.answers = answers;
+    }
+
+    QueuedRequest newRequest(ReplicaInput.FifoRequested input) {
+        return new QueuedRequest(this, input);
+    }
+
+    void add(QueuedRequest pending) {
+        requests.add(pending);
+    }
+
+    @Nullable QueuedRequest head() {
+        return requests.peek();
+    }
+
+    /** Removes the first request and returns its reply. */
+    ServerReply removeHead() {
+        QueuedRequest head = requests.remove();
+        ServerReply answer = Invariant.present(head.answer, "the first request has no reply yet");
+        retries = 0;
+        if (answer instanceof ServerReply.SessionOpened opened) {
+            session = opened.session();
+            lastCxid = opened.lastCxid();
+            acked = lastCxid; // replies to an earlier connection are never requested again
+        }
+        if (head.cxid != 0) {
+            Invariant.check(head.cxid == acked + 1, "reply %s is out of order: the previous one was %s", head.cxid, acked);
+            acked = head.cxid;
+        }
+        closed |= answer instanceof ServerReply.SessionClosed;
+        return answer;
+    }
+
+    /** Returns the write's cxid, which is the same on every retry, and the last cxid answered so far. */
+    WriteStamp stamp(QueuedRequest pending) {
+        if (pending.cxid == 0) {
+            pending.cxid = ++lastCxid;
+        }
+        return new WriteStamp(session(), pending.cxid, acked);
+    }
+
+    boolean isConnected() {
+        return session != null;
+    }
+
+    /** Returns {@code SessionId.NONE} until the session is attached. */
+    public SessionId session() {
+        return session == null ? SessionId.NONE : session;
+    }
+
+    /** Whether the client has closed its session. */
+    boolean hasClosed() {
+        return closed;
+    }
+
+    void hold(QueuedRequest pending) {
+        held.add(pending);
+    }
+
+    boolean isHeld() {
+        return !held.isEmpty();
+    }
+
+    /** How often the held writes have been resubmitted since the last reply was sent. */
+    int retries() {
+        return retries;
+    }
+
+    /** Removes and returns the held writes in cxid order, regardless of the order in which they were rejected. */
+    List<QueuedRequest> takeHeld() {
+        retries++;
+        List<QueuedRequest> taken = held;
+        held = new ArrayList<>();
+        taken.sort((a, b) -> Long.compare(order(a), order(b)));
+        return taken;
+    }
+
+    /** Requests that have no cxid yet arrived last. */
+    private static long order(QueuedRequest pending) {
+        return pending.cxid == 0 ? Long.MAX_VALUE : pending.cxid;
+    }
+
+    void end() {
+        ended = true;
+        requests.clear();
+        held = new ArrayList<>();
+    }
+
+    boolean isEnded() {
+        return ended;
+    }
+}

@@ -1,0 +1,125 @@
+package io.fluxkeeper.core.replica.fifo;
+
+import io.fluxkeeper.core.replica.read.ZooKeeperQueries;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.memory.WatchBudget;
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.ReadStamp;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.ServerReply.Refused;
+import io.fluxkeeper.core.replica.contract.FifoRequest;
+import io.fluxkeeper.core.state.ReadAllowance;
+import io.fluxkeeper.core.tree.Znode;
+import io.fluxkeeper.core.watch.ZooKeeperWatches;
+import io.fluxkeeper.core.znode.AccessRules;
+import io.fluxkeeper.core.znode.Users;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers the ZooKeeper requests that need no log entry, from the current state and the connection's watches. A watch
+ * that exceeds the budget is rejected. ZooKeeper clients ignore errors from {@code setWatches}, so in that case the
+ * connection is closed instead: the client must not believe in a watch that was never registered.
+ */
+final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
+    /** The size limit for a listing or a multi-read. ZooKeeper has none, and its clients accept 1 to 4 MiB. */
+    private static final int REPLY_BYTES_MAX = 16 << 20;
+
+    private final ReplicaContext context;
+    private final ZooKeeperWatches registrations;
+    private final WatchBudget watchBudget;
+
+    FifoReadProcessor(ReplicaContext context, ZooKeeperWatches registrations, WatchBudget watchBudget) {
+        this.watchBudget = watchBudget;
+        this.context = context;
+        this.registrations = registrations;
+    }
+
+    @Override
+    public ServerReply refuse(FifoQueue queue, FifoRequest.Refuse request) {
+        return Refused.at(context.state.applied(), request.code(), request.path(), request.path());
+    }
+
+    @Override
+    public ServerReply read(FifoQueue queue, FifoRequest.Read request) {
+        context.aclDryRun.checkRead(request.request(), queue.identities);
+        int bytesMax = request.request() instanceof ClientRequest.GetData ? FifoRequest.BYTES_MAX : REPLY_BYTES_MAX;
+        ServerReply reply = context.state.read(request.request(), bytesMax, queue.identities);
+        boolean absent = reply instanceof ServerReply.Existence existence && existence.stat() == null;
+        ZooKeeperWatches.WatchKind watched = request.watched();
+        if (watched == null || reply instanceof Refused || absent && !request.watchAbsent()) {
+            return reply;
+        }
+        return registrations.add(queue.connection, watched, request.path()) ? reply : noRoomForWatch();
+    }
+
+    /** The reads share one size limit; a read that no longer fits is rejected. */
+    @Override
+    public ServerReply readAll(FifoQueue queue, FifoRequest.ReadAll request) {
+        List<ServerReply> replies = new ArrayList<>();
+        ReadAllowance allowance = new ReadAllowance(context.state, REPLY_BYTES_MAX, queue.identities);
+        for (ClientRequest.ReadRequest read : request.requests()) {
+            context.aclDryRun.checkRead(read, queue.identities);
+            replies.add(allowance.read(read));
+        }
+        return new ServerReply.AllRead(context.state.applied(), replies);
+    }
+
+    @Override
+    public ServerReply lookUp(FifoQueue queue, FifoRequest.LookUp request) {
+        boolean exists = context.state.tree().get(request.path()) != null; // if so, the path is also well-formed
+        if (exists && request.subject() == FifoRequest.Subject.DESCENDANTS) { // needs the same permission as exists
+            ZnodePath path = new ZnodePath(request.path());
+            context.aclDryRun.checkRead(new ClientRequest.Exists(path, ReadStamp.NONE), queue.identities);
+        }
+        return ZooKeeperQueries.answer(context.state, queue, request);
+    }
+
+    @Override
+    public ServerReply keepAcl(FifoQueue queue, FifoRequest.KeepAcl request) {
+        return ZooKeeperQueries.answer(context.state, request);
+    }
+
+    @Override
+    public ServerReply watch(FifoQueue queue, FifoRequest.Watch request) {
+        context.aclDryRun.checkWatch(request.path(), queue.identities);
+        return registrations.add(queue.connection, request.subject(), request.path()) ? done() : noRoomForWatch();
+    }
+
+    /**
+     * On a znode that the client may not read, a watch is always reported as found. Otherwise a fired watch would
+     * reveal that the znode has changed.
+     */
+    @Override
+    public ServerReply findWatches(FifoQueue queue, FifoRequest.FindWatches request) {
+        boolean found = request.ends()
+                ? registrations.remove(queue.connection, request.subjects(), request.path())
+                : registrations.has(queue.connection, request.subjects(), request.path());
+        Znode znode = context.state.tree().get(request.path());
+        boolean hidden = znode == null
+                ? Users.isWithin(request.path()) && !AccessRules.isSuper(queue.identities) // also hide which users do not exist
+                : !context.state.mayRead(znode, queue.identities);
+        return new ServerReply.WatchesFound(context.state.applied(), found || hidden);
+    }
+
+    @Override
+    public ServerReply pass(FifoQueue queue, FifoRequest.Pass request) {
+        return done();
+    }
+
+    @Override
+    public @Nullable ServerReply restore(FifoQueue queue, FifoRequest.Restore request) {
+        return registrations.restore(queue.connection, request.watched(), context.state.tree()) ? done() : null;
+    }
+
+    private ServerReply noRoomForWatch() {
+        return Refused.of(context.state.applied(), ErrorCode.LIMIT_REACHED, watchBudget.exhaustedMessage());
+    }
+
+    private ServerReply done() {
+        return new ServerReply.Synced(context.state.applied());
+    }
+}

@@ -1,0 +1,166 @@
+package io.fluxkeeper.core.replica.maintenance;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.membership.Ensemble;
+import io.fluxkeeper.core.replica.contract.AddressAnnouncement;
+import io.fluxkeeper.core.znode.MemberList;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reconciles the three sources of a peer's address: the stored member list, this peer's {@code --ensemble}, and what connected
+ * peers announce. A copied data directory contains the original's list, so stored addresses are used only with evidence that the
+ * list describes the network that this process runs in. Addresses are {@code HOST:PEERPORT:CLIENTPORT}.
+ */
+final class AddressBook {
+    private static final Pattern HOST_AND_PORTS =
+            Pattern.compile("(?:\\[.*]|[0-9.]+|(?<name>[^:]+)):(?<ports>[0-9:]+)");
+
+    private final PeerId self;
+    private final SortedMap<PeerId, String> configured;
+
+    /** The latest announcement from each connected peer. */
+    private final SortedMap<PeerId, AddressAnnouncement> announced = new TreeMap<>();
+
+    AddressBook(Ensemble ensemble) {
+        this.self = ensemble.self();
+        this.configured = ensemble.startupAddresses();
+    }
+
+    void announced(PeerId peer, AddressAnnouncement announcement) {
+        announced.put(peer, announcement);
+    }
+
+    /** @return whether that peer had announced anything */
+    boolean disconnected(PeerId peer) {
+        return announced.remove(peer) != null;
+    }
+
+    /** The newest list that a connected peer has announced, if it was written after that transaction. */
+    @Nullable MemberList announcedListAfter(Zxid known) {
+        Zxid newest = known;
+        MemberList list = null;
+        for (AddressAnnouncement announcement : announced.values()) {
+            if (announcement.listZxid().isAfter(newest)) {
+                newest = announcement.listZxid();
+                list = announcement.list();
+            }
+        }
+        return list;
+    }
+
+    /** Whether this peer runs where the list says. Without configured addresses, as in simulations, it does. */
+    boolean isSelfAtListedAddress(MemberList list) {
+        String own = configured.get(self);
+        return own == null || isListedAt(list, self, own);
+    }
+
+    /** Whether this peer, or a connected one, runs where the list says. */
+    boolean trusts(MemberList list) {
+        return isSelfAtListedAddress(list)
+                || announced.entrySet().stream()
+                        .anyMatch(peer ->
+                                isListedAt(list, peer.getKey(), peer.getValue().address()));
+    }
+
+    private static boolean isListedAt(MemberList list, PeerId peer, String address) {
+        MemberList.Member member = list.peers().get(peer);
+        return member != null && member.forPeers().equalsIgnoreCase(Ensemble.peerAddress(address));
+    }
+
+    /**
+     * Where to dial a peer; null if no usable address is known.
+     *
+     * @param fallback whether to try the second choice, if the list and {@code --ensemble} disagree and both may be used
+     */
+    @Nullable String dialAddress(PeerId peer, @Nullable MemberList list, boolean fallback) {
+        String flag = configured.get(peer);
+        MemberList.Member listed = list == null ? null : list.peers().get(peer);
+        if (list == null || listed == null || !trusts(list)) {
+            return flag;
+        }
+        return flag == null || isSelfAtListedAddress(list) != fallback ? listed.address() : flag;
+    }
+
+    /** The address to give to clients, which would follow the stored ones from a copy to the original; null if unknown. */
+    @Nullable String clientAddress(PeerId peer, @Nullable MemberList list) {
+        if (list == null) {
+            return configured.get(peer);
+        }
+        MemberList.Member listed = list.peers().get(peer);
+        if (listed == null) {
+            return null;
+        }
+        return trusts(list) ? listed.address() : configured.get(peer);
+    }
+
+    /** Returns an error if the new list gives a running peer an address other than its real one; otherwise null. */
+    @Nullable String conflictWith(MemberList next, @Nullable MemberList present) {
+        for (Map.Entry<PeerId, String> running : misplacedIn(next).entrySet()) {
+            PeerId peer = running.getKey();
+            String wanted = next.addresses().get(peer);
+            if (wanted != null
+                    && !wanted.equals(clientAddress(peer, present))
+                    && !isWildcard(running.getValue())
+                    && !mayBeAliases(running.getValue(), wanted)) {
+                return "peer " + peer + " is running at " + running.getValue() + ", not at " + wanted
+                        + ". Correct the address. To move the peer, stop it or restart it at the new address first";
+            }
+        }
+        return null;
+    }
+
+    /** Describes the running peers that are not at their listed address; null if there are none. */
+    @Nullable String mismatchWarning(MemberList list) {
+        StringJoiner facts = new StringJoiner(", ");
+        StringJoiner arguments = new StringJoiner(" ");
+        misplacedIn(list).forEach((peer, address) -> {
+            facts.add("peer " + peer + " runs at " + address + " and is listed at "
+                    + list.addresses().get(peer));
+            if (!isWildcard(address)) {
+                arguments.add(peer + "=" + address);
+            }
+        });
+        if (facts.length() == 0) {
+            return null;
+        }
+        return "the member list differs from the peers' --ensemble: " + facts + ". Correct --ensemble"
+                + (arguments.length() == 0 ? "" : ", or update the list with `fluxkeeper ensemble " + arguments + "`");
+    }
+
+    /** The real addresses of this peer and the connected peers, for those whose listed address differs. */
+    private SortedMap<PeerId, String> misplacedIn(MemberList list) {
+        SortedMap<PeerId, String> running = new TreeMap<>();
+        announced.forEach((peer, announcement) -> running.put(peer, announcement.address()));
+        String own = configured.get(self);
+        if (own != null) {
+            running.put(self, own);
+        }
+        SortedMap<PeerId, String> listed = list.addresses();
+        running.entrySet()
+                .removeIf(peer -> !listed.containsKey(peer.getKey())
+                        || peer.getValue().equalsIgnoreCase(listed.get(peer.getKey())));
+        return running;
+    }
+
+    /** Whether only the hosts differ, and one is a name. Names are not resolved here, since that would block the replica. */
+    private static boolean mayBeAliases(String one, String other) {
+        Matcher first = HOST_AND_PORTS.matcher(one);
+        Matcher second = HOST_AND_PORTS.matcher(other);
+        return first.matches()
+                && second.matches()
+                && first.group("ports").equals(second.group("ports"))
+                && (first.group("name") != null || second.group("name") != null);
+    }
+
+    /** Such an address says where a peer listens, and not where others reach it. */
+    private static boolean isWildcard(String address) {
+        return address.startsWith("0.0.0.0:") || address.startsWith("[::]:") || address.matches(".*:0(:\\d+)?");
+    }
+}

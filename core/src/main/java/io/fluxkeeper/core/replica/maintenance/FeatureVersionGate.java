@@ -1,0 +1,255 @@
+package io.fluxkeeper.core.replica.maintenance;
+
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.DurabilityGate;
+import io.fluxkeeper.core.replica.write.LeaderSequencer;
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.binary.MalformedBytesException;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.replica.contract.ReplicaEffect;
+import io.fluxkeeper.core.session.SettingDefinition;
+import io.fluxkeeper.core.state.EncodedTransaction;
+import io.fluxkeeper.core.state.Transaction;
+import io.fluxkeeper.core.state.TransactionCodec;
+import io.fluxkeeper.core.tree.ReservedPaths;
+import io.fluxkeeper.core.znode.QuotaPaths;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gates features during rolling upgrades, so that no peer receives an entry it cannot apply. The leader raises the
+ * semantics version only while every configured peer is connected and supports the new version. Once a peer's log has
+ * an entry of that version, committed or not, the peer disconnects from all peers that do not support it.
+ */
+public final class FeatureVersionGate {
+    private static final String HOW_TO_RAISE = "`fluxkeeper settings " + SemanticsVersion.SETTING + "="
+            + SemanticsVersion.CHANGEABLE_SETTINGS
+            + "` raises it irreversibly: older releases can then no longer read the data";
+
+    private record Linked(long link, int knows) {}
+
+    private final ReplicaContext context;
+    private final Map<PeerId, Linked> linked = new TreeMap<>();
+
+    /** The semantics version required to read this peer's log and state. Never decreases. */
+    private int needed;
+
+    /** The value of {@link #needed} last reported to the host. */
+    private int reported = SemanticsVersion.FOUNDING;
+
+    /** Whether this peer is the first leader of a new ensemble and has not raised the version yet. */
+    private boolean bootstrapping;
+
+    /** @param needed the semantics version required by the log and the state at startup */
+    public FeatureVersionGate(ReplicaContext context, int needed) {
+        this.context = context;
+        this.needed = needed;
+    }
+
+    public int needed() {
+        return needed;
+    }
+
+    /** @return false if the peer is too old; the link is then being closed, and no other component may use it */
+    public boolean linkUp(PeerId peer, long link, int knows, List<ReplicaEffect> effects) {
+        if (knows < needed) {
+            effects.add(new ReplicaEffect.Disconnect(peer, link, tooOld(peer, knows)));
+            return false;
+        }
+        linked.put(peer, new Linked(link, knows));
+        return true;
+    }
+
+    public void linkDown(PeerId peer, long link) {
+        Linked of = linked.get(peer);
+        if (of != null && of.link == link) {
+            linked.remove(peer);
+        }
+    }
+
+    /**
+     * Called when this peer becomes leader.
+     *
+     * @param lastLogged zero if the ensemble has never had a leader
+     */
+    public void leading(Zxid lastLogged) {
+        bootstrapping = context.config.upgradesNewEnsemble() && lastLogged.equals(Zxid.ZERO);
+    }
+
+    /** Raises the version of a new ensemble once all its peers are connected. */
+    public void tick(LeaderSequencer sequencer) {
+        int newest = context.state.supportedVersion();
+        if (bootstrapping && context.isLeading() && sequencer.isOpen(context.state) && checkUpgrade(newest) == null) {
+            Transaction.Origin origin = context.ownOrigin();
+            SortedMap<String, Long> changes = new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) newest));
+            if (newest >= SemanticsVersion.ACCESS_CONTROL) {
+                changes.put(SettingDefinition.ENFORCE_ACLS, 1L); // no client of a new ensemble relies on unenforced ACLs
+            }
+            Transaction.Body raise = new Transaction.ChangeSettings(changes);
+            bootstrapping = sequencer.propose(EncodedTransaction.of(origin, raise), context.nowMillis, context.state, context.effects) == null;
+        }
+    }
+
+    /** Raises the required version to that of a newly installed snapshot. */
+    public void stateReplaced(DurabilityGate gate, List<ReplicaEffect> effects) {
+        need(context.state.semanticsVersion(), gate, effects);
+    }
+
+    /** Raises the required version for a record about to be journaled, before any message about it is sent. */
+    public void logged(DurableRecord record, DurabilityGate gate, List<ReplicaEffect> effects) {
+        byte[] payload = record instanceof DurableRecord.Append append
+                ? append.entry().payload()
+                : record instanceof DurableRecord.Accepted accepted ? accepted.payload() : null;
+        if (payload != null && TransactionCodec.isNew(payload)) {
+            need(TransactionCodec.semanticsVersionOf(payload), gate, effects);
+        }
+    }
+
+    private void need(int version, DurabilityGate gate, List<ReplicaEffect> effects) {
+        if (version <= needed) {
+            return;
+        }
+        needed = version;
+        linked.forEach((peer, of) -> {
+            if (of.knows < version) {
+                gate.linkDown(peer, of.link); // also drops the unsent messages
+                effects.add(new ReplicaEffect.Disconnect(peer, of.link, tooOld(peer, of.knows)));
+            }
+        });
+    }
+
+    /** Reports the required version to the host, which can then reject old peers in the handshake, with a reason. */
+    public void endOfBatch(List<ReplicaEffect> effects) {
+        if (reported != needed) {
+            reported = needed;
+            effects.add(new ReplicaEffect.VersionNeeded(needed));
+        }
+    }
+
+    private String tooOld(PeerId peer, int knows) {
+        return "peer " + peer + " knows semantics version " + knows + ", and this ensemble needs " + needed
+                + ": start a newer version there";
+    }
+
+    /** On a follower: returns an error if the leader is too old for the transaction; otherwise null. */
+    public @Nullable String checkForward(EncodedTransaction encoded) {
+        PeerId leader = context.status.leader();
+        Linked of = leader == null ? null : linked.get(leader);
+        return !encoded.isNew() || of != null && of.knows >= SemanticsVersion.CHANGEABLE_SETTINGS
+                ? null
+                : "the leader, peer " + leader
+                        + ", runs a version that cannot change settings: start a newer one there";
+    }
+
+    /** On the leader: returns why the transaction must not be proposed; null if it may be. */
+    public LeaderSequencer.@Nullable ProposalRejection checkPropose(EncodedTransaction encoded) {
+        if (!encoded.isNew()) {
+            return null;
+        }
+        String why;
+        try {
+            Transaction.Body body = encoded.decode().body();
+            if (body instanceof Transaction.When) {
+                return null; // the origin has checked that every peer supports it
+            }
+            why = body instanceof Transaction.ChangeSettings change ? checkSettingsChange(change) : "this kind of transaction cannot be submitted to the leader";
+        } catch (MalformedBytesException unknown) {
+            why = "the leader, peer " + self() + ", cannot decode the request (" + unknown.getMessage()
+                    + "): start a newer version there";
+        }
+        return why == null ? null : new LeaderSequencer.ProposalRejection(ErrorCode.UNIMPLEMENTED, 0, why);
+    }
+
+    private @Nullable String checkSettingsChange(Transaction.ChangeSettings change) {
+        int inForce = context.state.semanticsVersion();
+        if (!change.changes().containsKey(SemanticsVersion.SETTING)) {
+            return inForce >= SemanticsVersion.CHANGEABLE_SETTINGS
+                    ? null
+                    : "settings can be changed from semantics version " + SemanticsVersion.CHANGEABLE_SETTINGS
+                            + " on, and " + inForce + " is in force: " + HOW_TO_RAISE;
+        }
+        if (change.semanticsVersion() <= inForce) {
+            return null;
+        }
+        String why = checkUpgrade(change.semanticsVersion());
+        return why == null ? checkDormantQuotas(inForce, change.semanticsVersion()) : why;
+    }
+
+    /** Blocks the upgrade if quotas were written while they were not enforced: they must not suddenly reject writes. */
+    private @Nullable String checkDormantQuotas(int inForce, int version) {
+        String limited = context.state.tree().quotas().anyPath();
+        return limited == null || inForce >= SemanticsVersion.QUOTAS || version < SemanticsVersion.QUOTAS
+                ? null
+                : QuotaPaths.limits(limited) + " has not been enforced so far, and would limit " + limited
+                        + " from semantics version " + SemanticsVersion.QUOTAS
+                        + " on: delete it, and set it again afterwards";
+    }
+
+    private @Nullable String checkUpgrade(int version) {
+        String conflictingPath = ReservedPaths.findConflict(context.state.tree(), context.state.semanticsVersion(), version);
+        if (conflictingPath != null) {
+            return ReservedPaths.conflictMessage(conflictingPath);
+        }
+        for (PeerSupport peer : peers()) {
+            if (peer.knows == null) {
+                return "peer " + peer.peer + " is not connected to the leader, peer " + self()
+                        + ", and every peer must first confirm that it supports semantics version " + version;
+            }
+            if (peer.knows < version) {
+                return "peer " + peer.peer + " knows semantics versions up to " + peer.knows + ", not " + version
+                        + ": start a newer version there first";
+            }
+        }
+        return null;
+    }
+
+    private PeerId self() {
+        return context.config.ensemble().self();
+    }
+
+    private record PeerSupport(PeerId peer, @Nullable Integer knows) {}
+
+    private List<PeerSupport> peers() {
+        List<PeerSupport> peers = new ArrayList<>();
+        for (PeerId peer : context.config.ensemble().peers()) {
+            Linked of = linked.get(peer);
+            Integer others = of == null ? null : of.knows;
+            peers.add(new PeerSupport(peer, peer.equals(self()) ? Integer.valueOf(context.state.supportedVersion()) : others));
+        }
+        return peers;
+    }
+
+    /** Builds the response that lists the settings and, where known, the version that each peer supports. */
+    public ServerReply.Settings toReply() {
+        List<ServerReply.PeerVersion> peers = new ArrayList<>();
+        peers().forEach(peer -> peers.add(new ServerReply.PeerVersion(peer.peer, peer.knows)));
+        List<ServerReply.SettingValue> settings = new ArrayList<>();
+        context.state.settings().byName().forEach((name, value) -> settings.add(valueOf(name, value)));
+        return new ServerReply.Settings(context.state.applied(), settings, peers);
+    }
+
+    private ServerReply.SettingValue valueOf(String name, long value) {
+        SettingDefinition setting = SettingDefinition.named(name);
+        if (name.equals(SemanticsVersion.SETTING)) {
+            long possible = peers().stream()
+                    .mapToLong(peer -> peer.knows == null ? value : peer.knows)
+                    .min()
+                    .orElse(value);
+            return possible > value
+                    ? new ServerReply.SettingValue(name, value, value, possible)
+                    : new ServerReply.SettingValue(name, value, null, null);
+        }
+        boolean canChange = context.state.semanticsVersion() >= SemanticsVersion.CHANGEABLE_SETTINGS;
+        return canChange && setting != null && setting.isChangeable()
+                ? new ServerReply.SettingValue(name, value, setting.min(), setting.max())
+                : new ServerReply.SettingValue(name, value, null, null);
+    }
+}

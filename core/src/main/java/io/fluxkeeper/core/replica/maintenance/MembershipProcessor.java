@@ -1,0 +1,269 @@
+package io.fluxkeeper.core.replica.maintenance;
+
+import io.fluxkeeper.core.replica.context.ReplicaProcessor;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.write.MemberChecks;
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Effect;
+import io.fluxkeeper.core.consensus.membership.Ensemble;
+import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.Role;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.replica.contract.AddressAnnouncement;
+import io.fluxkeeper.core.replica.contract.ReplicaEffect;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.tree.Znode;
+import io.fluxkeeper.core.znode.MemberList;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the desired membership from the member list znode. Passes it to consensus, which carries out the membership
+ * change asynchronously, and tells the host to connect to all current and future members.
+ */
+public final class MembershipProcessor implements ReplicaProcessor {
+
+    /** How long a peer without a leader dials one of two possible addresses before it tries the other. */
+    private static final int ADDRESS_TURN_MILLIS = 3_000;
+
+    /** How long to remember a rejected connection with another ensemble; several times the longest redial delay. */
+    private static final int FOREIGN_CONTACT_MILLIS = 10_000;
+
+    private final ReplicaContext context;
+    private final Consumer<ReplicaEffect> effects;
+    private final AddressBook addresses;
+
+    /** The links to peers that support address announcements. */
+    private final SortedMap<PeerId, Long> announcing = new TreeMap<>();
+
+    /** The zxid at which the most recently read member list was written; zero for none. */
+    private Zxid listZxid = Zxid.ZERO;
+
+    private @Nullable MemberList wanted;
+
+    /** A connected peer's list, if it is newer than the one in this peer's state. */
+    private @Nullable MemberList learned;
+
+    private @Nullable LinkInputs reported;
+    /** Whether any address has changed since {@link #reported} was sent to the host. */
+    private boolean linksOutdated;
+
+    private @Nullable String warning;
+
+    public MembershipProcessor(ReplicaContext context, Consumer<ReplicaEffect> effects) {
+        this.context = context;
+        this.effects = effects;
+        this.addresses = new AddressBook(context.config.ensemble());
+    }
+
+    public void linkUp(Input.LinkUp up) {
+        forget(up.peer());
+        if (up.knows() >= SemanticsVersion.ADDRESS_ANNOUNCEMENTS) {
+            announcing.put(up.peer(), up.link());
+            announce(up.peer(), up.link());
+        }
+    }
+
+    public void linkDown(Input.LinkDown down) {
+        if (isCurrent(down.peer(), down.link())) {
+            forget(down.peer());
+        }
+    }
+
+    private boolean isCurrent(PeerId peer, long link) {
+        return announcing.getOrDefault(peer, 0L) == link;
+    }
+
+    private void forget(PeerId peer) {
+        announcing.remove(peer);
+        if (addresses.disconnected(peer)) {
+            addressesChanged();
+        }
+    }
+
+    private void announce(PeerId to, long link) {
+        Ensemble ensemble = context.config.ensemble();
+        String own = ensemble.startupAddresses().get(ensemble.self());
+        if (own != null) {
+            context.effects.emit(
+                    new Effect.Send(to, link, new AddressAnnouncement(own, listZxid, wanted), Effect.When.NOW));
+        }
+    }
+
+    public void announced(PeerId from, long link, AddressAnnouncement announcement) {
+        if (isCurrent(from, link)) {
+            addresses.announced(from, announcement);
+            addressesChanged();
+        }
+    }
+
+    private void addressesChanged() {
+        learned = addresses.announcedListAfter(listZxid);
+        linksOutdated = true;
+        updateWarning();
+    }
+
+    public void foreignPeer(ReplicaInput.ForeignPeer peer) {
+        context.config
+                .ensemble()
+                .foreign()
+                .met(peer.peer(), peer.ensembleId(), peer.claims(), context.ticksOf(FOREIGN_CONTACT_MILLIS));
+        updateWarning();
+    }
+
+    @Override
+    public void tick() {
+        if (warning != null) { // contacts with other ensembles expire
+            updateWarning();
+        }
+    }
+
+    private void updateWarning() {
+        String foreign = context.config.ensemble().foreign().warning();
+        String mismatch = wanted == null ? null : addresses.mismatchWarning(wanted);
+        warning = foreign == null ? mismatch : mismatch == null ? foreign : foreign + "; " + mismatch;
+    }
+
+    public @Nullable String warning() {
+        return warning;
+    }
+
+    /** Returns an error if these operations list a running peer at a wrong address; otherwise null. */
+    public @Nullable String addressConflict(List<Operation> operations) {
+        for (Operation operation : operations) {
+            MemberList next = operation.target().equals(MemberList.PATH) ? MemberChecks.listIn(operation) : null;
+            String conflict = next == null ? null : addresses.conflictWith(next, wanted);
+            if (conflict != null) {
+                return conflict;
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public void endOfBatch() {
+        Znode znode = context.state.tree().get(MemberList.PATH);
+        if (znode != null && context.state.semanticsVersion() >= SemanticsVersion.MEMBERS) {
+            readList(znode);
+        } else if (learned == null && reported == null) {
+            return; // the common case
+        }
+        boolean serves = context.status.serving();
+        // A peer that belongs to no ensemble may be connected to one that it will never join.
+        boolean learns = learned != null && !serves && context.status.membership() != Membership.NONE;
+        LinkInputs now = new LinkInputs(
+                learns ? learned : wanted,
+                context.broadcast.members(),
+                serves,
+                context.status.role() == Role.FOLLOWING ? context.status.leader() : null,
+                !serves
+                        && (context.tick - context.notServingSinceTick) / context.ticksOf(ADDRESS_TURN_MILLIS) % 2
+                                == 1);
+        if (linksOutdated || !now.isSameAs(reported)) {
+            reported = now;
+            linksOutdated = false;
+            effects.accept(new ReplicaEffect.PeersWanted(links(now)));
+        }
+    }
+
+    private void readList(Znode znode) {
+        if (!znode.mzxid().equals(listZxid)) {
+            listZxid = znode.mzxid();
+            MemberList list = MemberList.of(znode.data()); // validated before it was logged
+            wanted = list;
+            context.config.ensemble().setAtListedAddress(addresses.isSelfAtListedAddress(list));
+            context.broadcast.handle(new Input.MemberListStored(list.voters(), list.addresses()), context.effects);
+            announcing.forEach(this::announce);
+            addressesChanged();
+        }
+    }
+
+    /**
+     * The inputs that determine which peers to connect to.
+     *
+     * @param fallback whether to dial each peer's second-choice address now
+     */
+    private record LinkInputs(
+            @Nullable MemberList list,
+            @Nullable JointConfig members,
+            boolean serves,
+            @Nullable PeerId followed,
+            boolean fallback) {
+        /** Compares by identity rather than by value, because this runs after every input batch. */
+        @SuppressWarnings("ReferenceEquality")
+        boolean isSameAs(@Nullable LinkInputs other) {
+            return other != null
+                    && list == other.list
+                    && members == other.members
+                    && serves == other.serves
+                    && Objects.equals(followed, other.followed)
+                    && fallback == other.fallback;
+        }
+    }
+
+    /**
+     * The peers to connect to. A leaving voter stays connected until the membership change commits, and a leaving
+     * leader until its leader transfer ends; both keep the address that the host already has. A peer that is not
+     * serving may have missed changes, so it also tries the peers in its {@code --ensemble}.
+     */
+    private SortedMap<PeerId, String> links(LinkInputs known) {
+        TreeSet<PeerId> peers = new TreeSet<>();
+        if (!known.serves || known.list == null) {
+            peers.addAll(context.config.ensemble().startedWith());
+        }
+        if (known.list != null) {
+            peers.addAll(known.list.peers().keySet());
+        }
+        SortedMap<PeerId, String> links = new TreeMap<>();
+        for (PeerId peer : peers) {
+            String address = addresses.dialAddress(peer, known.list, known.fallback);
+            links.put(peer, address == null ? "" : Ensemble.peerAddress(address));
+        }
+        if (known.members != null) {
+            known.members.quorum().voters().forEach(voter -> links.putIfAbsent(voter, ""));
+        }
+        if (known.followed != null) {
+            links.putIfAbsent(known.followed, "");
+        }
+        return links;
+    }
+
+    /** Builds the response to a client's request for the member list. */
+    public ServerReply.Members toReply() {
+        Ensemble ensemble = context.config.ensemble();
+        JointConfig members = context.broadcast.members();
+        TreeSet<PeerId> all = new TreeSet<>(ensemble.addresses().keySet());
+        all.addAll(ensemble.voters());
+        if (members != null) {
+            all.addAll(members.quorum().voters());
+        }
+        List<ServerReply.Member> listed = new ArrayList<>();
+        for (PeerId peer : all) {
+            String place = addresses.clientAddress(peer, wanted);
+            String wish = ensemble.voters().contains(peer)
+                    ? "voter"
+                    : ensemble.addresses().containsKey(peer) ? "observer" : "none";
+            boolean votes = members != null && votes(members.committed(), members.proposed(), peer);
+            listed.add(new ServerReply.Member(peer, place, wish, votes));
+        }
+        Znode znode = context.state.tree().get(MemberList.PATH);
+        return new ServerReply.Members(context.state.applied(), znode == null ? null : znode.version(), listed);
+    }
+
+    private static boolean votes(VoterSet settled, List<VoterSet> begun, PeerId peer) {
+        return settled.peers().contains(peer)
+                || begun.stream().anyMatch(set -> set.peers().contains(peer));
+    }
+}

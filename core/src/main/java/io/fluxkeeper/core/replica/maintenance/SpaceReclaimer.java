@@ -1,0 +1,60 @@
+package io.fluxkeeper.core.replica.maintenance;
+
+import io.fluxkeeper.core.replica.context.ReplicaProcessor;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.write.LeaderSequencer;
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.state.EncodedTransaction;
+import io.fluxkeeper.core.state.Transaction;
+
+/**
+ * On the leader, makes deletes free disk space while the disks are full. The change log keeps the values of deleted
+ * znodes on disk, and without new writes they would never age out, so the leader proposes truncating it.
+ */
+public final class SpaceReclaimer implements ReplicaProcessor {
+
+    /**
+     * The journal is trimmed one checkpoint late, and only a transaction triggers a checkpoint. A delete is therefore
+     * followed by several truncations.
+     */
+    private static final int TRUNCATIONS = 3;
+
+    /** Longer than the default interval between checkpoints. */
+    private static final int INTERVAL_MILLIS = 12_000;
+
+    private final ReplicaContext context;
+    private final LeaderSequencer sequencer;
+    private long znodes;
+    private int pending;
+    private long dueTick;
+
+    public SpaceReclaimer(ReplicaContext context, LeaderSequencer sequencer) {
+        this.context = context;
+        this.sequencer = sequencer;
+    }
+
+    @Override
+    public void tick() {
+        boolean deleted = context.state.znodeCount() < znodes;
+        znodes = context.state.znodeCount();
+        if (!context.isLeading() || context.broadcast.hasDiskSpace()) {
+            pending = 0;
+            return;
+        }
+        if (deleted && context.state.semanticsVersion() >= SemanticsVersion.CHANGE_LOG_TRUNCATION) {
+            pending = TRUNCATIONS;
+        }
+        if (pending > 0 && context.tick >= dueTick && truncate()) {
+            pending--;
+            dueTick = context.tick + context.ticksOf(INTERVAL_MILLIS);
+        }
+    }
+
+    private boolean truncate() {
+        if (!sequencer.isOpen(context.state) || !context.broadcast.hasDiskReserve()) {
+            return false;
+        }
+        EncodedTransaction encoded = EncodedTransaction.of(context.ownOrigin(), new Transaction.TruncateChangeLog());
+        return sequencer.propose(encoded, context.nowMillis, context.state, context.effects) != null;
+    }
+}

@@ -1,0 +1,220 @@
+package io.fluxkeeper.core.replica.read;
+
+import io.fluxkeeper.core.replica.context.ReplicaProcessor;
+import io.fluxkeeper.core.replica.blob.BlobLoader;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.memory.FairShare;
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.replica.contract.ResponseSize;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Applies back-pressure to reads by limiting unread response bytes, per connection and in total. A large response is
+ * built only when the budget has room; until then its request waits here, which takes almost no memory. Responses are
+ * thus built only as fast as clients read them. Small responses and responses to writes never wait. The budget's
+ * reserve ({@link FairShare}) is for responses of a few KiB, such as a lock's children, on connections that have read
+ * their earlier responses.
+ */
+public final class ResponseBudget implements ReplicaProcessor {
+    /** A connection with this many unread bytes must read some before it gets another large response. */
+    static final int CONNECTION_BYTES_MAX = 512 << 10;
+
+    /** While other connections wait for the budget, a connection that reads nothing for this long is closed. */
+    static final int STALL_MILLIS = 20_000;
+
+    private static final class ConnectionAccount {
+        final long connection;
+        final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+        long bytes;
+        long progressTick;
+
+        ConnectionAccount(long connection) {
+            this.connection = connection;
+        }
+    }
+
+    private final ReplicaContext context;
+    private final BlobLoader values;
+    private final long max;
+    private final ReplyEstimate estimate;
+    private final ScanThrottle scans;
+    private final Map<Long, ConnectionAccount> connections = new HashMap<>();
+
+    /** Connections that are under their own limit but blocked by the shared budget, longest waiting first. */
+    private final Set<ConnectionAccount> blocked = new LinkedHashSet<>();
+
+    private long bytes;
+
+    /** The part of {@link #bytes} held by connections that are small enough to draw on the reserve. */
+    private long smallHoldings;
+
+    private int waiting;
+
+    public ResponseBudget(ReplicaContext context, BlobLoader values) {
+        this.values = values;
+        this.context = context;
+        this.estimate = new ReplyEstimate(context);
+        this.scans = new ScanThrottle(context);
+        this.max = context.config.bounds().answerBytesMax();
+    }
+
+    /** The number of waiting requests. */
+    int size() {
+        return waiting;
+    }
+
+    /** The response bytes that clients have not read yet. */
+    long unreadBytes() {
+        return bytes;
+    }
+
+    /** The number of waiting requests on one connection. */
+    int sizeOf(long connection) {
+        ConnectionAccount account = connections.get(connection);
+        return account == null ? 0 : account.waiting.size();
+    }
+
+    /** Whether this read must wait, given that {@link #hasRoomFor} is false. Small responses need not. */
+    public boolean mustWait(long connection, ClientRequest.ReadRequest request) {
+        if (!estimate.mayExceed(request, ResponseSize.UNCOUNTED_BYTES_MAX)) {
+            return false;
+        }
+        ConnectionAccount account = connections.get(connection);
+        long held = account == null ? 0 : account.bytes;
+        long wanted = FairShare.smallHolding(max) - held;
+        // The last large response may have overshot, since its size was unknown. That does not shrink the reserve.
+        long used = Math.min(bytes - smallHoldings, FairShare.unreserved(max)) + smallHoldings;
+        return wanted <= 0
+                || !values.hasRoom()
+                || !FairShare.admits(max, used, held, wanted)
+                || estimate.mayExceed(request, (int) Math.min(wanted, CONNECTION_BYTES_MAX));
+    }
+
+    /** Whether a large response may be built for this connection now. */
+    public boolean hasRoomFor(long connection) {
+        if (!values.hasRoom() || scans.isThrottled(connection)) {
+            return false;
+        }
+        if (bytes == 0) {
+            return true; // the common case
+        }
+        ConnectionAccount account = connections.get(connection);
+        return bytes < FairShare.unreserved(max) && (account == null || account.bytes < CONNECTION_BYTES_MAX);
+    }
+
+    /** @param then runs when the budget has room; never runs if the connection closes first */
+    public void await(long connection, Runnable then) {
+        ConnectionAccount account = connections.computeIfAbsent(connection, ConnectionAccount::new);
+        account.waiting.add(then);
+        waiting++;
+        if (waitsForOthers(account)) {
+            blocked.add(account);
+        }
+    }
+
+    private boolean waitsForOthers(ConnectionAccount account) {
+        return account.bytes < CONNECTION_BYTES_MAX && !scans.isThrottled(account.connection);
+    }
+
+    private void add(ConnectionAccount account, long size) {
+        long small = FairShare.smallHolding(max);
+        smallHoldings -= account.bytes <= small ? account.bytes : 0;
+        account.bytes += size;
+        smallHoldings += account.bytes <= small ? account.bytes : 0;
+        bytes += size;
+    }
+
+    /** Charges a response that is being sent to its client. */
+    public void charge(long connection, ServerReply reply) {
+        scans.record(connection, reply);
+        long size = ResponseSize.counted(reply);
+        if (size > 0) {
+            ConnectionAccount account = connections.computeIfAbsent(connection, ConnectionAccount::new);
+            if (account.bytes == 0) {
+                account.progressTick = context.tick;
+            }
+            add(account, size);
+        }
+    }
+
+    /** Releases the response bytes that the client has read. */
+    public void release(long connection, long size) {
+        ConnectionAccount account = connections.get(connection);
+        if (account == null) {
+            return; // the connection has been closed
+        }
+        add(account, -Math.min(size, account.bytes));
+        account.progressTick = context.tick;
+        resume();
+        resume(account);
+    }
+
+    /** Resumes waiting requests while the budget has room. */
+    public void resume() {
+        while (bytes < FairShare.unreserved(max) && values.hasRoom() && !blocked.isEmpty()) {
+            ConnectionAccount first = blocked.iterator().next();
+            blocked.remove(first);
+            resume(first);
+        }
+    }
+
+    private void resume(ConnectionAccount account) {
+        while (!account.waiting.isEmpty() && hasRoomFor(account.connection)) {
+            waiting--;
+            account.waiting.remove().run();
+        }
+        if (account.waiting.isEmpty()) {
+            blocked.remove(account);
+            if (account.bytes == 0) {
+                connections.remove(account.connection, account);
+            }
+        } else if (waitsForOthers(account)) {
+            blocked.add(account);
+        }
+    }
+
+    @Override
+    public void connectionClosed(long connection) {
+        ConnectionAccount account = connections.remove(connection);
+        if (account != null) {
+            add(account, -account.bytes);
+            waiting -= account.waiting.size();
+            blocked.remove(account);
+            resume();
+        }
+    }
+
+    /** Resumes throttled scans, and closes a connection that blocks others by not reading its responses. */
+    @Override
+    public void tick() {
+        for (long connection : scans.reset()) {
+            ConnectionAccount account = connections.get(connection);
+            if (account != null) {
+                resume(account);
+            }
+        }
+        if (blocked.isEmpty()) {
+            return;
+        }
+        long before = context.tick - STALL_MILLIS / context.config.tickMillis();
+        connections.values().stream()
+                .filter(account -> account.bytes > 0 && account.progressTick <= before)
+                .min(Comparator.comparingLong((ConnectionAccount account) -> account.progressTick)
+                        .thenComparingLong(account -> account.connection))
+                .ifPresent(this::closeStalled);
+    }
+
+    private void closeStalled(ConnectionAccount account) {
+        account.progressTick = context.tick; // do not pick it again while the close is pending
+        context.output.closeConnection(
+                account.connection,
+                "the client is not reading its " + account.bytes
+                        + " bytes of responses, and other clients are waiting for that memory");
+    }
+}

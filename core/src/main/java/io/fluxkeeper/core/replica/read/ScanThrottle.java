@@ -1,0 +1,78 @@
+package io.fluxkeeper.core.replica.read;
+
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.ReadResult;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.tree.Znode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Limits how many znodes one connection can make the replica scan per tick. This covers costly reads with a small
+ * reply: descendant counts, and listings that turn out too large. Reads with a large reply are already paced by how
+ * fast the client reads them.
+ */
+final class ScanThrottle {
+    /** A few milliseconds of work. */
+    static final int ZNODES_PER_TICK = 20_000;
+
+    /** The charge for a read that was aborted at a size limit. */
+    static final int ABANDONED_SCAN_ZNODES = 10_000;
+
+    private final ReplicaContext context;
+    private final Map<Long, Integer> scannedByConnection = new LinkedHashMap<>();
+
+    ScanThrottle(ReplicaContext context) {
+        this.context = context;
+    }
+
+    void record(long connection, ServerReply reply) {
+        int znodes = reply instanceof ServerReply.Counted counted
+                ? Math.min(counted.count(), ZooKeeperQueries.COUNTED_MAX)
+                : hasAbandonedScan(reply) ? ABANDONED_SCAN_ZNODES : 0;
+        if (znodes > 0) {
+            scannedByConnection.merge(connection, znodes, Integer::sum);
+        }
+    }
+
+    private boolean hasAbandonedScan(ServerReply reply) {
+        if (reply instanceof ServerReply.Refused refused) {
+            return refused.code() == ErrorCode.REPLY_TOO_LARGE && !isAboutValue(refused);
+        } else if (reply instanceof ServerReply.AllRead all) {
+            return all.replies().stream().anyMatch(this::hasAbandonedScan);
+        }
+        return reply instanceof ServerReply.ManyRead many
+                && many.results().stream()
+                        .anyMatch(result -> result instanceof ReadResult.Refused refused
+                                && refused.code() == ErrorCode.REPLY_TOO_LARGE);
+    }
+
+    /** Rejecting a large value is cheap, and the client then reads it in parts, which must not be delayed. */
+    private boolean isAboutValue(ServerReply.Refused refused) {
+        String path = refused.path();
+        Znode znode = path == null ? null : context.state.tree().get(path);
+        return znode != null && znode.numChildren() == 0;
+    }
+
+    boolean isThrottled(long connection) {
+        return !scannedByConnection.isEmpty() && scannedByConnection.getOrDefault(connection, 0) >= ZNODES_PER_TICK;
+    }
+
+    /**
+     * Starts the next tick, carrying over each connection's excess.
+     *
+     * @return the connections that were throttled
+     */
+    List<Long> reset() {
+        if (scannedByConnection.isEmpty()) {
+            return List.of();
+        }
+        List<Long> throttled =
+                scannedByConnection.keySet().stream().filter(this::isThrottled).toList();
+        scannedByConnection.replaceAll((connection, znodes) -> znodes - ZNODES_PER_TICK);
+        scannedByConnection.values().removeIf(znodes -> znodes <= 0);
+        return throttled;
+    }
+}

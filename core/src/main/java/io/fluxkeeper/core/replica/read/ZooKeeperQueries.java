@@ -1,0 +1,89 @@
+package io.fluxkeeper.core.replica.read;
+
+import io.fluxkeeper.core.replica.fifo.FifoQueue;
+import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.replica.contract.FifoRequest;
+import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.tree.Znode;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.Users;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Answers the ZooKeeper queries that have no equivalent in the native API. */
+public final class ZooKeeperQueries {
+    /** Counting more znodes would block the replica for too long. */
+    static final int COUNTED_MAX = 100_000;
+
+    private ZooKeeperQueries() {}
+
+    public static ServerReply answer(StateMachine state, FifoQueue queue, FifoRequest.LookUp lookUp) {
+        return switch (lookUp.subject()) {
+            case DESCENDANTS -> descendants(state, lookUp.path(), queue.identities);
+            case EPHEMERALS -> ephemerals(state, queue.session(), lookUp.path());
+        };
+    }
+
+    /**
+     * Counts the descendants that the client could list. For the root, returns the total from the peer's public status.
+     */
+    private static ServerReply descendants(StateMachine state, String path, List<Identity> identities) {
+        boolean ofUsers = Users.isWithin(path);
+        if (!ofUsers && state.tree().get(path) == null) {
+            return noNode(state, path);
+        }
+        ServerReply denied = state.checkRead(new ZnodePath(ofUsers ? Users.PATH : path), Acl.READ, identities);
+        if (denied != null) {
+            return denied;
+        }
+        if (state.tree().get(path) == null) {
+            return noNode(state, path);
+        }
+        int count = state.tree().descendants(path, COUNTED_MAX, znode -> state.mayRead(znode, identities));
+        return count > COUNTED_MAX && !path.equals(ZnodePath.ROOT.value())
+                ? refused(state, ErrorCode.REPLY_TOO_LARGE, path, "has more than " + COUNTED_MAX + " znodes below it")
+                : new ServerReply.Counted(state.applied(), count);
+    }
+
+    private static ServerReply ephemerals(StateMachine state, SessionId session, String prefix) {
+        List<String> owned = state.tree().ephemeralsOf(session).stream()
+                .map(ZnodePath::value)
+                .filter(path -> path.startsWith(prefix))
+                .toList();
+        return new ServerReply.Paths(state.applied(), owned);
+    }
+
+    public static ServerReply answer(StateMachine state, FifoRequest.KeepAcl keep) {
+        String path = keep.path();
+        Znode znode = state.tree().get(path);
+        if (znode == null) {
+            return noNode(state, path);
+        }
+        int version = znode.stat().aversion();
+        if (keep.version() != Operation.ANY_VERSION && keep.version() != version) {
+            return refused(state, ErrorCode.BAD_VERSION, path, "has ACL version " + version);
+        }
+        return aclEntries(keep.acl()).equals(aclEntries(znode.acl()))
+                ? new ServerReply.Existence(state.applied(), znode.stat())
+                : refused(state, ErrorCode.UNIMPLEMENTED, path, "has a different ACL, and this semantics version cannot change ACLs");
+    }
+
+    private static Set<Acl> aclEntries(@Nullable List<Acl> acl) {
+        return acl == null ? Set.of(Acl.OPEN) : new HashSet<>(acl);
+    }
+
+    private static ServerReply noNode(StateMachine state, String path) {
+        return refused(state, ErrorCode.NO_NODE, path, "does not exist");
+    }
+
+    private static ServerReply refused(StateMachine state, ErrorCode code, String path, String why) {
+        return ServerReply.Refused.at(state.applied(), code, path, path + " " + why);
+    }
+}

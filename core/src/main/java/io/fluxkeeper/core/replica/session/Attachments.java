@@ -1,0 +1,117 @@
+package io.fluxkeeper.core.replica.session;
+
+import io.fluxkeeper.core.Invariant;
+import io.fluxkeeper.core.SessionId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Maps sessions to this peer's connections, and tracks which sessions were active since the last report to the leader.
+ * Not replicated: a session is attached here if the log entry that attached it originated here.
+ */
+public final class Attachments {
+    /** A session attached at this peer. */
+    public static final class Attachment {
+        final SessionId session;
+        public final long connection;
+
+        /** The zxid of the log entry that attached the session. */
+        public final long generation;
+
+        private long touchedAtTick = -1;
+
+        Attachment(SessionId session, long connection, long generation) {
+            this.session = session;
+            this.connection = connection;
+            this.generation = generation;
+        }
+    }
+
+    private final Map<SessionId, Attachment> bySession = new HashMap<>();
+    private final Map<Long, Set<SessionId>> byConnection = new HashMap<>();
+    private TreeSet<SessionId> touched = new TreeSet<>();
+
+    public int size() {
+        return bySession.size();
+    }
+
+    /** @return the session's previous connection, if it had a different one; otherwise null */
+    public @Nullable Long attach(SessionId session, long connection, long generation) {
+        Attachment before = bySession.put(session, new Attachment(session, connection, generation));
+        Invariant.check(
+                before == null || before.generation <= generation,
+                "session %s was attached in generation %s, which is older than its current one",
+                session,
+                generation);
+        byConnection.computeIfAbsent(connection, c -> new LinkedHashSet<>()).add(session);
+        if (before == null || before.connection == connection) {
+            return null;
+        }
+        forget(before);
+        return before.connection;
+    }
+
+    /** @return the session's connection; null if the session was not attached here */
+    @Nullable Long detach(SessionId session) {
+        Attachment before = bySession.remove(session);
+        if (before == null) {
+            return null;
+        }
+        forget(before);
+        return before.connection;
+    }
+
+    public void connectionClosed(long connection) {
+        Set<SessionId> sessions = byConnection.remove(connection);
+        if (sessions != null) {
+            sessions.forEach(bySession::remove);
+        }
+    }
+
+    public @Nullable Attachment find(SessionId session) {
+        return bySession.get(session);
+    }
+
+    /** The sessions attached on that connection. */
+    public List<SessionId> on(long connection) {
+        return List.copyOf(byConnection.getOrDefault(connection, Set.of()));
+    }
+
+    /** The connections that have at least one session. */
+    public Set<Long> connections() {
+        return Collections.unmodifiableSet(byConnection.keySet());
+    }
+
+    Iterable<Attachment> all() {
+        return new ArrayList<>(bySession.values());
+    }
+
+    /** Marks the session as active. Repeated calls in the same tick are almost free. */
+    void touch(Attachment attachment, long tick) {
+        if (attachment.touchedAtTick != tick) {
+            attachment.touchedAtTick = tick;
+            touched.add(attachment.session);
+        }
+    }
+
+    /** Returns the sessions that were active since the last call, in id order. */
+    Set<SessionId> takeTouched() {
+        Set<SessionId> taken = touched;
+        touched = new TreeSet<>();
+        return taken;
+    }
+
+    private void forget(Attachment attachment) {
+        Set<SessionId> there = byConnection.get(attachment.connection);
+        if (there != null && there.remove(attachment.session) && there.isEmpty()) {
+            byConnection.remove(attachment.connection);
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package io.fluxkeeper.core.replica.session;
+
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.Users;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Derives the key that is logged in place of a session's password. The key hashes the password together with the user,
+ * or else the certificate, that opened the session, so nobody else can take the session over even with the password.
+ * Without either, it hashes the password alone: ZooKeeper clients authenticate only after they have a session.
+ */
+public final class SessionKeys {
+    private static final String CERTIFICATE = "x509";
+
+    private SessionKeys() {}
+
+    /**
+     * The key for a new session.
+     *
+     * @param semanticsVersion a version that every peer supports
+     */
+    public static byte[] toOpen(byte[] password, List<Identity> identities, int semanticsVersion) {
+        return owners(identities, semanticsVersion)
+                .findFirst()
+                .map(owner -> ofOwner(password, owner))
+                .orElseGet(() -> ofPassword(password));
+    }
+
+    /** All candidate keys for an existing session, concatenated, since this peer does not know who opened it. */
+    public static byte[] toAttach(byte[] password, List<Identity> identities, int semanticsVersion) {
+        ByteArrayOutputStream keys = new ByteArrayOutputStream();
+        keys.writeBytes(ofPassword(password));
+        owners(identities, semanticsVersion).forEach(owner -> keys.writeBytes(ofOwner(password, owner)));
+        return keys.toByteArray();
+    }
+
+    /**
+     * The identities that may own a session, users first. Peers of earlier versions accept only one key, so
+     * certificates depend on the version. Users do not: none can exist until every peer supports them, even if this
+     * peer has not yet applied the upgrade.
+     */
+    private static Stream<Identity> owners(List<Identity> identities, int semanticsVersion) {
+        Stream<Identity> users = withScheme(identities, Users.SCHEME);
+        return semanticsVersion < SemanticsVersion.USERS ? users : Stream.concat(users, withScheme(identities, CERTIFICATE));
+    }
+
+    private static Stream<Identity> withScheme(List<Identity> identities, String scheme) {
+        return identities.stream().filter(identity -> identity.scheme().equals(scheme));
+    }
+
+    private static byte[] ofPassword(byte[] password) {
+        return digest("SHA-256").digest(password);
+    }
+
+    /** Uses a different algorithm, so that a longer password cannot collide with an owner plus a shorter password. */
+    private static byte[] ofOwner(byte[] password, Identity owner) {
+        MessageDigest digest = digest("SHA-512/256");
+        digest.update((owner.scheme() + ":" + owner.id()).getBytes(StandardCharsets.UTF_8));
+        digest.update((byte) 0); // a separator that no name contains
+        return digest.digest(password);
+    }
+
+    private static MessageDigest digest(String algorithm) {
+        try {
+            return MessageDigest.getInstance(algorithm);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("the JVM lacks the required algorithm " + algorithm, e);
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package io.fluxkeeper.core.replica.session;
+
+import io.fluxkeeper.core.replica.context.ReplicaProcessor;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.watch.Watches;
+import java.util.TreeSet;
+
+/**
+ * Closes the connections that have sessions or watches when this peer's disk stalls. A client that only watches sends no request that
+ * could be refused, and would otherwise not notice that events have stopped.
+ */
+public final class StallEvictor implements ReplicaProcessor {
+
+    public static final String REASON = "the disk of this peer is stalled; try another peer";
+
+    private final ReplicaContext context;
+    private final Attachments attachments;
+    private final Watches watches;
+    private boolean evicted;
+
+    public StallEvictor(ReplicaContext context, Attachments attachments, Watches watches) {
+        this.context = context;
+        this.attachments = attachments;
+        this.watches = watches;
+    }
+
+    @Override
+    public void tick() {
+        if (!context.status.stalled()) {
+            evicted = false;
+        } else if (!evicted && !context.mayRead()) {
+            evicted = true;
+            TreeSet<Long> connections = new TreeSet<>(attachments.connections());
+            connections.addAll(watches.connections());
+            connections.forEach(connection -> context.output.closeConnection(connection, REASON));
+        }
+    }
+}

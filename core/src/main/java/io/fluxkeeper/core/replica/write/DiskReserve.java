@@ -1,0 +1,59 @@
+package io.fluxkeeper.core.replica.write;
+
+import io.fluxkeeper.core.binary.MalformedBytesException;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.state.EncodedTransaction;
+import io.fluxkeeper.core.state.Transaction;
+
+/**
+ * Decides which requests the leader still proposes when free disk space is below {@code journal.freeBytesMin}: deletes,
+ * and the session requests that a client needs in order to delete. They use journal space even if they fail, so their
+ * rate is limited to what checkpoints can easily reclaim.
+ */
+final class DiskReserve {
+
+    /** The refill rate of each of the two budgets: 320 KiB per second with the default tick. */
+    static final int BYTES_PER_TICK = 16 << 10;
+
+    /** The journal's approximate overhead per transaction. */
+    private static final int ENTRY_OVERHEAD_BYTES = 64;
+
+    /**
+     * Sessions have a separate budget, so that reconnects cannot starve deletes. A large request can overdraw a budget.
+     */
+    private long deleteBytes = BYTES_PER_TICK;
+
+    private long sessionBytes = BYTES_PER_TICK;
+
+    void tick() {
+        deleteBytes = Math.min(BYTES_PER_TICK, deleteBytes + BYTES_PER_TICK);
+        sessionBytes = Math.min(BYTES_PER_TICK, sessionBytes + BYTES_PER_TICK);
+    }
+
+    /** @return whether the transaction may be proposed; if so, it has been charged to its budget */
+    boolean admit(EncodedTransaction encoded) {
+        Transaction.Body body;
+        try {
+            body = encoded.decode().body();
+        } catch (MalformedBytesException unreadable) {
+            return false;
+        }
+        long cost = (long) encoded.length() + ENTRY_OVERHEAD_BYTES;
+        if (encoded.isWrite()) {
+            boolean admitted = deleteBytes > 0 && onlyDeletes(body);
+            deleteBytes -= admitted ? cost : 0;
+            return admitted;
+        }
+        // Other transactions open, attach or close a session, consume a rejected write's cxid, or change settings.
+        boolean admitted = sessionBytes > 0;
+        sessionBytes -= admitted ? cost : 0;
+        return admitted;
+    }
+
+    private static boolean onlyDeletes(Transaction.Body write) {
+        return write.operations().stream()
+                .allMatch(operation -> operation instanceof Operation.Delete
+                        || operation instanceof Operation.DeleteSubtree
+                        || operation instanceof Operation.Check);
+    }
+}

@@ -1,0 +1,73 @@
+package io.fluxkeeper.core.replica.write;
+
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.replica.write.WriteChecks.WriteRejection;
+import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.MemberList;
+import org.jspecify.annotations.Nullable;
+
+/** Validates a write to the member list before it is logged, because peers act on the list as soon as it is there. */
+public final class MemberChecks {
+    private MemberChecks() {}
+
+    /** Returns null for a valid change, and for an operation on any other znode. */
+    static @Nullable WriteRejection check(Operation operation, StateMachine state) {
+        String path = operation.target();
+        if (!path.startsWith(MemberList.PATH)) {
+            return null; // the common case
+        }
+        if (path.length() > MemberList.PATH.length()) {
+            return path.charAt(MemberList.PATH.length()) == '/'
+                    ? new WriteRejection(ErrorCode.BAD_ARGUMENTS, path, MemberList.PATH + " has no children")
+                    : null;
+        }
+        boolean creates = operation instanceof Operation.Create;
+        if (state.semanticsVersion() < SemanticsVersion.MEMBERS) { // an ordinary znode at this path must stay deletable
+            return creates
+                    ? new WriteRejection(
+                            ErrorCode.UNIMPLEMENTED,
+                            path,
+                            "members can be written down from semantics version " + SemanticsVersion.MEMBERS
+                                    + " on, and this ensemble has " + state.semanticsVersion())
+                    : null;
+        }
+        String wrong = validate(operation);
+        return wrong == null ? null : new WriteRejection(ErrorCode.BAD_ARGUMENTS, path, wrong);
+    }
+
+    /** The list that an operation on the member list writes; null if it writes none, or an invalid one. */
+    public static @Nullable MemberList listIn(Operation operation) {
+        if (validate(operation) != null) {
+            return null;
+        }
+        if (operation instanceof Operation.SetData set) {
+            return MemberList.of(set.data());
+        }
+        return operation instanceof Operation.Create create ? MemberList.of(create.data()) : null;
+    }
+
+    private static @Nullable String validate(Operation operation) {
+        byte[] data;
+        if (operation instanceof Operation.SetData set) {
+            data = set.data();
+        } else if (operation instanceof Operation.Create create) {
+            if (create.mode() != CreateMode.PERSISTENT || create.ttl() != null || create.acl() != null) {
+                return "the members are a persistent znode without a time to live and without an ACL";
+            }
+            data = create.data();
+        } else if (operation instanceof Operation.Check) {
+            return null;
+        } else {
+            return "the members can be changed, and not deleted: peers would go back to what they were started with";
+        }
+        try {
+            MemberList.of(data);
+            return null;
+        } catch (IllegalArgumentException impossible) {
+            return String.valueOf(impossible.getMessage());
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package io.fluxkeeper.core.replica.write;
+
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.znode.QuotaLimits;
+import io.fluxkeeper.core.znode.QuotaPaths;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/** Rejects quotas that would not be enforced before they are logged, so that they never appear to be in effect. */
+final class QuotaChecks {
+    private static final String EXAMPLE =
+            new String(new QuotaLimits(80L, null, 100L, null).toBytes(), StandardCharsets.UTF_8);
+
+    private QuotaChecks() {}
+
+    /** Returns null if the operation sets valid limits or none. */
+    static WriteChecks.@Nullable WriteRejection check(Operation operation, StateMachine state) {
+        String path = operation.target();
+        if (!QuotaPaths.isLimits(path)) {
+            return null; // the common case
+        }
+        byte[] data;
+        if (operation instanceof Operation.SetData set) {
+            data = set.data();
+        } else if (operation instanceof Operation.Create create
+                && !create.mode().isSequential()) {
+            data = create.data();
+        } else {
+            return null;
+        }
+        if (state.semanticsVersion() < SemanticsVersion.QUOTAS) {
+            return new WriteChecks.WriteRejection(
+                    ErrorCode.UNIMPLEMENTED,
+                    path,
+                    "there are quotas from semantics version " + SemanticsVersion.QUOTAS + " on, and this ensemble has "
+                            + state.semanticsVersion());
+        }
+        if (QuotaPaths.limitedBy(path) == null) {
+            return new WriteChecks.WriteRejection(
+                    ErrorCode.BAD_ARGUMENTS, path, "neither / nor anything in /zookeeper can have a quota");
+        }
+        return QuotaLimits.parse(data) != null
+                ? null
+                : new WriteChecks.WriteRejection(
+                        ErrorCode.BAD_ARGUMENTS,
+                        path,
+                        "the data of " + path + " are like " + EXAMPLE + ", -1 for no limit");
+    }
+}

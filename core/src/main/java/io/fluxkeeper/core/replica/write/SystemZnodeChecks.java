@@ -1,0 +1,112 @@
+package io.fluxkeeper.core.replica.write;
+
+import io.fluxkeeper.core.replica.context.OperatorPolicy;
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.replica.context.OperatorPolicy.Action;
+import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.tree.WriteAuthorizer;
+import io.fluxkeeper.core.tree.EffectiveIdentities;
+import io.fluxkeeper.core.tree.Znode;
+import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.znode.AccessRules;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.MemberList;
+import io.fluxkeeper.core.znode.QuotaPaths;
+import io.fluxkeeper.core.znode.Users;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Maps an operation at or below {@code /zookeeper} to the administrative action that it amounts to. */
+final class SystemZnodeChecks {
+    private static final String TOP = "/zookeeper";
+
+    private SystemZnodeChecks() {}
+
+    /** Returns null for an operation that is governed by ACLs alone. */
+    static @Nullable Action actionOf(Operation operation, StateMachine state, List<Identity> identities) {
+        String path = operation.target();
+        if (!isAtOrBelow(path, TOP)) {
+            return null;
+        }
+        if (Users.isWithin(path)) {
+            // Before the semantics version with users, a znode there is an ordinary one and must be deletable.
+            return state.semanticsVersion() < SemanticsVersion.USERS ? Action.WRITE_SYSTEM_ZNODES : Action.ACCESS_USERS;
+        }
+        if (operation instanceof Operation.Check || failsOnBuiltInZnode(operation)) {
+            return null;
+        }
+        if (isAtOrBelow(path, WriteAuthorizer.CONFIG) && changesConfig(operation)) {
+            return Action.WRITE_CONFIG;
+        }
+        if (path.equals(MemberList.PATH)) {
+            return Action.CHANGE_MEMBERS;
+        }
+        return QuotaPaths.isBelowTop(path) && managesOwnQuota(operation, state, identities)
+                ? null
+                : Action.WRITE_SYSTEM_ZNODES;
+    }
+
+    private static boolean isAtOrBelow(String path, String top) {
+        return path.startsWith(top) && (path.length() == top.length() || path.charAt(top.length()) == '/');
+    }
+
+    /** Clients that create missing parents one by one rely on {@code NODE_EXISTS}. */
+    private static boolean failsOnBuiltInZnode(Operation operation) {
+        boolean sequential =
+                operation instanceof Operation.Create create && create.mode().isSequential();
+        return changesParent(operation) && !sequential && ZnodeTree.BUILT_IN.contains(operation.target());
+    }
+
+    private static boolean changesConfig(Operation operation) {
+        return changesParent(operation) != operation.target().equals(WriteAuthorizer.CONFIG);
+    }
+
+    private static boolean changesParent(Operation operation) {
+        return operation.permission() == Acl.CREATE || operation.permission() == Acl.DELETE;
+    }
+
+    /**
+     * Whether the operation is a step in setting or removing a quota that the client administers. The parent znodes of
+     * a quota are shared, so no client may give them an ACL, an ephemeral owner or a TTL.
+     */
+    private static boolean managesOwnQuota(Operation operation, StateMachine state, List<Identity> identities) {
+        if (operation instanceof Operation.SetAcl || !OperatorPolicy.isOpen(operation.newAcl())) {
+            return false;
+        }
+        String path = operation.target();
+        String limited = QuotaPaths.isLimits(path) ? QuotaPaths.limitedBy(path) : QuotaPaths.usedIn(path);
+        boolean emptyCreate = false;
+        if (operation instanceof Operation.Create create) {
+            if (create.mode() != CreateMode.PERSISTENT || create.ttl() != null) {
+                return false;
+            }
+            emptyCreate = create.data() == null || create.data().length == 0;
+        }
+        if (limited == null && (emptyCreate || operation instanceof Operation.Delete)) {
+            return true; // creates a parent of a quota, or prunes an empty one
+        }
+        String subject = limited == null ? path.substring(QuotaPaths.TOP.length()) : limited;
+        List<Identity> current = EffectiveIdentities.of(identities, state.tree());
+        return AccessRules.allow(nearest(state.tree(), subject).acl(), Acl.ADMIN, current, state.enforcesAcls());
+    }
+
+    /** Walks down from the root, so that the work depends on the existing znodes and not on the depth of the path. */
+    private static Znode nearest(ZnodeTree tree, String path) {
+        Znode nearest = Objects.requireNonNull(tree.get("/"));
+        int end = 0;
+        while (end < path.length()) {
+            int slash = path.indexOf('/', end + 1);
+            end = slash < 0 ? path.length() : slash;
+            Znode next = tree.get(path.substring(0, end));
+            if (next == null) {
+                break;
+            }
+            nearest = next;
+        }
+        return nearest;
+    }
+}

@@ -1,0 +1,61 @@
+package io.fluxkeeper.core.replica.write;
+
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.replica.write.WriteChecks.WriteRejection;
+import io.fluxkeeper.core.znode.Account;
+import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.Users;
+import org.jspecify.annotations.Nullable;
+
+/** Validates a write below {@code /zookeeper/users}. */
+final class UserChecks {
+    private UserChecks() {}
+
+    /** Returns why the operation is rejected; null if it is valid. */
+    static @Nullable WriteRejection check(Operation operation, int semanticsVersion) {
+        if (semanticsVersion < SemanticsVersion.USERS) { // an ordinary znode here must stay deletable
+            return operation instanceof Operation.Create
+                    ? refusal(
+                            ErrorCode.UNIMPLEMENTED,
+                            operation,
+                            "there are users from semantics version " + SemanticsVersion.USERS
+                                    + " on, and this ensemble has " + semanticsVersion)
+                    : null;
+        }
+        String wrong = validate(operation);
+        return wrong == null ? null : refusal(ErrorCode.BAD_ARGUMENTS, operation, wrong);
+    }
+
+    private static @Nullable String validate(Operation operation) {
+        if (operation instanceof Operation.SetAcl) {
+            return "operators alone read and write users, and no ACL changes that";
+        } else if (operation instanceof Operation.SetData set) {
+            return validate(set.target(), set.data());
+        } else if (operation instanceof Operation.Create create) {
+            return create.mode() != CreateMode.PERSISTENT || create.ttl() != null
+                    ? "a user is a persistent znode without a time to live"
+                    : validate(create.target(), create.data());
+        }
+        return null;
+    }
+
+    private static @Nullable String validate(String path, byte @Nullable [] data) {
+        String name = Users.nameAt(path);
+        String wrong = name == null ? null : Users.validateName(name);
+        if (name == null || wrong != null) {
+            return wrong;
+        }
+        try {
+            Account.of(data);
+            return null;
+        } catch (IllegalArgumentException noAccount) {
+            return String.valueOf(noAccount.getMessage());
+        }
+    }
+
+    private static WriteRejection refusal(ErrorCode code, Operation operation, String why) {
+        return new WriteRejection(code, operation.target(), why);
+    }
+}

@@ -1,0 +1,182 @@
+package io.fluxkeeper.core.replica.write;
+
+import io.fluxkeeper.core.replica.context.OperatorPolicy;
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.Condition;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.replica.context.OperatorPolicy.Action;
+import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.Acls;
+import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.Users;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Validates a write before it is logged, and rejects features that the current semantics version lacks. Also expands
+ * the {@code auth} scheme in ACLs, since only the client's own peer knows the client's identities.
+ */
+public final class WriteChecks {
+    /** Why a write is rejected. */
+    record WriteRejection(ErrorCode code, String path, String message) {}
+
+    /** The most that fits in one peer frame. Releases with earlier semantics versions accept no more. */
+    private static final int ONE_FRAME_BYTES_MAX = 1_920 << 10;
+
+    private final StateMachine state;
+    private final OperatorPolicy operators;
+    private final List<Identity> identities;
+
+    private @Nullable String invalidOnceEnforced;
+
+    /** @param identities the writer's authenticated identities */
+    WriteChecks(StateMachine state, OperatorPolicy operators, List<Identity> identities) {
+        this.state = state;
+        this.operators = operators;
+        this.identities = identities;
+    }
+
+    /** Returns why the operations are rejected; null if they are valid. */
+    @Nullable WriteRejection check(List<Operation> operations) {
+        for (Operation operation : operations) {
+            WriteRejection refusal = check(operation);
+            if (refusal != null) {
+                return refusal;
+            }
+        }
+        return state.leavesValuesInJournal() ? null : checkSize(operations);
+    }
+
+    private @Nullable WriteRejection checkSize(List<Operation> operations) {
+        long bytes = 0;
+        for (Operation operation : operations) {
+            byte[] data = operation instanceof Operation.SetData set
+                    ? set.data()
+                    : operation instanceof Operation.Create create ? create.data() : null;
+            bytes += operation.target().length() + (data == null ? 0 : data.length);
+        }
+        return bytes <= ONE_FRAME_BYTES_MAX
+                ? null
+                : new WriteRejection(
+                        ErrorCode.TOO_LARGE,
+                        operations.get(0).target(),
+                        "writes of more than " + ONE_FRAME_BYTES_MAX + " bytes need semantics version "
+                                + SemanticsVersion.VALUES_IN_JOURNAL + ", and this ensemble has "
+                                + state.semanticsVersion());
+    }
+
+    /** Validates both branches: an invalid branch is rejected even if it would not run. */
+    @Nullable WriteRejection check(ClientRequest.When request) {
+        String later = FeatureChecks.checkWhenSupported(state.semanticsVersion());
+        if (later != null) {
+            return new WriteRejection(
+                    ErrorCode.UNIMPLEMENTED, request.when().get(0).path().value(), later);
+        }
+        for (Condition condition : request.when()) {
+            String path = condition.path().value();
+            // A condition would reveal whether a user of that name exists.
+            WriteRejection denied = Users.isWithin(path) ? check(Action.ACCESS_USERS, path) : null;
+            if (denied != null) {
+                return denied;
+            }
+        }
+        WriteRejection refusal = check(request.then());
+        return refusal == null ? check(request.otherwise()) : refusal;
+    }
+
+    private @Nullable WriteRejection check(Operation operation) {
+        String path = operation.target();
+        if (operation instanceof Operation.SetAcl && !hasAccessControl()) {
+            return new WriteRejection(
+                    ErrorCode.UNIMPLEMENTED,
+                    path,
+                    "ACLs can be changed from semantics version " + SemanticsVersion.ACCESS_CONTROL
+                            + " on, and this ensemble has " + state.semanticsVersion());
+        }
+        if (operation instanceof Operation.Create create && create.ttl() != null && !hasAccessControl()) {
+            return new WriteRejection(
+                    ErrorCode.UNIMPLEMENTED,
+                    path,
+                    "znodes have a time to live from semantics version " + SemanticsVersion.TTL
+                            + " on, and this ensemble has " + state.semanticsVersion());
+        }
+        String later = FeatureChecks.checkSupported(operation, state.semanticsVersion());
+        if (later != null) {
+            return new WriteRejection(ErrorCode.UNIMPLEMENTED, path, later);
+        }
+        Action action = SystemZnodeChecks.actionOf(operation, state, identities);
+        WriteRejection denied = action == null ? null : check(action, path);
+        if (denied != null) {
+            return denied;
+        }
+        if (Users.isWithin(path)) {
+            return UserChecks.check(operation, state.semanticsVersion());
+        }
+        WriteRejection members = MemberChecks.check(operation, state);
+        if (members != null) {
+            return members;
+        }
+        WriteRejection quota = QuotaChecks.check(operation, state);
+        if (quota != null) {
+            return quota;
+        }
+        List<Acl> acl = operation.newAcl();
+        String wrong = acl == null ? null : validateAcl(operation, acl);
+        return wrong == null ? null : new WriteRejection(ErrorCode.INVALID_ACL, path, wrong);
+    }
+
+    private @Nullable WriteRejection check(Action action, String path) {
+        OperatorPolicy.Denial denial = operators.check(action, identities);
+        return denial == null ? null : new WriteRejection(denial.code(), path, denial.message());
+    }
+
+    private @Nullable String validateAcl(Operation operation, List<Acl> acl) {
+        String wrong = Acls.validate(acl, identities);
+        if (wrong != null && state.enforcesAcls()) {
+            return wrong;
+        }
+        if (wrong != null && invalidOnceEnforced == null) {
+            invalidOnceEnforced = operation.target();
+        }
+        try {
+            operation.withAcl(Acls.resolved(acl, identities));
+            return null;
+        } catch (IllegalArgumentException tooLong) { // the writer has too many identities
+            return "with whoever you are in the place of auth, " + tooLong.getMessage();
+        }
+    }
+
+    /** The first path whose new ACL passed only because ACLs are not enforced; null for none. */
+    public @Nullable String invalidOnceEnforced() {
+        return invalidOnceEnforced;
+    }
+
+    /** Returns the operations with the {@code auth} scheme replaced by the writer's identities. */
+    List<Operation> resolved(List<Operation> operations) {
+        boolean named = false;
+        for (Operation operation : operations) {
+            named |= operation.newAcl() != null || Users.isWithin(operation.target());
+        }
+        if (!named) {
+            return operations; // the common case
+        }
+        List<Operation> resolved = new ArrayList<>(operations.size());
+        for (Operation operation : operations) {
+            List<Acl> acl = operation.newAcl();
+            boolean ofUser = operation instanceof Operation.Create && Users.isWithin(operation.target());
+            resolved.add(
+                    ofUser
+                            ? operation.withAcl(Users.ACL)
+                            : acl == null ? operation : operation.withAcl(Acls.resolved(acl, identities)));
+        }
+        return resolved;
+    }
+
+    private boolean hasAccessControl() {
+        return state.semanticsVersion() >= SemanticsVersion.ACCESS_CONTROL;
+    }
+}

@@ -1,0 +1,554 @@
+package io.fluxkeeper.core.replica.write;
+
+import io.fluxkeeper.core.replica.context.ReplicaProcessor;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.session.Attachments;
+import io.fluxkeeper.core.replica.session.SessionKeys;
+import io.fluxkeeper.core.replica.RequestDispatcher;
+import io.fluxkeeper.core.replica.session.StallEvictor;
+import io.fluxkeeper.core.replica.maintenance.FeatureVersionGate;
+import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.admission.Verdict;
+import io.fluxkeeper.core.admission.WriteAdmission;
+import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.memory.MemoryBudgets;
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.ServerReply.Refused;
+import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.replica.session.Attachments.Attachment;
+import io.fluxkeeper.core.replica.contract.Caller;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.replica.contract.ReplicaMessage.ForwardedRequest;
+import io.fluxkeeper.core.replica.contract.ReplyHandle;
+import io.fluxkeeper.core.state.Applied;
+import io.fluxkeeper.core.state.EncodedTransaction;
+import io.fluxkeeper.core.state.Transaction;
+import io.fluxkeeper.core.znode.Identity;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries a local client's write into the log and returns the reply. The write stays pending here until it is answered.
+ * It is submitted to this peer's {@link LeaderSequencer} or forwarded to the leader, and is resubmitted after a leader
+ * change if that is safe.
+ *
+ * <p>A <em>sequenced</em> write has a cxid in a session, which makes it exactly-once.
+ */
+public final class WriteProcessor implements ReplicaProcessor {
+    private static final byte[] NO_PASSWORD = {};
+
+    private final ReplicaContext context;
+    private final Attachments attachments;
+    private final LeaderSequencer sequencer;
+    private final FeatureVersionGate versions;
+    private final WriteAdmission admission;
+    private final PendingWrites pendingWrites;
+    private final BinaryWriter scratch = new BinaryWriter();
+
+    private long lastNumber;
+    /** The start tick of the outage in which clients were last disconnected, so that this happens once per outage. */
+    private long disconnectedForOutage = -1;
+
+    private boolean allSubmitted = true;
+
+    /** Whether some writes met back-pressure on resubmission and must be retried on the next tick. */
+    private boolean retryDue;
+
+    /** Whether the leader is transferring leadership or has stepped down. New writes then wait for the next leader. */
+    private boolean leaderSteppingDown;
+
+    public WriteProcessor(ReplicaContext context, Attachments attachments, LeaderSequencer sequencer, FeatureVersionGate versions) {
+        this.context = context;
+        this.attachments = attachments;
+        this.sequencer = sequencer;
+        this.versions = versions;
+        this.admission = new WriteAdmission(
+                new ReplicaAdmission(context, attachments),
+                context.config.bounds().treeBytesMax(),
+                MemoryBudgets.ofThisJvm());
+        this.pendingWrites = new PendingWrites(admission);
+    }
+
+    public int size() {
+        return pendingWrites.size();
+    }
+
+    /** @param freshPassword the password to use if a new session is opened */
+    public void open(Caller caller, ClientRequest.OpenSession request, byte[] freshPassword) {
+        SessionId session = request.session();
+        byte[] password = request.password();
+        if (session == null || password == null) {
+            Verdict verdict = admission.openSession(caller.connection(), caller.identities());
+            if (verdict instanceof Verdict.Rejection rejection) {
+                reject(caller, null, 0, rejection);
+                return;
+            }
+            byte[] key = SessionKeys.toOpen(freshPassword, caller.identities(), context.state.semanticsVersion());
+            Transaction.Body body = new Transaction.OpenSession(request.timeoutMillis(), key);
+            enqueue(caller, null, 0, true, body, freshPassword, (Verdict.Cost) verdict);
+        } else {
+            byte[] keys = SessionKeys.toAttach(password, caller.identities(), versions.needed());
+            Transaction.Body body = new Transaction.AttachSession(session, keys);
+            enqueue(caller, null, 0, true, body, password, Verdict.Cost.NONE);
+        }
+    }
+
+    public void close(Caller caller, WriteStamp stamp, Attachment attachment) {
+        Transaction.Body body = new Transaction.CloseSession(stamp, attachment.generation);
+        enqueue(caller, stamp, attachment.generation, true, body, NO_PASSWORD, Verdict.Cost.NONE);
+    }
+
+    /**
+     * @param attachment the attachment of the stamp's session; null for a write without a stamp
+     * @param multi whether the reply lists a result for each operation
+     */
+    public void write(
+            Caller caller,
+            @Nullable WriteStamp stamp,
+            @Nullable Attachment attachment,
+            boolean multi,
+            List<Operation> operations) {
+        long generation = attachment == null ? 0 : attachment.generation;
+        if (rejectsPaths(caller, stamp, generation, operations)) {
+            return;
+        }
+        WriteChecks checks = new WriteChecks(context.state, context.operators, caller.identities());
+        WriteChecks.WriteRejection why = checks.check(operations);
+        if (why != null) {
+            refuse(caller, stamp, generation, why);
+            return;
+        }
+        context.aclDryRun.checkWrite(checks, caller.identities());
+        Transaction.Body body = new Transaction.Write(
+                        stamp, generation, multi, checks.resolved(operations), caller.identities())
+                .knownTo(context.state.semanticsVersion()); // every peer supports the current version
+        admit(caller, body);
+    }
+
+    /** Like {@link #write}, for a conditional write ({@code znode.when}). */
+    public void when(Caller caller, ClientRequest.When request, @Nullable Attachment attachment) {
+        long generation = attachment == null ? 0 : attachment.generation;
+        WriteStamp stamp = request.stamp();
+        if (rejectsPaths(caller, stamp, generation, request.then())
+                || rejectsPaths(caller, stamp, generation, request.otherwise())) {
+            return;
+        }
+        WriteChecks checks = new WriteChecks(context.state, context.operators, caller.identities());
+        WriteChecks.WriteRejection why = checks.check(request);
+        if (why != null) {
+            refuse(caller, stamp, generation, why);
+            return;
+        }
+        context.aclDryRun.checkWrite(checks, caller.identities());
+        Transaction.Body body = new Transaction.When(
+                stamp,
+                generation,
+                request.when(),
+                checks.resolved(request.then()),
+                checks.resolved(request.otherwise()),
+                caller.identities());
+        admit(caller, body);
+    }
+
+    private boolean rejectsPaths(
+            Caller caller, @Nullable WriteStamp stamp, long generation, List<Operation> operations) {
+        Verdict.Rejection rejection = admission.checkPaths(operations);
+        if (rejection != null) {
+            reject(caller, stamp, generation, rejection);
+        }
+        return rejection != null;
+    }
+
+    private void admit(Caller caller, Transaction.Body write) {
+        WriteStamp stamp = write.stamp();
+        Verdict verdict = admission.write(caller.connection(), caller.identities(), stamp, write.operations());
+        if (verdict instanceof Verdict.Cost cost) {
+            enqueue(caller, stamp, write.generation(), stamp != null, write, NO_PASSWORD, cost);
+        } else {
+            reject(caller, stamp, write.generation(), (Verdict.Rejection) verdict);
+        }
+    }
+
+    private void refuse(Caller caller, @Nullable WriteStamp stamp, long generation, WriteChecks.WriteRejection why) {
+        reject(caller, stamp, generation, new Verdict.Rejection(why.code(), why.path(), why.message()));
+    }
+
+    /**
+     * A permanently rejected sequenced write is still logged. It consumes its cxid, so that the session can continue.
+     */
+    private void reject(Caller caller, @Nullable WriteStamp stamp, long generation, Verdict.Rejection why) {
+        if (stamp == null || why.isTemporary()) {
+            String path = why.path().isEmpty() ? null : why.path();
+            context.output.reply(
+                    caller.handle(),
+                    new Refused(context.state.applied(), why.code(), path, why.message(), null, null, null, null));
+            return;
+        }
+        Verdict.Rejection noRoom = admission.checkReply(
+                stamp, (long) why.path().length() + why.message().length());
+        if (noRoom != null) {
+            refuse(caller.handle(), noRoom.code(), noRoom.message());
+            return;
+        }
+        Transaction.Body body = new Transaction.RefusedWrite(stamp, generation, why.code(), why.path(), why.message());
+        enqueue(caller, stamp, generation, true, body, NO_PASSWORD, Verdict.Cost.NONE);
+    }
+
+    /** Never resubmitted, because a retry could overwrite a later change to the same setting. */
+    public void change(Caller caller, ClientRequest.ChangeSettings request) {
+        Transaction.Body body = new Transaction.ChangeSettings(new TreeMap<>(request.changes()));
+        enqueue(caller, null, 0, false, body, NO_PASSWORD, Verdict.Cost.NONE);
+    }
+
+    /** Logs the rejection of an invalid sequenced write, so that the write still consumes its cxid. */
+    public void rejectInvalid(ReplicaInput.InvalidWrite invalid, Attachment attachment) {
+        Caller caller = new Anonymous(invalid.connection(), invalid.handle());
+        reject(
+                caller,
+                invalid.stamp(),
+                attachment.generation,
+                new Verdict.Rejection(invalid.code(), "", invalid.message()));
+    }
+
+    private record Anonymous(long connection, ReplyHandle handle) implements Caller {
+        @Override
+        public List<Identity> identities() {
+            return List.of();
+        }
+    }
+
+    private void enqueue(
+            Caller caller,
+            @Nullable WriteStamp stamp,
+            long generation,
+            boolean retryable,
+            Transaction.Body body,
+            byte[] password,
+            Verdict.Cost cost) {
+        long connection = caller.connection();
+        ReplyHandle handle = caller.handle();
+        SessionId session = stamp == null ? SessionId.NONE : stamp.session();
+        long cxid = stamp == null ? 0 : stamp.cxid();
+        if (pendingWrites.size() >= context.config.bounds().pendingWritesMax()) {
+            refuse(
+                    handle,
+                    ErrorCode.TOO_BUSY,
+                    "too many writes are pending on this peer (" + pendingWrites.size()
+                            + "); nothing was applied, try again later");
+            return;
+        }
+        long number = ++lastNumber;
+        Transaction.Origin origin =
+                new Transaction.Origin(context.config.ensemble().self(), context.config.incarnation(), number);
+        PendingWrite pending = new PendingWrite(
+                number,
+                connection,
+                handle,
+                session,
+                generation,
+                cxid,
+                retryable,
+                EncodedTransaction.of(origin, body, scratch),
+                password,
+                context.tick);
+        pending.cost = cost;
+        pending.opener = password.length == 0 ? List.of() : caller.identities();
+        pendingWrites.add(pending);
+        if (allSubmitted || context.isFollowing()) {
+            submit(pending);
+        } // otherwise it is submitted later, after the writes that are already waiting
+    }
+
+    /** Whether this peer is the leader and is ready for requests. */
+    private boolean isReadyLeader() {
+        return context.isLeading() && sequencer.isOpen(context.state);
+    }
+
+    /** Submits the request to the local or remote leader. Without a leader, the request stays pending. */
+    private void submit(PendingWrite pending) {
+        if (isReadyLeader()) {
+            pending.submitted();
+            LeaderSequencer.ProposalRejection refusal = sequencer.submit(
+                    pending.session,
+                    pending.generation,
+                    pending.cxid,
+                    pending.transaction,
+                    context.nowMillis,
+                    context.state,
+                    context.effects);
+            if (refusal != null) {
+                onRejected(pending.number, refusal.code(), refusal.expected(), refusal.message());
+            }
+        } else if (context.isFollowing() && !leaderSteppingDown) {
+            String tooOld = versions.checkForward(pending.transaction);
+            if (tooOld != null) {
+                onRejected(pending.number, ErrorCode.UNIMPLEMENTED, 0, tooOld);
+                return;
+            }
+            pending.submitted();
+            context.sendToLeader(new ForwardedRequest(
+                    context.status.epoch(),
+                    pending.number,
+                    pending.session,
+                    pending.generation,
+                    pending.cxid,
+                    pending.transaction.take()));
+        } else {
+            allSubmitted = false;
+        }
+    }
+
+    /**
+     * Resubmits a request. A sequenced write gets a new request number: its earlier proposal may be rejected without
+     * consuming the cxid while the new one succeeds. A request to open a session keeps its number, since either
+     * proposal gives a usable session.
+     */
+    private void resubmit(PendingWrite pending) {
+        if (pending.isSequenced()) {
+            pendingWrites.renumber(pending, ++lastNumber);
+        }
+        submit(pending);
+    }
+
+    /** Resubmits the pending writes to the new leader, or over the new link. */
+    @Override
+    public void leaderFound() {
+        allSubmitted = true;
+        for (PendingWrite pending : pendingWrites.all()) {
+            ServerReply recorded =
+                    pending.isSequenced() ? context.state.recordedReply(pending.session, pending.cxid) : null;
+            if (recorded != null) {
+                pendingWrites.remove(pending.number);
+                answer(pending, recorded);
+            } else {
+                resubmit(pending);
+            }
+        }
+    }
+
+    /** Fails the submitted writes that cannot be retried safely, since their outcome is unknown. */
+    @Override
+    public void leaderLost() {
+        leaderSteppingDown = false;
+        allSubmitted = pendingWrites.size() == 0;
+        rejectAll(
+                s -> s.wasEverSubmitted() && !s.retryable,
+                ErrorCode.OUTCOME_UNKNOWN,
+                "the leader was lost while this write was in flight; it may have been applied");
+        pendingWrites.all().forEach(PendingWrite::leaderLost);
+    }
+
+    /** Submits the writes that waited for this new leader to apply its initial history. */
+    @Override
+    public void endOfBatch() {
+        if (!isReadyLeader()) {
+            return;
+        }
+        if (!allSubmitted) {
+            allSubmitted = true;
+            pendingWrites.all().stream().filter(s -> !s.submitted).forEach(this::submit);
+        }
+    }
+
+    /**
+     * Resubmits writes that met back-pressure. Rejects writes that have waited too long for a leader, since another
+     * peer may have one.
+     */
+    @Override
+    public void tick() {
+        if (retryDue && (context.isFollowing() || isReadyLeader())) {
+            retryDue = false;
+            pendingWrites.all().stream().filter(s -> !s.submitted).forEach(this::resubmit);
+        }
+        if (allSubmitted) {
+            return;
+        }
+        long before = context.tick - context.leaderWaitTicks();
+        rejectAll(
+                s -> !s.wasEverSubmitted() && s.receivedAtTick <= before,
+                ErrorCode.NOT_SERVING,
+                "this peer is not part of a quorum now; nothing was applied, try another peer");
+        if (context.shouldRedirectClients() && disconnectedForOutage != context.notServingSinceTick) {
+            disconnectedForOutage = context.notServingSinceTick;
+            disconnectWriters();
+        }
+    }
+
+    /**
+     * Closes the connections with pending writes. A removed or stalled peer never learns the outcome of those writes,
+     * so their clients must ask another peer.
+     */
+    private void disconnectWriters() {
+        String reason = context.hasLeft() ? "this peer is no longer a member of the ensemble" : StallEvictor.REASON;
+        pendingWrites.all().stream()
+                .map(pending -> pending.connection)
+                .distinct()
+                .toList()
+                .forEach(connection -> context.output.closeConnection(connection, reason));
+    }
+
+    /** Rejects the writes that were never submitted, so that their clients retry at another peer. */
+    public void shutDown() {
+        rejectAll(s -> !s.wasEverSubmitted(), ErrorCode.SHUTTING_DOWN, RequestDispatcher.SHUTTING_DOWN);
+    }
+
+    /**
+     * Drops the connection's unsequenced writes, whose replies nobody could receive. Sequenced writes continue, since
+     * the client may retry them. They are always answered, because the host charges their memory until then.
+     */
+    @Override
+    public void connectionClosed(long connection) {
+        pendingWrites.removeUnsequenced(connection);
+        admission.connectionClosed(connection);
+        if (!allSubmitted) {
+            rejectAll(
+                    s -> !s.wasEverSubmitted() && s.connection == connection,
+                    ErrorCode.NOT_SERVING,
+                    "the connection was closed before the write was submitted");
+        }
+    }
+
+    @Override
+    public void stateReplaced() {
+        admission.stateReplaced();
+    }
+
+    /** Handles the leader's rejection of a write that originated here. */
+    public void onRejected(long number, ErrorCode code, long expected, String message) {
+        PendingWrite pending = pendingWrites.get(number);
+        if (pending == null) {
+            return;
+        }
+        if (code == ErrorCode.NOT_SERVING) {
+            pending.undoSubmission(); // never proposed, so it is safe to resubmit even without a cxid
+            leaderSteppingDown = true;
+            return;
+        }
+        boolean temporary = code == ErrorCode.TOO_BUSY || code == ErrorCode.DISK_FULL;
+        if (temporary && pending.wasResubmitted()) {
+            retryAfterBackPressure(pending, code);
+        } else {
+            pendingWrites.remove(number);
+            context.output.reply(
+                    pending.handle,
+                    new Refused(
+                            context.state.applied(),
+                            code,
+                            null,
+                            message,
+                            null,
+                            code == ErrorCode.GAP ? expected : null,
+                            null,
+                            null));
+        }
+    }
+
+    /**
+     * Handles back-pressure on a resubmitted write. An earlier copy may have been proposed, so the client must not be
+     * told that nothing was applied. The write is retried on every tick for a while, which gives such a copy time to be
+     * applied.
+     */
+    private void retryAfterBackPressure(PendingWrite pending, ErrorCode code) {
+        if (pending.backPressureSinceTick < 0) {
+            pending.backPressureSinceTick = context.tick;
+        }
+        if (context.tick - pending.backPressureSinceTick
+                < context.config.bounds().readWaitTicks()) {
+            pending.submitted = false;
+            retryDue = true;
+        } else {
+            pendingWrites.remove(pending.number);
+            refuse(
+                    pending.handle,
+                    code,
+                    "the leader has no capacity now, and an earlier attempt may have been applied; retry, and for a write"
+                            + " use the same cxid");
+        }
+    }
+
+    /** Answers the local requests that wait for this applied transaction. */
+    public void executed(Applied applied) {
+        Transaction transaction = applied.transaction();
+        if (transaction == null) {
+            return; // an undecodable entry has no origin to answer
+        }
+        if (applied.ended() != null) {
+            admission.sessionEnded(applied.ended());
+        }
+        Transaction.Origin origin = transaction.origin();
+        boolean ours = origin.peer().equals(context.config.ensemble().self())
+                && origin.incarnation() == context.config.incarnation();
+        String denied = applied.denied();
+        if (ours && denied != null) {
+            context.aclDryRun.reportDenied(denied, transaction.body().identities());
+        }
+        PendingWrite pending = ours ? pendingWrites.remove(origin.number()) : null;
+        if (pending != null) {
+            answer(pending, applied.reply());
+        }
+        WriteStamp stamp = transaction.body().stamp();
+        if (stamp != null) {
+            answerCopies(stamp, applied);
+        }
+    }
+
+    /**
+     * Answers duplicates of a write, which arise when a session moves between peers or a write is retried. Once the
+     * write has consumed its cxid or closed its session, all copies get the same reply. If it was rejected without
+     * consuming the cxid, each copy waits for its own log entry.
+     */
+    private void answerCopies(WriteStamp stamp, Applied applied) {
+        List<PendingWrite> copies = pendingWrites.of(stamp.session(), stamp.cxid());
+        if (copies.isEmpty()) {
+            return; // the common case; avoids decoding the recorded reply
+        }
+        ServerReply recorded = context.state.recordedReply(stamp.session(), stamp.cxid());
+        if (recorded == null && applied.ended() == null) {
+            return;
+        }
+        for (PendingWrite copy : copies) {
+            pendingWrites.remove(copy.number);
+            context.output.reply(copy.handle, recorded != null ? recorded : applied.reply());
+        }
+    }
+
+    private void answer(PendingWrite pending, ServerReply reply) {
+        if (reply instanceof ServerReply.SessionOpened opened) {
+            attach(pending, opened);
+            context.output.reply(
+                    pending.handle,
+                    new ServerReply.SessionOpened(
+                            opened.zxid(),
+                            opened.session(),
+                            pending.password,
+                            opened.timeoutMillis(),
+                            opened.lastCxid(),
+                            opened.windowMax()));
+        } else {
+            context.output.reply(pending.handle, reply);
+        }
+    }
+
+    private void attach(PendingWrite pending, ServerReply.SessionOpened opened) {
+        admission.sessionAttached(opened.session(), pending.connection, pending.opener);
+        Long before = attachments.attach(
+                opened.session(), pending.connection, opened.zxid().value());
+        if (before != null) {
+            context.output.closeConnection(
+                    before, "session " + opened.session() + " was attached on another connection");
+        }
+    }
+
+    private void rejectAll(Predicate<PendingWrite> which, ErrorCode code, String message) {
+        pendingWrites.removeIf(which).forEach(pending -> refuse(pending.handle, code, message));
+    }
+
+    private void refuse(ReplyHandle handle, ErrorCode code, String message) {
+        context.output.reply(handle, Refused.of(context.state.applied(), code, message));
+    }
+}

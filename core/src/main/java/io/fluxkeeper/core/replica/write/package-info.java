@@ -1,0 +1,5 @@
+/** The write path: validation and admission, forwarding to the leader, proposal, and the response. */
+@NullMarked
+package io.fluxkeeper.core.replica.write;
+
+import org.jspecify.annotations.NullMarked;

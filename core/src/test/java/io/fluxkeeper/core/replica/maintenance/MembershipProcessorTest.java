@@ -1,0 +1,178 @@
+package io.fluxkeeper.core.replica.maintenance;
+
+import io.fluxkeeper.core.replica.ReplicaHarness;
+import io.fluxkeeper.core.replica.Replica;
+import io.fluxkeeper.core.replica.FakeBroadcast;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.consensus.membership.Ensemble;
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.ServerReply.Refused;
+import io.fluxkeeper.core.replica.contract.ReplicaConfig;
+import io.fluxkeeper.core.replica.contract.ReplicaEffect;
+import io.fluxkeeper.core.replica.contract.ReplicaEffect.PeersWanted;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.state.StateHarness;
+import io.fluxkeeper.core.state.Transaction;
+import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.MemberList;
+import io.fluxkeeper.core.znode.Users;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** The member list is validated, stored in the tree, and determines the links between peers. */
+class MembershipProcessorTest {
+    private static final List<Identity> ANYBODY = List.of(Identity.ANYONE);
+    private static final String LIST = "1=a:1:2\n2=b:1:2\n4=d:1:2:observer\n";
+
+    private final ReplicaHarness peer = new ReplicaHarness();
+    private int asked;
+
+    private void raise() {
+        peer.deliver(StateHarness.transaction(
+                0, new Transaction.ChangeSettings(new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long)
+                        SemanticsVersion.MEMBERS)))));
+    }
+
+    private ServerReply ask(List<Identity> who, ClientRequest request) {
+        String name = "ask " + ++asked;
+        peer.drain(new ReplicaInput.Requested(1, new ReplicaHarness.Call(name), request, new byte[16], who));
+        peer.deliverAll();
+        return peer.reply(name);
+    }
+
+    private static ClientRequest write(String list) {
+        return new ClientRequest.Create(
+                MemberList.PATH, list.getBytes(StandardCharsets.UTF_8), CreateMode.PERSISTENT, null, null);
+    }
+
+    private static ClientRequest change(String list) {
+        return new ClientRequest.SetData(
+                ZnodePath.of(MemberList.PATH), list.getBytes(StandardCharsets.UTF_8), -1, null);
+    }
+
+    @Test
+    void linksFollowFromTheList() {
+        peer.leads();
+        raise();
+        assertThat(peer.asked(PeersWanted.class)).isEmpty();
+        assertThat(ask(ANYBODY, write(LIST))).isInstanceOf(ServerReply.Created.class);
+        assertThat(peer.asked(PeersWanted.class))
+                .containsExactly(new PeersWanted(
+                        new TreeMap<>(Map.of(new PeerId(1), "a:1", new PeerId(2), "b:1", new PeerId(4), "d:1"))));
+        assertThat(ask(ANYBODY, change("1=a:1:2\n2=c:9:2\n"))).isInstanceOf(ServerReply.DataSet.class);
+        assertThat(peer.asked(PeersWanted.class))
+                .last()
+                .isEqualTo(new PeersWanted(new TreeMap<>(Map.of(new PeerId(1), "a:1", new PeerId(2), "c:9"))));
+    }
+
+    @Test
+    void aPeerThatDoesNotServeAlsoTriesThoseItWasStartedWith() {
+        peer.leads();
+        raise();
+        ask(ANYBODY, write(LIST));
+        peer.forgetEffects();
+        peer.looks();
+        assertThat(peer.asked(PeersWanted.class))
+                .containsExactly(new PeersWanted(new TreeMap<>(
+                        Map.of(new PeerId(1), "a:1", new PeerId(2), "b:1", new PeerId(3), "", new PeerId(4), "d:1"))));
+    }
+
+    @Test
+    void aLeaderThatWasRemovedStaysLinkedUntilItHasHandedOver() {
+        peer.leads();
+        raise();
+        ask(ANYBODY, write("1=a:1:2\n3=c:1:2\n"));
+        Map<PeerId, String> listed = Map.of(new PeerId(1), "a:1", new PeerId(3), "c:1");
+
+        peer.follows();
+        assertThat(peer.asked(PeersWanted.class))
+                .last()
+                .isEqualTo(new PeersWanted(
+                        new TreeMap<>(Map.of(new PeerId(1), "a:1", ReplicaHarness.OTHER, "", new PeerId(3), "c:1"))));
+
+        peer.leads();
+        assertThat(peer.asked(PeersWanted.class)).last().isEqualTo(new PeersWanted(new TreeMap<>(listed)));
+    }
+
+    @Test
+    void aListInALoadedStateCounts() {
+        peer.leads();
+        raise();
+        ask(ANYBODY, write(LIST));
+        ReplicaConfig config = new ReplicaConfig(
+                new Ensemble(ReplicaHarness.SELF, List.of(ReplicaHarness.SELF, ReplicaHarness.OTHER)),
+                2,
+                ReplicaHarness.TICK_MILLIS,
+                ReplicaConfig.Bounds.DEFAULT,
+                "test");
+        List<ReplicaEffect> effects = new ArrayList<>();
+        new Replica(config, new FakeBroadcast(), peer.state(), 0).endOfBatch(effects);
+        assertThat(effects)
+                .contains(new PeersWanted(
+                        new TreeMap<>(Map.of(new PeerId(1), "a:1", new PeerId(2), "b:1", new PeerId(4), "d:1"))));
+    }
+
+    @Test
+    void whatNoPeerCouldFollowIsNotWritten() {
+        peer.leads();
+        raise();
+        assertThat(ask(ANYBODY, write("1=a:1")))
+                .isInstanceOfSatisfying(
+                        Refused.class, refused -> assertThat(refused.code()).isEqualTo(ErrorCode.BAD_ARGUMENTS));
+        ask(ANYBODY, write(LIST));
+        assertThat(ask(ANYBODY, new ClientRequest.Delete(ZnodePath.of(MemberList.PATH), -1, null)))
+                .isInstanceOfSatisfying(
+                        Refused.class,
+                        refused -> assertThat(refused.message())
+                                .isEqualTo(
+                                        "the members can be changed, and not deleted: peers would go back to what they were"
+                                                + " started with"));
+        assertThat(ask(ANYBODY, change("1=a:1:2:observer")))
+                .isInstanceOfSatisfying(
+                        Refused.class, refused -> assertThat(refused.message()).isEqualTo("no voter would be left"));
+    }
+
+    @Test
+    void thereIsNoListBeforeItsVersion() {
+        peer.leads();
+        assertThat(ask(ANYBODY, write(LIST)))
+                .isInstanceOfSatisfying(
+                        Refused.class, refused -> assertThat(refused.code()).isEqualTo(ErrorCode.UNIMPLEMENTED));
+    }
+
+    @Test
+    void operatorsAloneChangeItOnceThereAreUsers() {
+        peer.leads();
+        raise();
+        List<Identity> operator = List.of(Identity.SUPER);
+        ask(operator, new ClientRequest.Create(Users.PATH, null, CreateMode.PERSISTENT, null, null));
+        ask(operator, new ClientRequest.Create(Users.pathOf("ada"), null, CreateMode.PERSISTENT, null, null));
+        assertThat(ask(ANYBODY, write(LIST)))
+                .isInstanceOfSatisfying(
+                        Refused.class, refused -> assertThat(refused.code()).isEqualTo(ErrorCode.NO_AUTH));
+        assertThat(ask(operator, write(LIST))).isInstanceOf(ServerReply.Created.class);
+    }
+
+    @Test
+    void whoeverAsksIsToldWhoBelongs() {
+        peer.leads();
+        raise();
+        ask(ANYBODY, write(LIST));
+        assertThat(ask(ANYBODY, new ClientRequest.ListMembers()))
+                .isInstanceOfSatisfying(ServerReply.Members.class, members -> {
+                    assertThat(members.version()).isZero();
+                    assertThat(members.members()).isNotEmpty();
+                });
+    }
+}

@@ -1,0 +1,286 @@
+package io.fluxkeeper.core.replica.read;
+
+import io.fluxkeeper.core.replica.ReplicaHarness;
+import static io.fluxkeeper.core.replica.ReplicaHarness.asks;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.memory.FairShare;
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.ReadStamp;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.replica.contract.FifoRequest;
+import io.fluxkeeper.core.replica.contract.ReplicaConfig;
+import io.fluxkeeper.core.replica.contract.ReplicaEffect;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Back-pressure: responses are produced no faster than clients consume them. */
+class ResponseBudgetTest {
+    private static final ZnodePath BIG = new ZnodePath("/big");
+    private static final ZnodePath SMALL = new ZnodePath("/small");
+    private static final int BYTES = 1_000_000;
+
+    /** The number of responses that exhaust the budget shared by all connections. */
+    private static final int FULL =
+            (int) (FairShare.unreserved(ReplicaConfig.Bounds.DEFAULT.answerBytesMax()) / BYTES) + 1;
+
+    private static final ClientRequest.ReadRequest GET_BIG = new ClientRequest.GetData(BIG, ReadStamp.NONE);
+    private static final ClientRequest.ReadRequest GET_SMALL = new ClientRequest.GetData(SMALL, ReadStamp.NONE);
+
+    private final ReplicaHarness peer = new ReplicaHarness().leads();
+
+    ResponseBudgetTest() {
+        create(BIG, BYTES);
+        create(SMALL, 100);
+    }
+
+    private void create(ZnodePath path, int bytes) {
+        peer.drain(asks(
+                99,
+                "create " + path,
+                new ClientRequest.Create(path.value(), new byte[bytes], CreateMode.PERSISTENT, null, null)));
+        peer.deliverAll();
+        assertThat(peer.reply("create " + path)).isInstanceOf(ServerReply.Created.class);
+    }
+
+    private void ask(long connection, String name, ClientRequest request) {
+        peer.drain(asks(connection, name, request));
+    }
+
+    private void inLine(long connection, String name, FifoRequest request) {
+        peer.drain(new ReplicaInput.FifoRequested(connection, new ReplicaHarness.Call(name), request, List.of()));
+    }
+
+    /** The responses to FIFO connections, in order. */
+    private List<String> inLine() {
+        return peer.asked(ReplicaEffect.FifoReply.class).stream()
+                .map(reply -> ((ReplicaHarness.Call) reply.handle()).name())
+                .toList();
+    }
+
+    private void connect(long connection) {
+        inLine(connection, "connect " + connection, new FifoRequest.Connect(Zxid.ZERO, 10_000, null, new byte[16]));
+        peer.deliverAll();
+    }
+
+    private static FifoRequest read(ClientRequest.ReadRequest request) {
+        return new FifoRequest.Read("/any", request, null, false);
+    }
+
+    private void taken(long connection) {
+        peer.drain(new ReplicaInput.ResponsesSent(connection, BYTES));
+    }
+
+    @Test
+    void aLargeAnswerIsMadeWhenTheOneBeforeItIsTakenAndSmallOnesAtOnce() {
+        ask(1, "first", GET_BIG);
+        ask(1, "second", GET_BIG);
+        ask(1, "third", GET_BIG);
+        ask(1, "small", GET_SMALL);
+        assertThat(peer.reply("first")).isInstanceOf(ServerReply.Data.class);
+        assertThat(peer.reply("second")).isNull();
+        assertThat(peer.reply("small")).isInstanceOf(ServerReply.Data.class);
+        taken(1);
+        assertThat(peer.reply("second")).isInstanceOf(ServerReply.Data.class);
+        assertThat(peer.reply("third")).isNull();
+        taken(1);
+        assertThat(peer.reply("third")).isInstanceOf(ServerReply.Data.class);
+    }
+
+    @Test
+    void aLineKeepsItsOrderAndItsHeartbeatsWhileItWaits() {
+        connect(1);
+        inLine(1, "first", read(GET_BIG));
+        inLine(1, "second", read(GET_BIG));
+        inLine(1, "small", read(GET_SMALL));
+        inLine(1, "ping", new FifoRequest.Heartbeat());
+        peer.proven();
+        assertThat(inLine()).containsExactly("connect 1", "first", "ping");
+        taken(1);
+        assertThat(inLine()).containsExactly("connect 1", "first", "ping", "second", "small");
+    }
+
+    @Test
+    void allConnectionsTogetherHaveABoundAndOneThatTakesNothingIsClosedForTheOthers() {
+        for (int i = 0; i < FULL; i++) {
+            ask(100 + i, "full " + i, GET_BIG);
+        }
+        assertThat(peer.reply("full " + (FULL - 1))).isNotNull();
+        ask(1, "waits", GET_BIG);
+        ask(2, "waits too", GET_BIG);
+        ask(1, "small", GET_SMALL);
+        assertThat(peer.reply("waits")).isNull();
+        assertThat(peer.reply("small")).isNotNull();
+        peer.drain(new ReplicaInput.ConnectionClosed(100));
+        assertThat(peer.reply("waits")).isNotNull();
+        assertThat(peer.reply("waits too")).isNull();
+
+        peer.ticks(1).drain(new ReplicaInput.ResponsesSent(1, 1));
+        peer.ticks(ResponseBudget.STALL_MILLIS / ReplicaHarness.TICK_MILLIS + 1);
+        assertThat(peer.asked(ReplicaEffect.CloseConnection.class))
+                .first()
+                .satisfies(close -> assertThat(close.connection()).isEqualTo(101))
+                .satisfies(close -> assertThat(close.reason()).contains("is not reading"));
+    }
+
+    @Test
+    void whatAClosedConnectionWaitedForIsForgotten() {
+        ask(1, "first", GET_BIG);
+        ask(1, "second", GET_BIG);
+        assertThat(peer.replica.view().waitingReads()).isEqualTo(1);
+        peer.drain(new ReplicaInput.ConnectionClosed(1));
+        taken(1);
+        assertThat(peer.reply("second")).isNull();
+        assertThat(peer.replica.view().waitingReads()).isZero();
+    }
+
+    @Test
+    void aLateAnswerIsRefusedWhenThePeerServesNoMore() {
+        ask(1, "first", GET_BIG);
+        ask(1, "second", GET_BIG);
+        peer.looks().ticks(ReplicaConfig.Bounds.DEFAULT.readWaitTicks() + 1);
+        taken(1);
+        assertThat(((ServerReply.Refused) peer.reply("second")).code()).isEqualTo(ErrorCode.NOT_SERVING);
+    }
+
+    /** One small frame may ask for the same large znode thousands of times. */
+    @Test
+    void severalReadsTogetherHaveTheBoundOfOne() {
+        connect(1);
+        inLine(1, "all", new FifoRequest.ReadAll(Collections.nCopies(1_000, GET_BIG)));
+        ServerReply.AllRead all = (ServerReply.AllRead)
+                peer.asked(ReplicaEffect.FifoReply.class).get(1).reply();
+        assertThat(all.replies()).hasSize(1_000);
+        assertThat(all.replies().stream().filter(ServerReply.Data.class::isInstance))
+                .hasSize((16 << 20) / BYTES);
+        assertThat(((ServerReply.Refused) all.replies().get(999)).code()).isEqualTo(ErrorCode.REPLY_TOO_LARGE);
+    }
+
+    @Test
+    void aConnectionThatHoldsNothingGetsAnAnswerOfSomeKibibytesWhileOthersFillTheBudget() {
+        ZnodePath medium = new ZnodePath("/medium");
+        create(medium, 3_000);
+        for (int i = 0; i < 2 * FULL; i++) {
+            ask(100 + i, "full " + i, GET_BIG);
+        }
+        connect(2);
+
+        ask(1, "bystander", new ClientRequest.GetData(medium, ReadStamp.NONE));
+        inLine(2, "bystander in line", read(new ClientRequest.GetData(medium, ReadStamp.NONE)));
+        ask(100, "greedy", new ClientRequest.GetData(medium, ReadStamp.NONE));
+
+        assertThat(peer.reply("bystander")).isInstanceOf(ServerReply.Data.class);
+        assertThat(inLine()).contains("bystander in line");
+        assertThat(peer.reply("greedy")).isNull();
+    }
+
+    @Test
+    void aFewLongNamesAndALongAclWaitLikeAnyLargeAnswer() {
+        create(SMALL.child("n".repeat(2_000)), 0);
+        List<Acl> acl = IntStream.range(0, 50)
+                .mapToObj(i -> new Acl(Acl.READ, new Identity("ip", "127.0.1." + i)))
+                .toList();
+        ask(99, "set acl", new ClientRequest.Create("/acl", null, CreateMode.PERSISTENT, acl, null));
+        peer.deliverAll();
+
+        ask(1, "first", GET_BIG);
+        ask(1, "names", new ClientRequest.Children(SMALL, null, null, ReadStamp.NONE));
+        ask(1, "acl", new ClientRequest.GetAcl(new ZnodePath("/acl"), ReadStamp.NONE));
+
+        assertThat(peer.reply("names")).isNull();
+        assertThat(peer.reply("acl")).isNull();
+        taken(1);
+        assertThat(peer.reply("names")).isInstanceOf(ServerReply.ChildNames.class);
+        assertThat(peer.reply("acl")).isNotNull();
+    }
+
+    /** A listing returns its first name whatever the limit. */
+    @Test
+    void listingsOfOneLongNameDoNotExceedTheBoundTogether() {
+        create(SMALL.child("n".repeat(2_000)), 0);
+        connect(1);
+
+        inLine(
+                1,
+                "all",
+                new FifoRequest.ReadAll(
+                        Collections.nCopies(20_000, new ClientRequest.Children(SMALL, null, null, ReadStamp.NONE))));
+
+        ServerReply all = peer.asked(ReplicaEffect.FifoReply.class).get(1).reply();
+        assertThat(all.readBytes()).isLessThanOrEqualTo((16L << 20) + 20_000L * ServerReply.READ_BYTES);
+    }
+
+    @Test
+    void listingsThatAreTooLargeArePacedByTicks() {
+        for (int i = 0; i < 600; i++) {
+            create(SMALL.child(i + "n".repeat(2_000)), 0);
+        }
+        int perTick = ScanThrottle.ZNODES_PER_TICK / ScanThrottle.ABANDONED_SCAN_ZNODES;
+        ClientRequest list = new ClientRequest.Children(SMALL, null, null, ReadStamp.NONE);
+
+        for (int i = 0; i <= perTick; i++) {
+            ask(1, "list " + i, list);
+        }
+        ask(2, "bystander", list);
+
+        assertThat(((ServerReply.Refused) peer.reply("list 0")).code()).isEqualTo(ErrorCode.REPLY_TOO_LARGE);
+        assertThat(peer.reply("list " + perTick)).isNull();
+        assertThat(peer.reply("bystander")).isNotNull();
+        peer.ticks(1);
+        assertThat(peer.reply("list " + perTick)).isNotNull();
+    }
+
+    @Test
+    void readsThatWaitForAZxidLeaveRoomForOtherConnectionsAndEndWithTheirOwn() {
+        ClientRequest never = new ClientRequest.Exists(SMALL, new ReadStamp(null, 0, Zxid.of(1_000, 1)));
+        int max = ReplicaConfig.Bounds.DEFAULT.waitingReadsMax();
+        peer.drain(IntStream.range(0, max)
+                .mapToObj(i -> asks(1, "greedy " + i, never))
+                .toArray(ReplicaInput[]::new));
+
+        ask(2, "bystander", never);
+        ask(2, "sync", new ClientRequest.Sync(ReadStamp.NONE));
+        assertThat(peer.reply("bystander")).isNull();
+        assertThat(((ServerReply.Refused) peer.reply("greedy " + (max - 1))).code())
+                .isEqualTo(ErrorCode.TOO_BUSY);
+
+        peer.drain(new ReplicaInput.ConnectionClosed(1));
+        assertThat(peer.replica.view().waitingReads()).isEqualTo(2);
+        peer.drain(new ReplicaInput.ConnectionClosed(2));
+        assertThat(peer.replica.view().waitingReads()).isZero();
+    }
+
+    @Test
+    void aLargeRecordedReplyIsRepeatedOnlySoOftenPerTick() {
+        WriteStamp stamp = new WriteStamp(peer.session(1), 1, 0);
+        Operation create = new Operation.Create("/" + "n".repeat(500), null, CreateMode.PERSISTENT_SEQUENTIAL, null);
+        ask(1, "multi", new ClientRequest.Multi(Collections.nCopies(1_000, create), stamp));
+        peer.deliverAll();
+        ClientRequest again = new ClientRequest.Delete(SMALL, Operation.ANY_VERSION, stamp);
+        int tooOften = (int) (ReplicaConfig.Bounds.DEFAULT.answerBytesMax() / 500_000);
+
+        for (int i = 0; i <= tooOften; i++) {
+            ask(1, "again " + i, again);
+        }
+
+        assertThat(peer.reply("again 0")).isInstanceOf(ServerReply.MultiDone.class);
+        assertThat(peer.reply("again " + tooOften))
+                .isInstanceOfSatisfying(
+                        ServerReply.Refused.class,
+                        refused -> assertThat(refused.code()).isEqualTo(ErrorCode.TOO_BUSY));
+        peer.ticks(1);
+        ask(1, "later", again);
+        assertThat(peer.reply("later")).isInstanceOf(ServerReply.MultiDone.class);
+    }
+}

@@ -1,0 +1,74 @@
+package io.fluxkeeper.core.replica.read;
+
+import io.fluxkeeper.core.replica.fifo.FifoQueue;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.replica.contract.FifoRequest;
+import io.fluxkeeper.core.state.StateHarness;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.Identity;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class ZooKeeperQueriesTest {
+    private static final List<Acl> READABLE = List.of(new Acl(Acl.READ, Identity.ANYONE));
+
+    private final StateHarness harness = new StateHarness();
+
+    @Test
+    void countsNoMoreThanItHasTimeFor() {
+        harness.tellsEach = false;
+        create("/a", null);
+        create("/a/b", null);
+        for (int i = 0; i < ZooKeeperQueries.COUNTED_MAX - 1; i++) {
+            create("/a/b/" + i, null);
+        }
+        assertThat(count("/a"))
+                .isInstanceOfSatisfying(
+                        ServerReply.Counted.class,
+                        counted -> assertThat(counted.count()).isEqualTo(ZooKeeperQueries.COUNTED_MAX));
+
+        create("/a/b/more", null);
+
+        assertThat(count("/a"))
+                .isInstanceOfSatisfying(
+                        ServerReply.Refused.class,
+                        refused -> assertThat(refused.message()).isEqualTo("/a has more than 100000 znodes below it"));
+        assertThat(count("/")).isInstanceOf(ServerReply.Counted.class);
+    }
+
+    @Test
+    void anAclIsKeptAndNotChanged() {
+        create("/open", null);
+        create("/readable", READABLE);
+
+        assertThat(keep("/open", List.of(Acl.OPEN))).isInstanceOf(ServerReply.Existence.class);
+        assertThat(keep("/readable", READABLE)).isInstanceOf(ServerReply.Existence.class);
+        for (ServerReply reply : List.of(keep("/open", READABLE), keep("/readable", null))) {
+            assertThat(reply)
+                    .isInstanceOfSatisfying(
+                            ServerReply.Refused.class,
+                            refused -> assertThat(refused.code()).isEqualTo(ErrorCode.UNIMPLEMENTED));
+        }
+    }
+
+    private ServerReply keep(String path, @Nullable List<Acl> acl) {
+        return ZooKeeperQueries.answer(harness.state, new FifoRequest.KeepAcl(path, acl, 0));
+    }
+
+    private ServerReply count(String path) {
+        return ZooKeeperQueries.answer(
+                harness.state,
+                new FifoQueue(1, (place, reply) -> {}),
+                new FifoRequest.LookUp(FifoRequest.Subject.DESCENDANTS, path));
+    }
+
+    private void create(String path, @Nullable List<Acl> acl) {
+        harness.write(new Operation.Create(path, null, CreateMode.PERSISTENT, acl));
+    }
+}

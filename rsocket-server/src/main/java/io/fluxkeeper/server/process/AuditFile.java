@@ -1,0 +1,38 @@
+package io.fluxkeeper.server.process;
+
+import io.fluxkeeper.core.journal.DiskFiles;
+import io.fluxkeeper.server.config.AuditTarget;
+import io.fluxkeeper.server.config.ConfigException;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** Passes the audit log settings to the bundled Logback configuration, through system properties. */
+public final class AuditFile {
+    /** The property that selects which file the Logback configuration includes for the audit log. */
+    private static final String AUDIT = "fluxkeeper.audit";
+
+    private static final String FILE = "fluxkeeper.audit.file";
+
+    private AuditFile() {}
+
+    /**
+     * Sets the properties. They take effect with {@link ProcessLogging#reload}, which opens the file.
+     *
+     * @param data the peer's data directory
+     */
+    public static void configure(AuditTarget target, Path data) {
+        if (!target.on()) {
+            return;
+        }
+        if (target.in(data).toString().contains("%")) {
+            throw new ConfigException("audit: the path " + data + " must not contain %; choose another file");
+        }
+        System.setProperty(AUDIT, "on");
+        System.setProperty(FILE, target.in(data).toString());
+        try {
+            DiskFiles unused = new DiskFiles(data); // create it now; Logback would make it world-readable
+        } catch (IOException cannot) {
+            System.clearProperty(AUDIT); // startup will fail too, and report the cause
+        }
+    }
+}

@@ -1,0 +1,167 @@
+package io.fluxkeeper.server.process;
+
+import io.fluxkeeper.server.config.ConfigException;
+import io.fluxkeeper.server.config.ConfigKey;
+import io.fluxkeeper.server.config.ConfigText;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.Option;
+
+/** The server's flags. Values are kept as text, so that the same {@link ConfigKey}s parse flags and the file. */
+@Command(
+        name = "fluxkeeper-server",
+        sortOptions = false,
+        usageHelpWidth = 120,
+        versionProvider = Flags.Version.class,
+        description = {
+            "Runs one peer of a Fluxkeeper ensemble.",
+            "Without options, runs a single peer for development: clients at 127.0.0.1:7400, data in ./fluxkeeper-data.",
+            "`restore FILE` before the options fills the data directory from a backup instead.",
+            "Other commands, each with its own --help: extract, import-zookeeper, inspect, verify.",
+            ""
+        },
+        footer = {
+            "",
+            "All other settings are in the --config file; flags override it. Exit codes: 0 stopped, 1 could not start,",
+            "2 wrong configuration, 70 failed while running."
+        })
+public final class Flags {
+    @Option(names = "--id", paramLabel = "ID", description = "The id of this peer, 1 to 255.")
+    @Nullable String id;
+
+    @Option(
+            names = "--ensemble",
+            paramLabel = "ENSEMBLE",
+            description = "All peers: ID=HOST:PEERPORT:CLIENTPORT,... for example "
+                    + "1=127.0.0.1:7501:7401,2=127.0.0.1:7502:7402,3=127.0.0.1:7503:7403")
+    @Nullable String ensemble;
+
+    @Option(names = "--data", paramLabel = "DIR", description = "The peer's data directory; default ./fluxkeeper-data.")
+    @Nullable String data;
+
+    @Option(
+            names = "--client",
+            paramLabel = "HOST:PORT",
+            description =
+                    "Where to listen for clients; default: its address in the ensemble. Port 0 means any free one.")
+    @Nullable String client;
+
+    @Option(names = "--websocket-port", paramLabel = "PORT", description = "Port for WebSocket clients; default off.")
+    @Nullable String webSocketPort;
+
+    @Option(names = "--zookeeper-port", paramLabel = "PORT", description = "Port for ZooKeeper clients; default off.")
+    @Nullable String zooKeeperPort;
+
+    @Option(
+            names = "--peer",
+            paramLabel = "HOST:PORT",
+            description = "Where to listen for other peers; default its address in --ensemble.")
+    @Nullable String peer;
+
+    @Option(
+            names = "--admin",
+            paramLabel = "HOST:PORT",
+            description = "Where to listen for probes, monitoring and operators by HTTP; default off.")
+    @Nullable String admin;
+
+    @Option(
+            names = "--websocket-origins",
+            paramLabel = "ORIGINS",
+            description = "Origins allowed to connect by WebSocket, for example http://localhost:3000; default none.")
+    @Nullable String webSocketOrigins;
+
+    @Option(
+            names = "--consensus",
+            paramLabel = "NAME",
+            description = "zab or multi-paxos, the same on all peers; cannot be changed later; default zab.")
+    @Nullable String consensus;
+
+    @Option(names = "--config", paramLabel = "FILE", description = "Read settings from this YAML file.")
+    @Nullable Path config;
+
+    @Option(
+            names = "--accept-loss",
+            description = "Unsafe recovery: continue despite lost writes. Use only if no quorum is intact.")
+    boolean acceptLoss;
+
+    @Option(
+            names = "--found",
+            paramLabel = "IDS",
+            description = "Peers that bootstrap a new ensemble, at least a majority, for example 1,2; default all.")
+    @Nullable String found;
+
+    @Option(names = "--help", usageHelp = true, description = "Print this help.")
+    boolean help;
+
+    @Option(names = "--version", versionHelp = true, description = "Print the version.")
+    boolean version;
+
+    /** Whether there are no flags at all. */
+    public boolean isBare() {
+        return id == null
+                && ensemble == null
+                && data == null
+                && client == null
+                && config == null
+                && webSocketPort == null
+                && zooKeeperPort == null
+                && admin == null
+                && peer == null
+                && webSocketOrigins == null
+                && consensus == null
+                && found == null
+                && !acceptLoss;
+    }
+
+    /** @throws io.fluxkeeper.server.config.ConfigException if the configuration file is unreadable or invalid */
+    public ConfigText toText() {
+        ConfigText text = new ConfigText();
+        set(text, ConfigKey.ID, id);
+        set(text, ConfigKey.ENSEMBLE, ensemble);
+        set(text, ConfigKey.DATA, data);
+        set(text, ConfigKey.CLIENT, client);
+        set(text, ConfigKey.WEBSOCKET_PORT, webSocketPort);
+        set(text, ConfigKey.ZOOKEEPER_PORT, zooKeeperPort);
+        set(text, ConfigKey.PEER, peer);
+        set(text, ConfigKey.ADMIN, admin);
+        set(text, ConfigKey.WEBSOCKET_ORIGINS, webSocketOrigins);
+        set(text, ConfigKey.CONSENSUS, consensus);
+        set(text, ConfigKey.ACCEPT_LOSS, acceptLoss ? "true" : null);
+        set(text, ConfigKey.FOUND, found);
+        return config == null ? text : ConfigText.ofFile(config).overlaidBy(text);
+    }
+
+    /** Returns the configuration file's data directory if {@code --data} overrides it; otherwise null. */
+    public @Nullable Path overriddenData() {
+        if (config == null || data == null) {
+            return null;
+        }
+        ConfigText file = ConfigText.ofFile(config);
+        try {
+            return file.has(ConfigKey.DATA) ? file.get(ConfigKey.DATA) : null;
+        } catch (ConfigException noDirectory) {
+            return null; // the invalid value is overridden anyway
+        }
+    }
+
+    private static void set(ConfigText text, ConfigKey<?> key, @Nullable String value) {
+        if (value != null) {
+            text.set(key, value);
+        }
+    }
+
+    /** The version of the jar; there is none when running from class files. */
+    public static String version() {
+        String version = Flags.class.getPackage().getImplementationVersion();
+        return version == null ? "(built from source)" : version;
+    }
+
+    static final class Version implements IVersionProvider {
+        @Override
+        public String[] getVersion() {
+            return new String[] {"fluxkeeper " + version()};
+        }
+    }
+}

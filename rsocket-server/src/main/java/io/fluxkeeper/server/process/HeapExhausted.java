@@ -1,0 +1,59 @@
+package io.fluxkeeper.server.process;
+
+import io.fluxkeeper.server.Main;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * Halts the process when the heap is exhausted. The peer could neither serve nor stop gracefully, and its open sockets
+ * would delay failover. This class does not allocate when it halts.
+ */
+public final class HeapExhausted {
+    private static final byte[] LINE =
+            "fluxkeeper: the peer has stopped: the heap is exhausted; increase -Xmx, or store less data\n"
+                    .getBytes(StandardCharsets.UTF_8);
+    private static final FileOutputStream STANDARD_ERROR = new FileOutputStream(FileDescriptor.err);
+
+    /** Bounds the search, because a cause chain can be circular. */
+    private static final int CAUSES_MAX = 20;
+
+    private HeapExhausted() {}
+
+    /** Installs a handler that halts the process when any thread dies of an OutOfMemoryError. */
+    public static void installHandler() {
+        Thread.UncaughtExceptionHandler others = Thread.getDefaultUncaughtExceptionHandler();
+        Thread.setDefaultUncaughtExceptionHandler((thread, error) -> {
+            if (isCauseOf(error)) {
+                halt();
+            } else if (others != null) {
+                others.uncaughtException(thread, error);
+            } else {
+                thread.getThreadGroup().uncaughtException(thread, error);
+            }
+        });
+    }
+
+    /** Searches the cause chain for an OutOfMemoryError, because MVStore and Reactor wrap it. */
+    public static boolean isCauseOf(Throwable error) {
+        Throwable cause = error;
+        for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
+            if (cause instanceof OutOfMemoryError) {
+                return true;
+            }
+            cause = cause.getCause();
+        }
+        return false;
+    }
+
+    public static void halt() {
+        try {
+            STANDARD_ERROR.write(LINE);
+        } catch (IOException | OutOfMemoryError nobodyReadsIt) {
+            // the exit code still reports the failure
+        } finally {
+            Runtime.getRuntime().halt(Main.FAILED);
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package io.fluxkeeper.server.process;
+
+import io.fluxkeeper.server.Main;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.util.ContextInitializer;
+import ch.qos.logback.core.joran.spi.JoranException;
+import io.fluxkeeper.server.config.ConfigException;
+import org.slf4j.ILoggerFactory;
+import org.slf4j.LoggerFactory;
+
+/** Applies the peer's configuration to Logback, whose configuration file reads it from system properties. */
+public final class ProcessLogging {
+    public static final String CONFIGURATION_FILE = "logback.configurationFile";
+
+    private ProcessLogging() {}
+
+    /**
+     * Loads Logback's configuration file again. Logback first loads it when any class creates a logger, which can happen before
+     * the peer's configuration has been read. Existing loggers follow the new configuration.
+     *
+     * <p>A program that calls {@link Main#execute} without naming a configuration file, or without Logback, keeps its logging.
+     */
+    public static void reload() {
+        ILoggerFactory factory = LoggerFactory.getILoggerFactory();
+        if (System.getProperty(CONFIGURATION_FILE) != null
+                && factory.getClass().getName().equals("ch.qos.logback.classic.LoggerContext")) {
+            Logback.reload(factory);
+        }
+    }
+
+    /** A separate class, because Logback is an optional dependency. */
+    private static final class Logback {
+        private Logback() {}
+
+        static void reload(ILoggerFactory factory) {
+            LoggerContext context = (LoggerContext) factory;
+            context.reset();
+            try {
+                new ContextInitializer(context).autoConfig();
+            } catch (JoranException invalid) {
+                throw new ConfigException("-D" + CONFIGURATION_FILE + ": " + invalid.getMessage());
+            }
+        }
+    }
+}

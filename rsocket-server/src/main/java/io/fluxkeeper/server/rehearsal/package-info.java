@@ -1,8 +1,0 @@
-/**
- * JVM warm-up: runs an ensemble's latency-critical paths in memory. Depends only on core; the caller chooses the
- * algorithm. Start with {@link io.fluxkeeper.server.rehearsal.JvmWarmup}.
- */
-@NullMarked
-package io.fluxkeeper.server.rehearsal;
-
-import org.jspecify.annotations.NullMarked;

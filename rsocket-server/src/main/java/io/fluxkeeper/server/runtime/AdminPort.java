@@ -1,0 +1,136 @@
+package io.fluxkeeper.server.runtime;
+
+import io.fluxkeeper.link.Loops;
+import io.fluxkeeper.link.tls.TlsFiles;
+import io.fluxkeeper.server.admin.AdminListener;
+import io.fluxkeeper.server.admin.BackupPage;
+import io.fluxkeeper.server.admin.ChangesPage;
+import io.fluxkeeper.server.admin.CommandsPage;
+import io.fluxkeeper.server.admin.ConnectionsPage;
+import io.fluxkeeper.server.admin.ConsolePage;
+import io.fluxkeeper.server.admin.DisksPage;
+import io.fluxkeeper.server.admin.EnsemblePage;
+import io.fluxkeeper.server.admin.PrometheusExporter;
+import io.fluxkeeper.server.admin.FindPage;
+import io.fluxkeeper.server.admin.HoldersPage;
+import io.fluxkeeper.server.admin.AdminQuery;
+import io.fluxkeeper.server.admin.AdminEndpoint;
+import io.fluxkeeper.server.admin.PeersByClient;
+import io.fluxkeeper.server.admin.SettingsPage;
+import io.fluxkeeper.server.admin.StatusPage;
+import io.fluxkeeper.server.admin.HealthState;
+import io.fluxkeeper.server.admin.ZnodePage;
+import io.fluxkeeper.server.admin.ZnodesPage;
+import io.fluxkeeper.server.config.HostPort;
+import io.fluxkeeper.server.config.ServerConfig;
+import io.fluxkeeper.server.config.TlsSettings;
+import io.fluxkeeper.server.config.TlsUse;
+import io.fluxkeeper.server.front.FrontServices;
+import io.fluxkeeper.server.tls.PortTls;
+import io.fluxkeeper.server.zookeeper.HttpCommands;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+import reactor.netty.DisposableServer;
+import reactor.netty.resources.LoopResources;
+
+/** The admin HTTP port. Serves probes from the start, and the other endpoints once the peer's data is open. */
+final class AdminPort {
+    private final ServerConfig config;
+    private final PortTls tls;
+    private final LoopResources loops = Loops.create("fluxkeeper-admin", 1);
+    private final AdminListener listener;
+    private final DisposableServer server;
+
+    /** Blocks until the port is bound. */
+    AdminPort(ServerConfig config, HostPort address, HealthState vitals, PrometheusExporter metrics) {
+        this.config = config;
+        this.tls = TlsPorts.ofClients(config, true);
+        this.listener = new AdminListener(vitals, metrics, loops, tls);
+        this.server = Listening.listen(
+                List.of(new Listening.Port("administration", address)),
+                listener.start(Listening.address(config, address, "administration")));
+    }
+
+    PeerComponents.Admin asPart(String host) {
+        Mono<Void> close = Listening.stopAccepting(server)
+                .then(loops.disposeLater(Duration.ZERO, Duration.ofSeconds(1)))
+                .doFinally(ended -> tls.close());
+        return new PeerComponents.Admin(Listening.at(host, server.address()), close);
+    }
+
+    /**
+     * Enables the endpoints that need the peer's state.
+     *
+     * @param clients this peer's client address
+     * @param commands null if the ZooKeeper port is disabled
+     */
+    void open(PeerComponents.Host host, FrontServices front, HostPort clients, @Nullable HttpCommands commands) {
+        Map<String, AdminEndpoint> pages = pages(front, clients, commands);
+        AtomicLong last = new AtomicLong();
+        host.meters()
+                .gauge(
+                        "fluxkeeper.backup.timestamp.seconds",
+                        "Time of the last complete backup served by this process, since 1970; 0 if none",
+                        () -> last.get() / 1_000);
+        host.meters()
+                .gauge(
+                        "fluxkeeper.clock.seconds",
+                        "This machine's wall-clock time, since 1970",
+                        () -> System.currentTimeMillis() / 1_000.0);
+        pages.put("/backup", new BackupPage(inquiry(front), host.store(), host.ensembleId(), last::set));
+        listener.open(front, pages);
+    }
+
+    private AdminQuery inquiry(FrontServices front) {
+        return new AdminQuery(front, Schedulers.fromExecutor(loops.onServer(true).next()));
+    }
+
+    private Map<String, AdminEndpoint> pages(FrontServices front, HostPort clients, @Nullable HttpCommands commands) {
+        AdminQuery inquiry = inquiry(front);
+        TlsSettings settings = config.tls();
+        TlsFiles files = settings == null || settings.clients() == TlsUse.OFF ? null : settings.files();
+        boolean tlsRequired = settings != null && settings.clients() == TlsUse.REQUIRED;
+        Map<String, AdminEndpoint> pages = new HashMap<>();
+        pages.put("/status", new StatusPage(inquiry, front.port(), clients.toString()));
+        PeersByClient all = new PeersByClient(
+                clientAddresses(clients),
+                clients.toString(),
+                files,
+                tlsRequired,
+                config.access().plain());
+        pages.put("/ensemble", new EnsemblePage(all));
+        pages.put("/disks", new DisksPage(all));
+        pages.put("/settings", new SettingsPage(inquiry));
+        pages.put("/holders", new HoldersPage(inquiry));
+        pages.put("/connections", new ConnectionsPage(front.port()));
+        pages.put("/znodes", new ZnodesPage(inquiry));
+        pages.put("/znode", new ZnodePage(inquiry));
+        pages.put("/find", new FindPage(inquiry));
+        pages.put("/changes", new ChangesPage(inquiry, all, front.operators().token()));
+        pages.putAll(ConsolePage.all());
+        if (commands != null) {
+            pages.put(CommandsPage.PATH, new CommandsPage(inquiry, commands));
+        }
+        return pages;
+    }
+
+    /**
+     * Returns the client addresses of all peers.
+     *
+     * @param own this peer's address, with the bound port
+     */
+    private List<String> clientAddresses(HostPort own) {
+        List<String> addresses = new ArrayList<>();
+        config.ensemble()
+                .forEach((id, address) ->
+                        addresses.add((id.equals(config.id()) ? own : address.forClients()).toString()));
+        return addresses;
+    }
+}

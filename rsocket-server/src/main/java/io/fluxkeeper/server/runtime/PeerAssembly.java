@@ -1,0 +1,525 @@
+package io.fluxkeeper.server.runtime;
+
+import io.fluxkeeper.server.StartException;
+import io.fluxkeeper.server.process.Flags;
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.consensus.Algorithm;
+import io.fluxkeeper.core.consensus.AtomicBroadcast;
+import io.fluxkeeper.core.consensus.membership.Ensemble;
+import io.fluxkeeper.core.consensus.PeerMessageCodec;
+import io.fluxkeeper.core.consensus.log.RecoveredLog;
+import io.fluxkeeper.core.consensus.paxos.MultiPaxos;
+import io.fluxkeeper.core.consensus.paxos.PaxosCodec;
+import io.fluxkeeper.core.consensus.paxos.PaxosLimits;
+import io.fluxkeeper.core.consensus.paxos.PaxosTiming;
+import io.fluxkeeper.core.consensus.zab.Zab;
+import io.fluxkeeper.core.consensus.zab.ZabCodec;
+import io.fluxkeeper.core.consensus.zab.ZabLimits;
+import io.fluxkeeper.core.consensus.zab.ZabTiming;
+import io.fluxkeeper.core.journal.DataDirectoryException;
+import io.fluxkeeper.core.journal.DiskFiles;
+import io.fluxkeeper.core.journal.FileSystemPort;
+import io.fluxkeeper.core.journal.SplitDirectories;
+import io.fluxkeeper.core.journal.JournalSettings;
+import io.fluxkeeper.core.memory.MemoryBudgets;
+import io.fluxkeeper.core.memory.WatchBudget;
+import io.fluxkeeper.core.replica.Replica;
+import io.fluxkeeper.core.replica.contract.AddressAnnouncementCodec;
+import io.fluxkeeper.core.replica.contract.CheckpointBounds;
+import io.fluxkeeper.core.replica.contract.PeerAccess;
+import io.fluxkeeper.core.replica.contract.PeerFrameCodec;
+import io.fluxkeeper.core.replica.contract.ReplicaConfig;
+import io.fluxkeeper.core.replica.contract.ReplicaMessageCodec;
+import io.fluxkeeper.core.session.EnsembleSettings;
+import io.fluxkeeper.core.state.PeerRecovery;
+import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.store.MvStateStores;
+import io.fluxkeeper.link.HostsFile;
+import io.fluxkeeper.link.Loops;
+import io.fluxkeeper.server.admin.PrometheusExporter;
+import io.fluxkeeper.server.admin.HealthState;
+import io.fluxkeeper.server.client.AllowedOrigins;
+import io.fluxkeeper.server.client.ClientListener;
+import io.fluxkeeper.server.config.EnsembleTiming;
+import io.fluxkeeper.server.config.HostPort;
+import io.fluxkeeper.server.config.PeerAddress;
+import io.fluxkeeper.server.config.SaslSettings;
+import io.fluxkeeper.server.config.ServerConfig;
+import io.fluxkeeper.server.config.TlsSettings;
+import io.fluxkeeper.server.config.TlsUse;
+import io.fluxkeeper.server.front.ClientLimits;
+import io.fluxkeeper.server.front.FrontPort;
+import io.fluxkeeper.server.front.FrontServices;
+import io.fluxkeeper.server.front.Operators;
+import io.fluxkeeper.server.loop.PeerFailure;
+import io.fluxkeeper.server.loop.PeerMeters;
+import io.fluxkeeper.server.loop.ReplicaExecutor;
+import io.fluxkeeper.server.loop.ReplicaSteps;
+import io.fluxkeeper.server.loop.ReplicaThread;
+import io.fluxkeeper.server.loop.SharedThread;
+import io.fluxkeeper.server.loop.StateSize;
+import io.fluxkeeper.server.peer.ForeignPeers;
+import io.fluxkeeper.server.peer.PeerLinks;
+import io.fluxkeeper.server.peer.PeerLinksConfig;
+import io.fluxkeeper.server.warmup.JvmWarmup;
+import io.fluxkeeper.server.repair.RepairDirectory;
+import io.fluxkeeper.server.repair.RepairThread;
+import io.fluxkeeper.server.tls.PeerTls;
+import io.fluxkeeper.server.tls.PortTls;
+import io.fluxkeeper.server.zookeeper.HttpCommands;
+import io.fluxkeeper.server.zookeeper.ZooKeeperListener;
+import io.fluxkeeper.server.zookeeper.ZooKeeperSettings;
+import io.fluxkeeper.server.zookeeper.sasl.SaslService;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.publisher.Mono;
+import reactor.netty.DisposableServer;
+import reactor.netty.resources.LoopResources;
+
+/** Creates the production components of a peer; the only class that depends on their implementations. */
+public final class PeerAssembly implements PeerComponents {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerAssembly.class);
+
+    private static final int INCARNATION_RANDOM_BITS = 20;
+    /** With this many processors or fewer, a dedicated replica thread costs more in context switches than it gains. */
+    private static final int FEW_PROCESSORS = 2;
+
+    /**
+     * How long a new single peer waits for an existing ensemble to connect before it bootstraps: one connect timeout
+     * plus the longest retry delay.
+     */
+    private static final Duration BOOTSTRAP_DELAY =
+            PeerLinksConfig.Timing.DEFAULT.connectTimeout().plus(PeerLinksConfig.Timing.DEFAULT.retryMax());
+
+    /** The event loops of the peer and client ports; disposed of last, when the data directory is released. */
+    private final LoopResources loops = Loops.create("fluxkeeper-io", eventLoops());
+
+    /** Set before the other components are opened; null if the admin port is disabled. */
+    private @Nullable AdminPort admin;
+
+    /** Shared by the replica and the client port; set when the replica is opened. */
+    private @Nullable WatchBudget watchBudget;
+
+    /** Whether the state had a member list at the start; set when the replica is opened. */
+    private boolean hasMemberList;
+    /** Set when the replica is opened. */
+    private volatile @Nullable RepairDirectory directory;
+
+    private final boolean delaysBootstrap;
+
+    public PeerAssembly() {
+        this(true);
+    }
+
+    private PeerAssembly(boolean delaysBootstrap) {
+        this.delaysBootstrap = delaysBootstrap;
+    }
+
+    /** Skips the bootstrap delay: no existing ensemble can expect a member on ports that were just chosen. */
+    public static PeerAssembly onFreshPorts() {
+        return new PeerAssembly(false);
+    }
+
+    @Override
+    public Admin admin(ServerConfig config, HealthState vitals, PrometheusExporter metrics) {
+        HostPort address = Objects.requireNonNull(config.admin(), "an address of the admin port");
+        AdminPort port = new AdminPort(config, address, vitals, metrics);
+        admin = port;
+        return port.asPart(address.host());
+    }
+
+    @Override
+    public Opened open(ServerConfig config) throws IOException {
+        PeerRecovery.Recovered recovered = recover(config);
+        NavigableMap<PeerId, String> addresses = new TreeMap<>();
+        config.ensemble().forEach((id, address) -> addresses.put(id, address.toString()));
+        Ensemble ensemble = new Ensemble(config.id(), config.ensemble().keySet(), addresses);
+        requirePeerPort(config, recovered);
+        hasMemberList = recovered.log().memory().hasMemberList();
+        if (delaysBootstrap && config.isAlone() && hasPeerPort(config)) {
+            ensemble.foreign().delayBootstrap(config.timing().ticksOf(BOOTSTRAP_DELAY));
+        }
+        long incarnation = incarnation();
+        ReplicaConfig replicaConfig = new ReplicaConfig(
+                ensemble,
+                incarnation,
+                (int) config.timing().tickTime().toMillis(),
+                config.replica(),
+                Flags.version(),
+                true,
+                CheckpointBounds.DEFAULT,
+                new PeerAccess(config.access().isRestricted(), isPeerPortExposed(config)));
+        watchBudget = new WatchBudget(clientLimits(config).watchBytesMax(), new AtomicLong()::addAndGet);
+        Replica replica = new Replica(
+                replicaConfig,
+                broadcast(config, ensemble, config.found(), recovered.log()),
+                recovered.state(),
+                recovered.lastBatch(),
+                recovered.versionNeeded(),
+                watchBudget);
+        StateSize stateSize = new StateSize();
+        Closeable lock = recovered.lock(); // capture only the lock, so the recovered entries can be collected
+        return new Opened(
+                ReplicaSteps.of(replica, stateSize),
+                stateSize,
+                recovered.journal(),
+                recovered.store(),
+                recovered.stores(),
+                recovered.values(),
+                recovered.log().committed(),
+                recovered.log().applied(),
+                recovered.log().ensembleId(),
+                incarnation,
+                recovered.log().note(),
+                () -> {
+                    loops.disposeLater(Duration.ZERO, Duration.ofSeconds(1)).subscribe();
+                    lock.close();
+                });
+    }
+
+    @Override
+    public boolean isReplicated() {
+        RepairDirectory opened = directory;
+        return opened != null && !opened.votersIfReplicated().isEmpty();
+    }
+
+    /** Without a peer port, a member of a larger ensemble would wait for the others for ever. */
+    private static void requirePeerPort(ServerConfig config, PeerRecovery.Recovered recovered) throws IOException {
+        if (!hasPeerPort(config)
+                && !recovered.log().acceptsLoss()
+                && recovered.log().memory().listsVotersOtherThan(config.id())) {
+            recovered.close();
+            throw new StartException(
+                    "The data directory " + config.data() + " belongs to an ensemble of several peers, and"
+                            + " --ensemble is missing. Start this peer with --ensemble, and keep the directory. If the others are"
+                            + " permanently lost, start it once with --accept-loss.");
+        }
+    }
+
+    private static boolean isPeerPortExposed(ServerConfig config) {
+        TlsSettings tls = config.tls();
+        boolean authenticated = tls != null && tls.peers() == TlsUse.REQUIRED;
+        return hasPeerPort(config)
+                && !authenticated
+                && new ListenAddress(config, ListenAddress.Names.OF_THIS_MACHINE)
+                        .isReachableFromOtherMachines(config.peers());
+    }
+
+    /** A single peer opens a peer port only if one is configured. */
+    private static boolean hasPeerPort(ServerConfig config) {
+        return config.peers().port() != 0 || !config.isAlone();
+    }
+
+    /** Uses the clock and a random number instead of the disk, so that a wiped peer never reuses an incarnation. */
+    private static long incarnation() {
+        return System.currentTimeMillis() << INCARNATION_RANDOM_BITS
+                | new SecureRandom().nextInt(1 << INCARNATION_RANDOM_BITS);
+    }
+
+    private PeerRecovery.Recovered recover(ServerConfig config) throws IOException {
+        try {
+            DiskFiles files = new DiskFiles(config.data());
+            PeerRecovery.Options options = new PeerRecovery.Options(
+                    config.id(),
+                    config.consensus(),
+                    EnsembleSettings.DEFAULT,
+                    new TreeSet<>(config.ensemble().keySet()),
+                    config.acceptLoss(),
+                    JournalSettings.DEFAULT,
+                    SemanticsVersion.known(),
+                    new SecureRandom().nextInt());
+            FileSystemPort all = SplitDirectories.of(files, config.journalDirectory(), PeerAssembly::inBackground);
+            MvStateStores states = new MvStateStores(files, config.id());
+            PeerRecovery.Recovered recovered = PeerRecovery.start(all, states, options);
+            directory = new RepairDirectory(
+                    all,
+                    states,
+                    config.id(),
+                    config.consensus(),
+                    recovered.log().acceptsLoss());
+            return recovered;
+        } catch (DataDirectoryException refused) {
+            throw new StartException(String.valueOf(refused.getMessage()), refused);
+        } catch (FileSystemException refused) {
+            throw new StartException(
+                    "the data directory " + directories(config) + " cannot be used: " + reason(refused) + " ("
+                            + refused.getFile() + ")",
+                    refused);
+        }
+    }
+
+    /** Runs only when the journal goes idle, so a thread per fsync is cheaper than a long-lived one. */
+    private static void inBackground(Runnable fsync) {
+        Thread thread = new Thread(fsync, "fluxkeeper-sidecar");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private static String directories(ServerConfig config) {
+        return config.data() + (config.journalDirectory() == null ? "" : ", or the journal directory,");
+    }
+
+    /** Describes the failure. Some exception types carry no reason, only the file name. */
+    private static String reason(FileSystemException refused) {
+        if (refused instanceof FileAlreadyExistsException) {
+            return "it is not a directory";
+        }
+        if (refused instanceof AccessDeniedException) {
+            return "permission denied";
+        }
+        if (refused instanceof NoSuchFileException) {
+            return "no such file or directory";
+        }
+        return refused.getReason() == null ? refused.toString() : refused.getReason();
+    }
+
+    /**
+     * Runs an in-memory failover of the configured algorithm ({@link JvmWarmup}), so that its code is loaded and
+     * compiled before a real failover. Skipped for a single peer. Blocks for about a second.
+     */
+    public static void warmUp(ServerConfig config) {
+        if (config.isAlone()) {
+            return;
+        }
+        try {
+            new JvmWarmup(
+                            ensemble -> broadcast(config, ensemble, ensemble.peers(), RecoveredLog.EMPTY),
+                            frames(config.consensus()))
+                    .run();
+        } catch (RuntimeException stuck) {
+            LOG.warn("the failover warm-up failed, which does not affect this peer: {}", stuck.toString());
+        }
+    }
+
+    private static AtomicBroadcast broadcast(
+            ServerConfig config, Ensemble ensemble, SortedSet<PeerId> founders, RecoveredLog log) {
+        SecureRandom random = new SecureRandom();
+        long freshEnsembleId = random.nextLong() >>> 1 | 1; // positive
+        if (config.consensus() == Algorithm.MULTI_PAXOS) {
+            PaxosLimits limits = PaxosLimits.DEFAULT.withHistory(
+                    config.historyEntriesKept(),
+                    MemoryBudgets.ofThisJvm().history(),
+                    MemoryBudgets.ofThisJvm().historyDuringTransfer());
+            RandomGenerator waits = new SplittableRandom(random.nextLong()); // a SecureRandom may block
+            return new MultiPaxos(ensemble, paxosTiming(config), log, limits, founders, freshEnsembleId, waits);
+        }
+        ZabLimits limits = ZabLimits.DEFAULT.withHistory(
+                config.historyEntriesKept(),
+                MemoryBudgets.ofThisJvm().history(),
+                MemoryBudgets.ofThisJvm().historyDuringTransfer());
+        return new Zab(ensemble, zabTiming(config), log, limits, founders, freshEnsembleId);
+    }
+
+    private static ZabTiming zabTiming(ServerConfig config) {
+        EnsembleTiming timing = config.timing();
+        ZabTiming defaults = ZabTiming.DEFAULT;
+        return new ZabTiming(
+                timing.pingTicks(),
+                defaults.resendTicks(),
+                defaults.finalizeTicks(),
+                timing.syncTicks(),
+                timing.initTicks(),
+                timing.diskStallTicks(),
+                Math.max(defaults.stateTransferTicksMax(), timing.initTicks()),
+                Math.min(defaults.handOverTicksMax(), timing.ticksOf(config.shutdownTimeout())));
+    }
+
+    private static PaxosTiming paxosTiming(ServerConfig config) {
+        EnsembleTiming timing = config.timing();
+        PaxosTiming defaults = PaxosTiming.DEFAULT;
+        return new PaxosTiming(
+                timing.pingTicks(),
+                defaults.electionTicks(),
+                timing.syncTicks(),
+                timing.initTicks(),
+                timing.diskStallTicks(),
+                Math.max(defaults.stateTransferTicksMax(), timing.initTicks()),
+                Math.min(defaults.handOverTicksMax(), timing.ticksOf(config.shutdownTimeout())));
+    }
+
+    private static PeerFrameCodec frames(Algorithm consensus) {
+        PeerMessageCodec codec = switch (consensus) {
+            case ZAB -> new ZabCodec();
+            case MULTI_PAXOS -> new PaxosCodec();
+        };
+        return new PeerFrameCodec(List.of(codec, new ReplicaMessageCodec(), new AddressAnnouncementCodec()));
+    }
+
+    @Override
+    public ReplicaExecutor replicaExecutor(ServerConfig config, PeerFailure failure) {
+        boolean shared = switch (config.replicaThread()) {
+            case OWN -> false;
+            case SHARED -> true;
+            case AUTO -> Runtime.getRuntime().availableProcessors() <= FEW_PROCESSORS;
+        };
+        return shared
+                ? new SharedThread(loops.onServer(LoopResources.DEFAULT_NATIVE).next())
+                : new ReplicaThread(failure);
+    }
+
+    /** Uses half the cores, leaving the rest for the replica, journal, store and JIT compiler threads. */
+    private static int eventLoops() {
+        return Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+    }
+
+    @Override
+    public Peers peers(Host host) {
+        ServerConfig config = host.config();
+        HostPort own = config.peers();
+        if (!hasPeerPort(config)) {
+            return new Peers(new NoPeers(), null, Mono.empty());
+        }
+        NavigableMap<PeerId, InetSocketAddress> addresses = new TreeMap<>();
+        config.ensemble()
+                .forEach((id, address) -> addresses.put(id, address.forPeers().unresolved()));
+        PeerTls tls = TlsPorts.ofPeers(config, host.meters());
+        PeerLinksConfig linksConfig = new PeerLinksConfig(
+                new Ensemble(config.id(), config.ensemble().keySet()),
+                host.opened().incarnation(),
+                config.consensus().toString(),
+                Listening.address(config, own, "peers"),
+                addresses,
+                PeerLinksConfig.Timing.DEFAULT,
+                PeerLinksConfig.Bounds.DEFAULT.withRequests(clientLimits(config)
+                        .unansweredBytesMaxOf(config.replica().pendingWritesMax())),
+                HostsFile.ofSystem(),
+                tls);
+        ForeignPeers foreign = new ForeignPeers(
+                linksConfig.ensemble(),
+                host.ensembleId(),
+                why -> host.misplaced().accept(new StartException("The data directory " + config.data() + " " + why)));
+        RepairDirectory opened = Objects.requireNonNull(directory, "the replica is opened first");
+        Function<byte[], Mono<byte[]>> responder = opened.responder(host.store());
+        PeerLinks links = new PeerLinks(
+                linksConfig,
+                foreign,
+                frames(config.consensus()),
+                host.mailbox(),
+                host.store(),
+                host.values(),
+                responder,
+                lastChange -> StateMachine.loader(EnsembleSettings.DEFAULT, lastChange),
+                loops,
+                host.meters());
+        InetSocketAddress bound = Listening.listen(List.of(new Listening.Port("peers", own)), links.start());
+        RepairThread repair = new RepairThread(opened, host.repairs(), responder, links::repairSources, host.failure());
+        repair.start();
+        Mono<Void> close = Mono.fromFuture(repair::stop).then(links.stop()).doFinally(ended -> tls.close());
+        return new Peers(links, Listening.at(own.host(), bound), close);
+    }
+
+    @Override
+    public Clients clients(Host host) throws IOException {
+        ServerConfig config = host.config();
+        PortTls tls = TlsPorts.ofClients(config, false);
+        tls.registerMeters(host.meters());
+        tls.registerPlainMeters(host.meters(), "clients");
+        FrontServices front = FrontServices.of(
+                host.mailbox(),
+                new FrontPort(),
+                clientLimits(config),
+                Operators.of(config.data(), config.access().operators()),
+                config.access(),
+                tls,
+                host.oversight());
+        ClientListener listener = new ClientListener(
+                front, Objects.requireNonNull(watchBudget, "the replica is opened first"), host.meters(), loops);
+        HostPort webSocket = config.webSocket();
+        List<Listening.Port> ports = new ArrayList<>(List.of(new Listening.Port("clients", config.clients())));
+        if (webSocket != null) {
+            ports.add(new Listening.Port("clients by WebSocket", webSocket));
+        }
+        ClientListener.Listening listening = Listening.listen(
+                ports,
+                listener.start(
+                        Listening.address(config, config.clients(), "clients"),
+                        webSocket == null ? null : Listening.address(config, webSocket, "clients by WebSocket"),
+                        new AllowedOrigins(config.webSocketOrigins())));
+        InetSocketAddress webSocketBound = listening.webSocketAddress();
+        Mono<Void> close = listening.stop("the server stops");
+        HostPort zooKeeper = config.zooKeeper();
+        HttpCommands commands = null;
+        if (zooKeeper != null) {
+            ZooKeeperPort port = listenForZooKeeper(config, zooKeeper, front, host.meters());
+            DisposableServer server = port.server();
+            commands = port.listener().commands(id -> hostOf(config, id));
+            zooKeeper = Listening.at(zooKeeper.host(), server.address());
+            close = Listening.stopAccepting(server).then(close);
+        }
+        HostPort bound = Listening.at(config.clients().host(), listening.tcpAddress());
+        if (admin != null) {
+            admin.open(host, front, bound, commands);
+        }
+        return new Clients(
+                front.port(),
+                bound,
+                webSocketBound == null ? null : Listening.at(config.clients().host(), webSocketBound),
+                zooKeeper,
+                close.doFinally(ended -> tls.close()));
+    }
+
+    private static String hostOf(ServerConfig config, PeerId peer) {
+        PeerAddress address = config.ensemble().get(peer);
+        return address == null ? "" : address.forClients().host();
+    }
+
+    private record ZooKeeperPort(ZooKeeperListener listener, DisposableServer server) {}
+
+    private ZooKeeperPort listenForZooKeeper(
+            ServerConfig config, HostPort address, FrontServices front, PeerMeters meters) {
+        PeerAddress member = config.ensemble().get(config.id());
+        boolean alone = member == null || config.ensemble().size() == 1;
+        SaslSettings saslSettings = config.sasl();
+        SaslService sasl = saslSettings == null ? null : SaslService.of(saslSettings);
+        ZooKeeperListener listener = new ZooKeeperListener(
+                front,
+                new ZooKeeperSettings(
+                        config.id(),
+                        alone,
+                        config.data(),
+                        config.zooKeeperRequestBytesMax(),
+                        config.zooKeeperWords(),
+                        sasl),
+                meters,
+                loops);
+        DisposableServer server = Listening.listen(
+                List.of(new Listening.Port("clients of ZooKeeper", address)),
+                listener.start(Listening.address(config, address, "clients of ZooKeeper")));
+
+        if (member != null && (!alone || config.zooKeeperAdvertised().address() != null)) {
+            listener.advertise(config.zooKeeperAdvertised().or(Listening.at(member.host(), server.address())), server);
+        } else if (hasMemberList) {
+            listener.advertise(null, server); // in a copied data directory, this removes the original's addresses
+        }
+        return new ZooKeeperPort(listener, server);
+    }
+
+    private static ClientLimits clientLimits(ServerConfig config) {
+        ClientLimits limits = ClientLimits.DEFAULT
+                .withRequestBytesMax(config.requestBytesMax())
+                .withConnectionsMax(config.connectionsMax(), config.connectionsPerAddressMax());
+        return config.watchBytesMax() == 0 ? limits : limits.withWatchBytesMax(config.watchBytesMax());
+    }
+}

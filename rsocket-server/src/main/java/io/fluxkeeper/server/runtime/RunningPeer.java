@@ -1,0 +1,605 @@
+package io.fluxkeeper.server.runtime;
+
+import io.fluxkeeper.server.FluxkeeperServer;
+import io.fluxkeeper.server.process.HeapExhausted;
+import io.fluxkeeper.server.PeerFailedException;
+import io.fluxkeeper.server.PeerStatus;
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Effect;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.repair.RepairResult;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.store.DamagedStateException;
+import io.fluxkeeper.server.admin.PrometheusExporter;
+import io.fluxkeeper.server.admin.HealthState;
+import io.fluxkeeper.server.audit.RequestObservers;
+import io.fluxkeeper.server.config.HostPort;
+import io.fluxkeeper.server.config.ServerConfig;
+import io.fluxkeeper.server.loop.Delays;
+import io.fluxkeeper.server.loop.EffectExecutor;
+import io.fluxkeeper.server.loop.JournalThread;
+import io.fluxkeeper.server.loop.PauseMonitor;
+import io.fluxkeeper.server.loop.PeerMeters;
+import io.fluxkeeper.server.loop.WorkerThread;
+import io.fluxkeeper.server.loop.ReplicaExecutor;
+import io.fluxkeeper.server.loop.ReplicaListener;
+import io.fluxkeeper.server.loop.ReplicaLoop;
+import io.fluxkeeper.server.loop.ReplicaMailbox;
+import io.fluxkeeper.server.loop.ScrubSchedule;
+import io.fluxkeeper.server.loop.StateSize;
+import io.fluxkeeper.server.loop.StoreThread;
+import io.fluxkeeper.server.loop.BlobThread;
+import io.fluxkeeper.server.repair.RepairThread;
+import io.micrometer.core.instrument.DistributionSummary;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.observation.ObservationRegistry;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Manages a peer's lifecycle: opens its components in order, connects them, and closes them in reverse order, either
+ * gracefully or as in a crash. If an essential component fails, the whole peer stops.
+ */
+public final class RunningPeer implements ReplicaListener {
+    private static final Logger LOG = LoggerFactory.getLogger(FluxkeeperServer.class);
+    private static final long FIRST_TRANSACTION_MILLIS_MAX = 3_000;
+
+    private final ServerConfig config;
+    private final PeerComponents parts;
+    private final PeerMeters meters;
+    private final HealthState vitals;
+    private final @Nullable ObservationRegistry observations;
+    /** Written by the starting thread before the replica runs. */
+    private volatile RequestObservers oversight = RequestObservers.NONE;
+    /** Null if the admin port is disabled. */
+    private final @Nullable PrometheusExporter metrics;
+
+    private final Runnable onHeapExhausted;
+
+    /** The close actions of the open components, newest first. Guarded by itself. */
+    private final Deque<CloseAction> closeActions = new ArrayDeque<>();
+    /** Set by the first stop, kill or failure. */
+    private final AtomicBoolean ending = new AtomicBoolean();
+    /** The failure that stopped the peer, if any. Written before {@link #ending}, by the thread that detects it. */
+    private volatile @Nullable RuntimeException failure;
+    /** Set before {@link #ending} if the peer is stopping for a restart. */
+    private volatile @Nullable Restart restart;
+
+    private final CompletableFuture<Void> serving = new CompletableFuture<>();
+    private final CompletableFuture<Void> readyToStop = new CompletableFuture<>();
+    private final CompletableFuture<Void> terminated = new CompletableFuture<>();
+    /** Written by the replica thread, read by any thread. */
+    private volatile PeerStatus status;
+    /** Written by the starting thread before start() returns; null before. */
+    private volatile @Nullable Addresses addresses;
+    /** Written by the starting thread; null until the loop runs. */
+    private volatile @Nullable ReplicaMailbox mailbox;
+
+    /** Incremented by the replica thread, read by any thread. */
+    private final Map<Effect.SyncMode, LongAdder> synchronisations = new EnumMap<>(Effect.SyncMode.class);
+
+    private final LongAdder differences = new LongAdder();
+    private final LongAdder accessRefusals = new LongAdder();
+
+    /**
+     * @param registry the embedding application's meter registry, or null
+     * @param observations the embedding application's observation registry, or null
+     * @param onHeapExhausted called first if a component runs out of memory, possibly by several threads
+     */
+    public RunningPeer(
+            ServerConfig config,
+            PeerComponents parts,
+            @Nullable MeterRegistry registry,
+            @Nullable ObservationRegistry observations,
+            Runnable onHeapExhausted) {
+        this.onHeapExhausted = onHeapExhausted;
+        this.config = config;
+        this.parts = parts;
+        this.vitals = parts.vitals();
+        this.observations = observations;
+        this.metrics = config.admin() == null ? null : new PrometheusExporter(registry);
+        this.meters = new PeerMeters(
+                metrics != null ? metrics.registry() : registry != null ? registry : new SimpleMeterRegistry(),
+                config.id().value());
+        this.status = PeerStatus.initial(config.id(), Zxid.ZERO);
+        for (Effect.SyncMode mode : Effect.SyncMode.values()) {
+            synchronisations.put(mode, new LongAdder());
+        }
+    }
+
+    /** Blocks until the peer listens; call it on a plain thread. On failure, closes everything it has opened. */
+    void start() throws Exception {
+        try {
+            open();
+        } catch (Exception | Error cannot) {
+            ending.set(true);
+            try {
+                closeAll(true).get(10, TimeUnit.SECONDS);
+            } catch (ExecutionException | TimeoutException notClosed) {
+                cannot.addSuppressed(notClosed);
+            }
+            terminated.complete(null);
+            throw cannot;
+        }
+    }
+
+    private void open() throws Exception {
+        HostPort adminAddress = null;
+        if (metrics != null) {
+            closeLater(crash -> run(metrics));
+            PeerComponents.Admin admin = parts.admin(config, vitals, metrics);
+            closeLater(crash -> admin.close().toFuture());
+            adminAddress = admin.address();
+        }
+        closeLater(crash -> run(meters));
+        PeerComponents.Opened opened = parts.open(config);
+        closeLater(crash -> run(opened.lock()));
+        closeLater(crash -> run(opened.values()));
+        status = status.with(opened.applied());
+        if (!opened.note().isEmpty()) {
+            LOG.warn("peer {}: {}", config.id(), opened.note());
+        }
+
+        DistributionSummary drains = meters.summary("fluxkeeper.replica.drain", "Inputs handled in one batch");
+        ReplicaExecutor replicaThread = parts.replicaExecutor(config, this::failed);
+        ReplicaLoop loop = new ReplicaLoop(
+                opened.replica(),
+                config.mailbox(),
+                replicaThread,
+                System::currentTimeMillis,
+                drains::record,
+                this::failed);
+        ReplicaMailbox inputs = loop.mailbox();
+
+        StoreThread store =
+                new StoreThread(opened.store(), opened.stores(), inputs, config.store(), meters, this::failed);
+        store.start();
+        closeLater(crash -> crash ? store.kill() : store.stop());
+        JournalThread journal = new JournalThread(
+                opened.journal(),
+                inputs,
+                opened.committed(),
+                opened.ensembleId(),
+                config.journal(),
+                meters,
+                this::failed);
+        journal.start();
+        closeLater(crash -> crash ? journal.kill() : journal.stop());
+        store.compactAfterCommitsWhile(journal::isDiskLow);
+        WorkerThread pauses = PauseMonitor.start(inputs, this::failed);
+        closeLater(crash -> {
+            pauses.stop();
+            return pauses.ended();
+        });
+        BlobThread values = new BlobThread(opened.values(), inputs, meters, this::failed);
+        values.start();
+        closeLater(crash -> values.stop());
+        ScrubSchedule scrubber =
+                new ScrubSchedule(store, opened.values(), config.store().scrub(), meters);
+        scrubber.start();
+        replicaThread.start();
+        closeLater(crash -> {
+            loop.stop();
+            return replicaThread.stop();
+        });
+
+        RequestObservers told =
+                RequestObservers.of(config.audit(), new Delays(loop.longTurns(), journal.longAppends()), meters, observations);
+        closeLater(crash -> told.stop());
+        oversight = told;
+        PeerComponents.Host host = new PeerComponents.Host(
+                config,
+                opened,
+                inputs,
+                store,
+                values,
+                journal::ensembleId,
+                meters,
+                told,
+                this::failed,
+                new Repairs(scrubber),
+                this::failed);
+        PeerComponents.Peers peers = parts.peers(host);
+        closeLater(crash -> peers.close().toFuture());
+        PeerComponents.Clients clients = parts.clients(host);
+        closeLater(crash -> clients.close().toFuture());
+        addresses = new Addresses(
+                clients.address(),
+                clients.webSocketAddress(),
+                clients.zooKeeperAddress(),
+                peers.address(),
+                adminAddress);
+
+        registerMeters(inputs, opened.stateSize());
+        mailbox = inputs;
+        loop.start(new EffectExecutor(peers.port(), clients.port(), journal, store, values, this));
+        vitals.warnWith(opened.stateSize()::membershipWarning);
+        vitals.running(loop::lastTurnNanos);
+        replicaThread.startTicks(config.timing().tickTime(), inputs::tick);
+        closeLater(crash -> run(replicaThread::stopTicks));
+        RuntimeException failedMeanwhile = failure;
+        if (failedMeanwhile != null) {
+            throw failedMeanwhile;
+        }
+    }
+
+    private void registerMeters(ReplicaMailbox inputs, StateSize size) {
+        meters.gauge(
+                "fluxkeeper.role",
+                "0 looking, 1 following, 2 leading",
+                () -> status.role().ordinal());
+        meters.gauge("fluxkeeper.serving", "1 when the peer accepts requests", () -> status.serving() ? 1 : 0);
+        meters.gauge("fluxkeeper.epoch", "The epoch that this peer follows or leads", () -> status.epoch());
+        meters.gauge(
+                "fluxkeeper.zxid.epoch",
+                "Epoch of the last transaction applied",
+                () -> status.applied().epoch());
+        meters.gauge(
+                "fluxkeeper.zxid.counter",
+                "Counter of the last transaction applied",
+                () -> status.applied().counter());
+        meters.gauge("fluxkeeper.znodes", "Znodes in the tree", size::znodes);
+        meters.gauge("fluxkeeper.tree.bytes", "Estimated heap used by the tree", size::treeBytes);
+        meters.gauge(
+                "fluxkeeper.tree.bytes.max",
+                "Size limit above which writes that grow the tree are rejected; 0 for no limit",
+                () -> config.replica().treeBytesMax());
+        meters.gauge("fluxkeeper.sessions", "Live sessions of the ensemble", size::sessions);
+        meters.counter("fluxkeeper.sessions.expired", "Sessions of the ensemble that expired", size::sessionsExpired);
+        meters.gauge(
+                "fluxkeeper.peers.foreign",
+                "Peers of other ensembles seen in the last 10 s",
+                size::foreignPeers);
+        meters.gauge("fluxkeeper.quotas.exceeded", "Paths that exceed a soft quota limit", size::quotasExceeded);
+        meters.counter(
+                "fluxkeeper.states.differ",
+                "State divergences that this leader detected and no quorum could resolve",
+                differences::sum);
+        meters.counter(
+                "fluxkeeper.access.would.refuse",
+                "Requests at this peer that ACLs would have denied if they were enforced",
+                accessRefusals::sum);
+        synchronisations.forEach((mode, count) -> meters.counter(
+                "fluxkeeper.sync", "Synchronisations with a leader", count::sum, "mode", mode.name()));
+        for (ReplicaMailbox.LaneName lane : ReplicaMailbox.LaneName.values()) {
+            String name = lane.name().toLowerCase(Locale.ROOT);
+            meters.gauge(
+                    "fluxkeeper.mailbox.waiting", "Inputs waiting in a lane", () -> inputs.waiting(lane), "lane", name);
+            meters.counter(
+                    "fluxkeeper.mailbox.refused",
+                    "Inputs refused by a full lane",
+                    () -> inputs.refused(lane),
+                    "lane",
+                    name);
+        }
+    }
+
+    /**
+     * Stops gracefully: rejects new requests, transfers leadership, answers pending requests, closes the listeners, and
+     * makes everything durable. Then {@link #terminated} completes.
+     */
+    public void stop() {
+        ReplicaMailbox inputs = mailbox;
+        if (inputs == null || ending.get()) {
+            end(false);
+            return;
+        }
+        LOG.info("peer {}: stopping", config.id());
+        vitals.stopping();
+        inputs.internal(new ReplicaInput.ShutDown());
+        CompletableFuture<Void> unused = readyToStop
+                .copy()
+                .completeOnTimeout(null, config.shutdownTimeout().toMillis(), TimeUnit.MILLISECONDS)
+                .thenRun(() -> end(false));
+    }
+
+    /** Simulates a crash: no leader transfer, no flush and no checkpoint. */
+    public void kill() {
+        end(true);
+    }
+
+    private void failed(String part, Throwable cause) {
+        if (HeapExhausted.isCauseOf(cause)) {
+            onHeapExhausted.run();
+        }
+        Throwable unwrapped = cause instanceof UncheckedIOException wrapper ? wrapper.getCause() : cause;
+        if (unwrapped instanceof DamagedStateException && parts.isReplicated()) {
+            LOG.error("peer {}: Restarting to repair the state file: {}", config.id(), unwrapped.getMessage());
+            restart = restart == null ? new Restart(null) : restart;
+            end(true);
+        } else {
+            failed(new PeerFailedException(part, cause));
+        }
+    }
+
+    private void failed(RuntimeException why) {
+        LOG.error("peer {} stops: {}", config.id(), why.getMessage());
+        LOG.debug("stack trace of the failure", why.getCause());
+        failure = why;
+        serving.completeExceptionally(why);
+        end(true);
+    }
+
+    private void end(boolean crash) {
+        if (ending.compareAndSet(false, true)) {
+            CompletableFuture<Void> unused = closeAll(crash).whenComplete((done, ignored) -> closed());
+        }
+    }
+
+    /** Completes {@link #terminated}, exceptionally if a component failed before or during the stop. */
+    private void closed() {
+        RuntimeException why = failure;
+        if (why == null) {
+            terminated.complete(null);
+        } else {
+            terminated.completeExceptionally(why);
+        }
+    }
+
+    /** Closes the components sequentially, newest first. A failure to close one does not prevent closing the rest. */
+    private CompletableFuture<Void> closeAll(boolean crash) {
+        CompletableFuture<Void> closed = CompletableFuture.completedFuture(null);
+        for (CloseAction next = nextToClose(); next != null; next = nextToClose()) {
+            CloseAction closing = next;
+            closed = closed.thenCompose(before -> closeOne(closing, crash));
+        }
+        return closed;
+    }
+
+    private CompletableFuture<Void> closeOne(CloseAction closing, boolean crash) {
+        CompletableFuture<Void> closed;
+        try {
+            closed = closing.close(crash);
+        } catch (RuntimeException broken) {
+            closed = CompletableFuture.failedFuture(broken);
+        }
+        return closed.exceptionally(broken -> {
+            LOG.warn("peer {}: could not close everything: {}", config.id(), broken.toString());
+            return null;
+        });
+    }
+
+    private void closeLater(CloseAction closing) {
+        synchronized (closeActions) {
+            closeActions.push(closing);
+        }
+    }
+
+    private @Nullable CloseAction nextToClose() {
+        synchronized (closeActions) {
+            return closeActions.poll();
+        }
+    }
+
+    private static CompletableFuture<Void> run(AutoCloseable closeable) {
+        try {
+            closeable.close();
+            return CompletableFuture.completedFuture(null);
+        } catch (Exception broken) {
+            return CompletableFuture.failedFuture(broken);
+        }
+    }
+
+    @Override
+    public void statusChanged(Effect.Status changed) {
+        String noteBefore = status.note();
+        status = status.with(changed);
+        String words = status.describe(noteBefore);
+        vitals.changed(changed.serving(), status.describe(null));
+        if (changed.stalled()) {
+            vitals.stalled(status.describe(null));
+        }
+        if (status.needsOperator() || changed.stalled()) {
+            LOG.warn("peer {}: {}", config.id(), words);
+        } else {
+            LOG.info("peer {}: {}", config.id(), words);
+        }
+        if (changed.serving()) {
+            becomeReady();
+        }
+    }
+
+    /**
+     * Waits for the first transaction of a new ensemble, which raises the semantics version; until then, newer requests
+     * are rejected and ACLs are ignored. The wait has a timeout, because that transaction is not proposed while a peer
+     * is missing or runs an older release.
+     */
+    private void becomeReady() {
+        if (status.applied().equals(Zxid.ZERO)) {
+            CompletableFuture<Void> unused =
+                    serving.completeOnTimeout(null, FIRST_TRANSACTION_MILLIS_MAX, TimeUnit.MILLISECONDS);
+        } else {
+            serving.complete(null);
+        }
+    }
+
+    @Override
+    public void synchronizedWithLeader(Effect.Synchronized how) {
+        Objects.requireNonNull(synchronisations.get(how.mode())).increment();
+        String from = switch (how.mode()) {
+            case DIFF -> "from";
+            case TRUNC -> "to";
+            case SNAP -> "of";
+        };
+        LOG.info(
+                "peer {}: synchronised with leader {} by {} {} {}, {} entries",
+                config.id(),
+                how.leader(),
+                how.mode(),
+                from,
+                how.begin(),
+                how.entryCount());
+    }
+
+    @Override
+    public void membersChanged(JointConfig members) {
+        LOG.info("peer {}: a quorum now requires a majority of the peers {}", config.id(), members.describe());
+    }
+
+    @Override
+    public void applied(Zxid zxid) {
+        status = status.with(zxid);
+        if (!serving.isDone() && status.serving()) {
+            becomeReady();
+        }
+    }
+
+    @Override
+    public void statesDiffer(Zxid zxid, List<PeerId> peers) {
+        differences.increment();
+        LOG.error(
+                "peer {}: at {} the state of {} differs from this leader's, and no quorum shows which one is right; compare the"
+                        + " trees, empty the data directory of the peer that is wrong, and please report this",
+                config.id(),
+                zxid,
+                peers);
+    }
+
+    @Override
+    public void wouldRefuse(String who, String what, boolean first) {
+        accessRefusals.increment();
+        if (first) {
+            LOG.info("peer {}: once ACLs are enforced, {} will be denied to {}", config.id(), what, who);
+        }
+    }
+
+    @Override
+    public void sessionExpired(SessionId session, Zxid zxid) {
+        oversight.audit().sessionExpired(session, zxid);
+    }
+
+    @Override
+    public void limitReached(String message) {
+        LOG.warn("peer {}: {}", config.id(), message);
+    }
+
+    @Override
+    public void quotaReached(String path, String what) {
+        LOG.warn("peer {}: the quota of {} {}", config.id(), path, what);
+    }
+
+    @Override
+    public void defect(Zxid zxid, RuntimeException defect) {
+        LOG.error(
+                "peer {}: transaction {} hit a bug and was refused by all peers; please report this",
+                config.id(),
+                zxid,
+                defect);
+    }
+
+    @Override
+    public void readyToStop() {
+        readyToStop.complete(null);
+    }
+
+    public ServerConfig config() {
+        return config;
+    }
+
+    public PeerStatus status() {
+        return status;
+    }
+
+    /** Available only after {@link #start}. */
+    public Addresses addresses() {
+        Addresses bound = addresses;
+        if (bound == null) {
+            throw new IllegalStateException("the peer is not listening yet");
+        }
+        return bound;
+    }
+
+    /** Completes when the peer first serves requests; fails if the peer fails before that. */
+    CompletableFuture<Void> serving() {
+        return serving;
+    }
+
+    /** Completes when everything is closed; fails with the cause if a failure stopped the peer. */
+    CompletableFuture<Void> terminated() {
+        return terminated;
+    }
+
+    /**
+     * @param webSocket null if WebSocket is disabled
+     * @param zooKeeper null if the ZooKeeper port is disabled
+     * @param peers null if there is no peer port
+     * @param admin null if the admin port is disabled
+     */
+    public record Addresses(
+            HostPort clients,
+            @Nullable HostPort webSocket,
+            @Nullable HostPort zooKeeper,
+            @Nullable HostPort peers,
+            @Nullable HostPort admin) {}
+
+    private interface CloseAction {
+        CompletableFuture<Void> close(boolean crash);
+    }
+
+    /** Null unless the peer stopped for a restart. */
+    @Nullable Restart requestedRestart() {
+        return restart;
+    }
+
+    /** @param repaired the repair to install before the restart; null if there is none */
+    record Restart(@Nullable RepairResult repaired) {}
+
+    private final class Repairs implements RepairThread.Peer {
+
+        private final ScrubSchedule scrubber;
+
+        Repairs(ScrubSchedule scrubber) {
+            this.scrubber = scrubber;
+        }
+
+        @Override
+        public Membership membership() {
+            return status.membership();
+        }
+
+        @Override
+        public boolean isServing() {
+            return status.serving();
+        }
+
+        @Override
+        public Zxid applied() {
+            return status.applied();
+        }
+
+        @Override
+        public boolean hasLeader() {
+            return status.leader() != null;
+        }
+
+        @Override
+        public boolean isStateDamaged() {
+            return scrubber.isStateDamaged();
+        }
+
+        @Override
+        public void restart(@Nullable RepairResult repaired) {
+            restart = new Restart(repaired);
+            stop();
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package io.fluxkeeper.server.tool;
+
+import io.fluxkeeper.core.backup.BackupReader;
+import io.fluxkeeper.core.backup.Restoration;
+import io.fluxkeeper.core.store.StateMeta;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** A backup file. */
+record BackupFile(Path path) implements Restoration.Source {
+    private static final int BUFFER_BYTES = 1 << 20;
+
+    @Override
+    public StateMeta read(BackupReader.ChunkConsumer taker) throws IOException {
+        if (Files.exists(path) && !Files.isRegularFile(path)) {
+            throw new IOException(path + " must be a regular file: a backup is read twice, first to check it");
+        }
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(path), BUFFER_BYTES)) {
+            return new BackupReader(in).read(taker);
+        }
+    }
+
+    /** Verifies the whole file and returns the metadata of its state. */
+    StateMeta check() throws IOException {
+        return read(chunk -> {});
+    }
+}

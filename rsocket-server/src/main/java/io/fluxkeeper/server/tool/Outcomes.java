@@ -1,0 +1,83 @@
+package io.fluxkeeper.server.tool;
+
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.state.Applied;
+import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.store.StateStore;
+import io.fluxkeeper.core.store.StateTable;
+import io.fluxkeeper.core.tree.ChangeType;
+import io.fluxkeeper.core.watch.ChangeBlock;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Determines the outcome of each journal entry; the journal stores requests, including rejected ones. Entries after the
+ * checkpoint are re-executed in memory. Earlier ones are looked up in the change log, as far back as it goes.
+ */
+final class Outcomes {
+    /** One change to a znode. */
+    record Changed(ChangeType type, String path) {}
+
+    /** @param refusal null if the transaction succeeded, or if the outcome comes from the change log */
+    record Outcome(List<Changed> changes, @Nullable ErrorCode refusal) {}
+
+    private final StateMachine state;
+    private final Zxid stored;
+    private final Map<Zxid, List<Changed>> logged;
+
+    /** The change log is complete for all transactions after this zxid. */
+    private final Zxid oldest;
+
+    private Outcomes(StateMachine state, Map<Zxid, List<Changed>> logged, Zxid oldest) {
+        this.state = state;
+        this.stored = state.applied();
+        this.logged = logged;
+        this.oldest = oldest;
+    }
+
+    /** For a journal that goes back to the first transaction. */
+    static Outcomes fromTheBeginning() {
+        return new Outcomes(new StateMachine(), Map.of(), Zxid.ZERO);
+    }
+
+    /** For a journal that starts after {@code base}. The store must have applied {@code base}. */
+    static Outcomes around(StateStore store, Zxid base) throws IOException {
+        StateMachine.Loader loader = StateMachine.loader();
+        Map<Zxid, List<Changed>> logged = new HashMap<>();
+        List<Zxid> beforeBlocks = new ArrayList<>();
+        ChangeBlock.Changes keep = (zxid, type, path) -> {
+            if (zxid.isAfter(base)) {
+                logged.computeIfAbsent(zxid, first -> new ArrayList<>()).add(new Changed(type, path));
+            }
+        };
+        store.load((table, key, row) -> {
+            if (table == StateTable.CHANGES) {
+                beforeBlocks.add(ChangeBlock.forEachChange(row, keep));
+            }
+            loader.accept(table, key, row);
+        });
+        StateMachine state = loader.finish(store.meta());
+        return new Outcomes(state, logged, beforeBlocks.isEmpty() ? state.applied() : beforeBlocks.get(0));
+    }
+
+    /** Must be called for every journal entry, in order. Returns null if the outcome cannot be determined. */
+    @Nullable Outcome of(Zxid zxid, byte[] payload) {
+        if (!zxid.isAfter(stored)) {
+            return zxid.isAfter(oldest) ? new Outcome(logged.getOrDefault(zxid, List.of()), null) : null;
+        }
+        Applied applied = state.apply(zxid, payload);
+        state.takeChanges(); // discard the dirty rows, since no store flushes them
+        state.committed(zxid, 0);
+        return new Outcome(
+                applied.changes().stream()
+                        .map(change -> new Changed(change.type(), change.path().value()))
+                        .toList(),
+                applied.reply() instanceof ServerReply.Refused refused ? refused.code() : null);
+    }
+}

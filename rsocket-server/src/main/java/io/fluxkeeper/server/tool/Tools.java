@@ -1,0 +1,89 @@
+package io.fluxkeeper.server.tool;
+
+import io.fluxkeeper.server.Main;
+import io.fluxkeeper.core.TerminalOutput;
+import io.fluxkeeper.server.migration.ImportZooKeeperCommand;
+import io.fluxkeeper.server.migration.Tool;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.util.Map;
+import java.util.function.Supplier;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
+
+/** Dispatches the subcommands that do not run a peer, and maps their failures to exit codes. */
+public final class Tools {
+    private static final Map<String, Supplier<Tool>> ALL = Map.of(
+            BackupCommand.NAME,
+            BackupCommand::new,
+            ExtractCommand.NAME,
+            ExtractCommand::new,
+            ImportZooKeeperCommand.NAME,
+            ImportZooKeeperCommand::new,
+            InspectCommand.NAME,
+            InspectCommand::new,
+            VerifyCommand.NAME,
+            VerifyCommand::new);
+
+    private final PrintStream out;
+
+    public Tools(PrintStream out) {
+        this.out = out;
+    }
+
+    public static boolean has(String name) {
+        return ALL.containsKey(name);
+    }
+
+    /** Describes a failure. For the most common file errors, Java's message is only the file name. */
+    static String describe(Exception failure) {
+        if (failure instanceof NoSuchFileException) {
+            return failure.getMessage() + ": no such file or directory";
+        }
+        if (failure instanceof NotDirectoryException) {
+            return failure.getMessage() + ": not a directory";
+        }
+        return failure.getMessage() + (failure instanceof AccessDeniedException ? ": permission denied" : "");
+    }
+
+    /** A subcommand failed; carries a one-line message and the exit code. */
+    public static final class FailedException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        public final int code;
+
+        private FailedException(String message, int code) {
+            super(message, null, false, false);
+            this.code = code;
+        }
+    }
+
+    public void run(String name, String... args) throws FailedException {
+        Supplier<Tool> made = ALL.get(name);
+        if (made == null) {
+            throw new IllegalArgumentException("unknown command " + name);
+        }
+        Tool tool = made.get();
+        CommandLine commandLine = new CommandLine(tool);
+        try {
+            commandLine.parseArgs(args);
+            if (commandLine.isUsageHelpRequested()) {
+                commandLine.usage(out);
+            } else {
+                tool.run(new TerminalOutput(out));
+            }
+        } catch (ParameterException wrong) {
+            throw new FailedException(wrong.getMessage() + " (--help lists all options)", Main.WRONG_CONFIGURATION);
+        } catch (BackupCommand.NotReachedException notThere) {
+            throw new FailedException(String.valueOf(notThere.getMessage()), Main.NOT_REACHED);
+        } catch (IOException | IllegalArgumentException cannot) {
+            throw new FailedException(describe(cannot), Main.CANNOT_START);
+        } catch (InterruptedException ended) {
+            Thread.currentThread().interrupt();
+            throw new FailedException("interrupted", Main.CANNOT_START);
+        }
+    }
+}

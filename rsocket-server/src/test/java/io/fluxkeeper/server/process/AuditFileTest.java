@@ -1,0 +1,103 @@
+package io.fluxkeeper.server.process;
+
+import io.fluxkeeper.server.LogTrouble;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.joran.JoranConfigurator;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.util.LogbackMDCAdapter;
+import ch.qos.logback.core.read.ListAppender;
+import io.fluxkeeper.server.config.AuditTarget;
+import io.fluxkeeper.server.config.ConfigException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** Tests where the server executable writes its audit log. */
+class AuditFileTest {
+    private final LoggerContext context = new LoggerContext();
+
+    @TempDir
+    Path directory;
+
+    @AfterEach
+    void stop() {
+        context.stop();
+        System.clearProperty("fluxkeeper.audit");
+        System.clearProperty("fluxkeeper.audit.file");
+    }
+
+    private void log(String line) throws Exception {
+        context.setMDCAdapter(new LogbackMDCAdapter());
+        JoranConfigurator configurator = new JoranConfigurator();
+        configurator.setContext(context);
+        configurator.doConfigure(getClass().getResource("/fluxkeeper-logback.xml"));
+        context.getLogger("io.fluxkeeper.audit").info(line);
+    }
+
+    @Test
+    void theyGoToAFileThatTheOwnerAloneCanReach() throws Exception {
+        Path data = directory.resolve("data");
+
+        AuditFile.configure(new AuditTarget(true, null), data);
+        log("operation=znode.set");
+
+        assertThat(data.resolve("audit.log")).hasContent("operation=znode.set\n");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(data)))
+                .isEqualTo("rwx------");
+    }
+
+    /**
+     * Java 17 defaults to the locale's encoding. A service may have no locale, which turns paths into question marks.
+     */
+    @Test
+    void theirEncodingIsUtf8WhateverTheLocale() throws Exception {
+        AuditFile.configure(new AuditTarget(true, null), directory);
+        log("path=\"/zürich\"");
+
+        assertThat(context.getLogger("io.fluxkeeper.audit").getAppender("audit"))
+                .extracting("encoder.charset")
+                .isEqualTo(StandardCharsets.UTF_8);
+        assertThat(Files.readString(directory.resolve("audit.log"))).contains("/zürich");
+    }
+
+    @Test
+    void withoutAnAuditLogThereIsNoFile() throws Exception {
+        AuditFile.configure(new AuditTarget(false, null), directory);
+        log("operation=znode.set");
+
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void whyThereIsNoneIsSaidInThePeersOwnLog() throws Exception {
+        ListAppender<ILoggingEvent> said = new ListAppender<>();
+        said.start();
+        Logger peer = (Logger) LoggerFactory.getLogger(LogTrouble.class);
+        peer.addAppender(said);
+        try {
+            AuditFile.configure(new AuditTarget(true, directory), directory);
+            log("operation=znode.set");
+
+            assertThat(said.list.toString()).contains("the audit log: ", directory + " (Is a directory)");
+        } finally {
+            peer.detachAppender(said);
+        }
+    }
+
+    @Test
+    void whatTheLogWouldTakeForAPatternIsRefused() {
+        assertThatThrownBy(() -> AuditFile.configure(new AuditTarget(true, null), directory.resolve("50%")))
+                .isInstanceOf(ConfigException.class)
+                .hasMessageContaining("audit: ")
+                .hasMessageContaining("choose another file");
+    }
+}
