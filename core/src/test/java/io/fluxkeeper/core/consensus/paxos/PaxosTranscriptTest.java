@@ -10,8 +10,8 @@ import io.fluxkeeper.core.consensus.log.ChainHash;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.log.DurableRecord.Accepted;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
-import io.fluxkeeper.core.consensus.transcript.TranscriptAdapter;
 import io.fluxkeeper.core.consensus.transcript.Transcript;
+import io.fluxkeeper.core.consensus.transcript.TranscriptAdapter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -113,7 +113,7 @@ class PaxosTranscriptTest {
             } else if (value instanceof ReplicatedEntry entry) {
                 return entry.zxid() + "=" + words(entry.payload());
             } else if (value instanceof PaxosMessage.Accept accept) {
-                return "Accept bond=" + accept.session() + " after=" + accept.after() + " values="
+                return "Accept session=" + accept.session() + " after=" + accept.after() + " values="
                         + accept.payloads().stream().map(PaxosStage::words).collect(Collectors.joining(" ", "[", "]"));
             }
             return null;
