@@ -237,33 +237,33 @@
         <artifactId>fluxkeeper-client</artifactId>
         <version>${project.version}</version>
       </dependency>
-    <dependency>
-      <groupId>io.fluxkeeper</groupId>
-      <artifactId>fluxkeeper-api</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.fluxkeeper</groupId>
-      <artifactId>fluxkeeper-link</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.fluxkeeper</groupId>
-      <artifactId>fluxkeeper-cli</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.fluxkeeper</groupId>
-      <artifactId>fluxkeeper-client</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-    </dependency>
-    <dependency>
-      <groupId>io.fluxkeeper</groupId>
-      <artifactId>fluxkeeper-server</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-    </dependency>
+      <dependency>
+        <groupId>io.fluxkeeper</groupId>
+        <artifactId>fluxkeeper-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fluxkeeper</groupId>
+        <artifactId>fluxkeeper-link</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fluxkeeper</groupId>
+        <artifactId>fluxkeeper-cli</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fluxkeeper</groupId>
+        <artifactId>fluxkeeper-client</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.fluxkeeper</groupId>
+        <artifactId>fluxkeeper-server</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
 
       <!-- Avoid exclusions on dependencies that are published. Maven keeps one occurrence of an artifact, with the exclusions
            of that occurrence, so ours would also remove jars from the application's own use of the library. The shade plugin
@@ -483,7 +483,12 @@
             <trimStackTrace>false</trimStackTrace>
             <forkedProcessTimeoutInSeconds>${test.forkSecondsMax}</forkedProcessTimeoutInSeconds>
           </configuration>
-<executions><execution><id>default-test</id><phase>${test.phase}</phase></execution></executions>
+          <executions>
+            <execution>
+              <id>default-test</id>
+              <phase>${test.phase}</phase>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -507,17 +512,52 @@
             </execution>
           </executions>
         </plugin>
-<!-- For executables: the commit that follows the version number. -->
-<plugin><groupId>org.codehaus.mojo</groupId><artifactId>buildnumber-maven-plugin</artifactId><version>${buildnumber-maven-plugin.version}</version>
-<executions><execution><id>commit</id><goals><goal>create</goal></goals><phase>prepare-package</phase><configuration>
-<urlScm>scm:git:file://.</urlScm><shortRevisionLength>7</shortRevisionLength><revisionOnScmFailure>unknown</revisionOnScmFailure>
-</configuration></execution></executions></plugin>
-<!-- For executables: the bundled libraries with their licences, which the archive ships. -->
-<plugin><groupId>org.codehaus.mojo</groupId><artifactId>license-maven-plugin</artifactId><version>${license-maven-plugin.version}</version>
-<executions><execution><id>third-party</id><goals><goal>add-third-party</goal></goals><phase>prepare-package</phase><configuration>
-<outputDirectory>${project.build.directory}/licenses</outputDirectory><excludedGroups>io.fluxkeeper</excludedGroups><includedScopes>compile,runtime</includedScopes><failOnMissing>true</failOnMissing>
-</configuration></execution></executions></plugin>
-<plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>${maven-dependency-plugin.version}</version></plugin>
+        <!-- For executables: the commit that follows the version number. -->
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>buildnumber-maven-plugin</artifactId>
+          <version>${buildnumber-maven-plugin.version}</version>
+          <executions>
+            <execution>
+              <id>commit</id>
+              <goals>
+                <goal>create</goal>
+              </goals>
+              <phase>prepare-package</phase>
+              <configuration>
+                <urlScm>scm:git:file://.</urlScm>
+                <shortRevisionLength>7</shortRevisionLength>
+                <revisionOnScmFailure>unknown</revisionOnScmFailure>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+        <!-- For executables: the bundled libraries with their licences, which the archive ships. -->
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>license-maven-plugin</artifactId>
+          <version>${license-maven-plugin.version}</version>
+          <executions>
+            <execution>
+              <id>third-party</id>
+              <goals>
+                <goal>add-third-party</goal>
+              </goals>
+              <phase>prepare-package</phase>
+              <configuration>
+                <outputDirectory>${project.build.directory}/licenses</outputDirectory>
+                <excludedGroups>io.fluxkeeper</excludedGroups>
+                <includedScopes>compile,runtime</includedScopes>
+                <failOnMissing>true</failOnMissing>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-dependency-plugin</artifactId>
+          <version>${maven-dependency-plugin.version}</version>
+        </plugin>
         <!-- A module that ships an executable jar declares this plugin and sets shade.jarName and shade.mainClass.
              The executable is one more file: the module's own jar stays what others depend on. -->
         <plugin>
@@ -719,7 +759,7 @@
                 </goals>
                 <configuration>
                   <doclint>all,-missing</doclint>
-<sourceFileIncludes>${javadoc.api}</sourceFileIncludes>
+                  <sourceFileIncludes>${javadoc.api}</sourceFileIncludes>
                   <quiet>true</quiet>
                 </configuration>
               </execution>

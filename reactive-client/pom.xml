@@ -107,7 +107,6 @@
       <classifier>linux-x86_64</classifier>
     </dependency>
 
-
     <dependency>
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-core</artifactId>
@@ -122,7 +121,19 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-<executions><execution><id>test-kit</id><goals><goal>test-jar</goal></goals><configuration><includes><include>**/PipelineScript*</include></includes></configuration></execution></executions>
+        <executions>
+          <execution>
+            <id>test-kit</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>**/PipelineScript*</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <!-- Whoever uses the client gets all of this: a new jar is a decision. -->
       <plugin>
@@ -144,7 +155,7 @@
                   </excludes>
                   <includes>
                     <include>io.fluxkeeper:fluxkeeper-api</include>
-<include>io.fluxkeeper:fluxkeeper-link</include>
+                    <include>io.fluxkeeper:fluxkeeper-link</include>
                     <include>io.projectreactor:reactor-core</include>
                     <include>org.reactivestreams:reactive-streams</include>
                     <include>io.projectreactor.netty:reactor-netty-core</include>

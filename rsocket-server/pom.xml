@@ -165,7 +165,11 @@
       <scope>test</scope>
     </dependency>
     <!-- These two write ZooKeeper's files for the tests of the import. -->
-    <dependency><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><scope>test</scope></dependency>
+    <dependency>
+      <groupId>org.apache.zookeeper</groupId>
+      <artifactId>zookeeper</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.xerial.snappy</groupId>
       <artifactId>snappy-java</artifactId>
@@ -175,24 +179,77 @@
 
   <build>
     <plugins>
-<plugin><groupId>org.codehaus.mojo</groupId><artifactId>buildnumber-maven-plugin</artifactId></plugin>
-<plugin><groupId>org.codehaus.mojo</groupId><artifactId>license-maven-plugin</artifactId></plugin>
-<plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><executions><execution><id>license-texts</id><goals><goal>unpack-dependencies</goal></goals><phase>prepare-package</phase><configuration>
-<outputDirectory>${project.build.directory}/licenses</outputDirectory><includeScope>runtime</includeScope><excludeGroupIds>io.fluxkeeper</excludeGroupIds><excludeArtifactIds>netty-codec-native-quic</excludeArtifactIds><includes>META-INF/LICENSE*,META-INF/NOTICE*,META-INF/*-LICENSE,META-INF/license/**</includes><useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact><stripVersion>true</stripVersion><stripType>true</stripType><silent>true</silent>
-</configuration></execution></executions></plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>buildnumber-maven-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>license-maven-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>license-texts</id>
+            <goals>
+              <goal>unpack-dependencies</goal>
+            </goals>
+            <phase>prepare-package</phase>
+            <configuration>
+              <outputDirectory>${project.build.directory}/licenses</outputDirectory>
+              <includeScope>runtime</includeScope>
+              <excludeGroupIds>io.fluxkeeper</excludeGroupIds>
+              <excludeArtifactIds>netty-codec-native-quic</excludeArtifactIds>
+              <includes>META-INF/LICENSE*,META-INF/NOTICE*,META-INF/*-LICENSE,META-INF/license/**</includes>
+              <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
+              <stripVersion>true</stripVersion>
+              <stripType>true</stripType>
+              <silent>true</silent>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- For the system tests. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-<executions><execution><id>test-kit</id><goals><goal>test-jar</goal></goals><configuration><includes><include>**/loop/Fake*</include></includes></configuration></execution></executions>
+        <executions>
+          <execution>
+            <id>test-kit</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>**/loop/Fake*</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
-<executions><execution><id>executable</id><configuration><filters combine.children="append">
-<!-- The simulator and its fault-injecting disks are for tests, which use the library jars. -->
-<filter><artifact>io.fluxkeeper:*</artifact><excludes><exclude>io/fluxkeeper/testing/simulated/**</exclude><exclude>**/FaultyFiles*</exclude><exclude>**/VersionedStateFiles*</exclude></excludes></filter>
-</filters></configuration></execution></executions>
+        <executions>
+          <execution>
+            <id>executable</id>
+            <configuration>
+              <filters combine.children="append">
+                <!-- The simulator and its fault-injecting disks are for tests, which use the library jars. -->
+                <filter>
+                  <artifact>io.fluxkeeper:*</artifact>
+                  <excludes>
+                    <exclude>io/fluxkeeper/testing/simulated/**</exclude>
+                    <exclude>**/FaultyFiles*</exclude>
+                    <exclude>**/VersionedStateFiles*</exclude>
+                  </excludes>
+                </filter>
+              </filters>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <!-- target/fluxkeeper-VERSION.tar.gz and .zip, for whoever runs peers. -->
       <plugin>
@@ -204,7 +261,8 @@
             <descriptor>src/package/package.xml</descriptor>
           </descriptors>
           <finalName>fluxkeeper-${project.version}</finalName>
-          <appendAssemblyId>false</appendAssemblyId><tarLongFileMode>posix</tarLongFileMode>
+          <appendAssemblyId>false</appendAssemblyId>
+          <tarLongFileMode>posix</tarLongFileMode>
           <attach>false</attach>
         </configuration>
         <executions>

@@ -112,17 +112,22 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-<configuration><skipIfEmpty>true</skipIfEmpty></configuration>
+        <configuration>
+          <skipIfEmpty>true</skipIfEmpty>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-<configuration><workingDirectory>${test.directory}</workingDirectory></configuration>
+        <configuration>
+          <workingDirectory>${test.directory}</workingDirectory>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration><workingDirectory>${test.directory}</workingDirectory>
+        <configuration>
+          <workingDirectory>${test.directory}</workingDirectory>
           <systemPropertyVariables>
             <!-- So that ZooKeeper's client takes the values of LargeValuesIT. -->
             <jute.maxbuffer>52428800</jute.maxbuffer>

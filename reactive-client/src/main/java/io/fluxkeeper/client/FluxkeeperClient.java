@@ -242,7 +242,9 @@ public final class FluxkeeperClient {
         return checked(() -> {
             Operation.SetAcl set = new Operation.SetAcl(root.resolve(path), acl, version);
             return session.write(
-                    Routes.ACL_SET, boundSession, stamp -> new ClientRequest.SetAcl(set.path(), set.acl(), version, stamp));
+                    Routes.ACL_SET,
+                    boundSession,
+                    stamp -> new ClientRequest.SetAcl(set.path(), set.acl(), version, stamp));
         });
     }
 
@@ -374,7 +376,9 @@ public final class FluxkeeperClient {
         return checked(() -> {
             Operation.DeleteSubtree delete = new Operation.DeleteSubtree(root.resolve(path), whole);
             return session.write(
-                    Routes.SUBTREE_DELETE, boundSession, stamp -> new ClientRequest.DeleteSubtree(delete.path(), whole, stamp));
+                    Routes.SUBTREE_DELETE,
+                    boundSession,
+                    stamp -> new ClientRequest.DeleteSubtree(delete.path(), whole, stamp));
         });
     }
 
@@ -504,8 +508,8 @@ public final class FluxkeeperClient {
             }
             List<Operation> all = RootPrefixer.operations(root, operations);
             if (all.isEmpty() || all.size() > ClientRequest.MULTI_OPERATIONS_MAX) {
-                throw new IllegalArgumentException(
-                        "a multi must have 1.." + ClientRequest.MULTI_OPERATIONS_MAX + " operations, not " + all.size());
+                throw new IllegalArgumentException("a multi must have 1.." + ClientRequest.MULTI_OPERATIONS_MAX
+                        + " operations, not " + all.size());
             }
             return session.write(Routes.ZNODE_MULTI, boundSession, stamp -> new ClientRequest.Multi(all, stamp));
         });

@@ -74,7 +74,8 @@ public final class FluxkeeperClientBuilder {
 
     private void add(String address) {
         if (address.contains("://")) {
-            throw new IllegalArgumentException("an address must be HOST:PORT, without a protocol, not \"" + address + "\"");
+            throw new IllegalArgumentException(
+                    "an address must be HOST:PORT, without a protocol, not \"" + address + "\"");
         }
         int slash = address.indexOf('/');
         addresses.add(Address.parse(slash > 0 ? address.substring(0, slash) : address));
@@ -101,7 +102,8 @@ public final class FluxkeeperClientBuilder {
         if (root.isNone()) {
             root = wanted;
         } else if (!wanted.isNone() && !wanted.equals(root)) {
-            throw new IllegalArgumentException("a client must have only one root, not both " + root.top() + " and " + path);
+            throw new IllegalArgumentException(
+                    "a client must have only one root, not both " + root.top() + " and " + path);
         }
         return this;
     }

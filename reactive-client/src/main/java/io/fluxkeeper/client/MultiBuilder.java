@@ -84,7 +84,9 @@ public final class MultiBuilder {
 
     /** Like {@link #run}, but returns the full response. The results are in the order of the operations. */
     public Mono<ServerReply.MultiDone> commit() {
-        return validationError != null ? Mono.error(FluxkeeperClient.badArguments(validationError)) : client.multi(operations);
+        return validationError != null
+                ? Mono.error(FluxkeeperClient.badArguments(validationError))
+                : client.multi(operations);
     }
 
     List<Operation> operations() {

@@ -45,7 +45,8 @@ final class ObservedCalls implements CallObserver {
         });
     }
 
-    private Observation begin(Routes.Route<?, ?> route, AtomicReference<@Nullable String> traceHeader, ContextView around) {
+    private Observation begin(
+            Routes.Route<?, ?> route, AtomicReference<@Nullable String> traceHeader, ContextView around) {
         SenderContext<AtomicReference<@Nullable String>> context = new SenderContext<>(
                 (carrier, name, value) -> {
                     if (carrier != null && name.equalsIgnoreCase(TraceParent.NAME)) {

@@ -46,11 +46,15 @@ record RootPath(ZnodePath top) {
 
     /** Converts the paths in the call's response or error to client paths. */
     <T> Mono<T> relative(Mono<T> call) {
-        return isNone() ? call : call.map(this::relativeResponse).onErrorMap(RefusedException.class, this::relativeError);
+        return isNone()
+                ? call
+                : call.map(this::relativeResponse).onErrorMap(RefusedException.class, this::relativeError);
     }
 
     <T> Flux<T> relative(Flux<T> stream) {
-        return isNone() ? stream : stream.map(this::relativeResponse).onErrorMap(RefusedException.class, this::relativeError);
+        return isNone()
+                ? stream
+                : stream.map(this::relativeResponse).onErrorMap(RefusedException.class, this::relativeError);
     }
 
     @SuppressWarnings("unchecked") // each response is replaced by one of the same class

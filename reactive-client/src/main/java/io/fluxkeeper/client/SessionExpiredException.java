@@ -13,7 +13,11 @@ public final class SessionExpiredException extends FluxkeeperException {
     private final transient @Nullable SessionId session;
 
     public SessionExpiredException(@Nullable SessionId session) {
-        super(session == null ? "the session has expired or was closed" : "session " + session + " has expired or was closed", null);
+        super(
+                session == null
+                        ? "the session has expired or was closed"
+                        : "session " + session + " has expired or was closed",
+                null);
         this.session = session;
     }
 

@@ -57,7 +57,8 @@ class ReadsIT {
         CompletableFuture<?> write = call(client.set("/a", null));
         TestServer.Received<SetData> sent = server.expect(SetData.class);
         send(client.get("/a"));
-        assertThat(server.expect(GetData.class).request.stamp()).isEqualTo(new ReadStamp(ClientFixture.SESSION, 1, zxid(1)));
+        assertThat(server.expect(GetData.class).request.stamp())
+                .isEqualTo(new ReadStamp(ClientFixture.SESSION, 1, zxid(1)));
         sent.reply(dataSet(5));
         get(write);
         send(client.get("/a"));
@@ -114,7 +115,8 @@ class ReadsIT {
         assertThat(server.expect(GetData.class).request.stamp())
                 .isEqualTo(new ReadStamp(ClientFixture.SESSION, 0, zxid(1), true));
         send(client.existence("/a", Freshness.atLeast(zxid(7))));
-        assertThat(server.expect(Exists.class).request.stamp()).isEqualTo(new ReadStamp(ClientFixture.SESSION, 0, zxid(7)));
+        assertThat(server.expect(Exists.class).request.stamp())
+                .isEqualTo(new ReadStamp(ClientFixture.SESSION, 0, zxid(7)));
         send(client.exists("/a", Freshness.linearizable()));
         assertThat(server.expect(Exists.class).request.stamp().linearizable()).isTrue();
         send(client.children("/a", Freshness.linearizable()));

@@ -37,7 +37,8 @@ class RefusedConnectionIT {
                 .withThrowableThat()
                 .havingCause()
                 .isInstanceOf(NotReachableException.class)
-                .withMessage("no peer of [" + address + "] accepts this client; last error: the peer rejected the connection:"
+                .withMessage("no peer of [" + address
+                        + "] accepts this client; last error: the peer rejected the connection:"
                         + " the keep-alive interval is 500..60000 ms, not 100")
                 .withCauseInstanceOf(RejectedSetupException.class);
         peer.dispose();
@@ -55,7 +56,8 @@ class RefusedConnectionIT {
                 .withThrowableThat()
                 .havingCause()
                 .isInstanceOf(NotReachableException.class)
-                .withMessage("no peer of [" + address + "] accepts this client; last error: the server speaks another protocol;"
+                .withMessage("no peer of [" + address
+                        + "] accepts this client; last error: the server speaks another protocol;"
                         + " check that this is the client port");
         web.disposeNow();
     }

@@ -48,7 +48,13 @@ class WatchIT {
 
     private static WatchItem.Changed changed(long counter, int ordinal, boolean last) {
         return new WatchItem.Changed(
-                zxid(counter), ordinal, last, EventType.DATA_CHANGED, ZnodePath.of("/a"), ClientFixture.stat(counter), null);
+                zxid(counter),
+                ordinal,
+                last,
+                EventType.DATA_CHANGED,
+                ZnodePath.of("/a"),
+                ClientFixture.stat(counter),
+                null);
     }
 
     private static WatchItem.Changed changed(long counter) {
@@ -252,7 +258,8 @@ class WatchIT {
                 .then(() -> {
                     TestServer.Received<Observe> observe = server.expect(Observe.class);
                     assertThat(observe.request)
-                            .isEqualTo(new Observe(ZnodePath.of("/a"), 2, null, null, true, ClientFixture.SESSION, zxid(1)));
+                            .isEqualTo(new Observe(
+                                    ZnodePath.of("/a"), 2, null, null, true, ClientFixture.SESSION, zxid(1)));
                     observe.send(new WatchItem.Reset(zxid(5)));
                     observe.send(new WatchItem.Exact(zxid(5)));
                     observe.send(changed(6));

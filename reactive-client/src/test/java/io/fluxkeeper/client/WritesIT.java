@@ -243,7 +243,8 @@ class WritesIT {
         first.reply(dataSet(2));
         assertThat(server.expect(SetData.class).request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 3, 1));
         client.close().subscribe();
-        assertThat(server.expect(CloseSession.class).request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 4, 1));
+        assertThat(server.expect(CloseSession.class).request.stamp())
+                .isEqualTo(new WriteStamp(ClientFixture.SESSION, 4, 1));
     }
 
     @Test

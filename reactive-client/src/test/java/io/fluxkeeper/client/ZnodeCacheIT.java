@@ -188,7 +188,8 @@ class ZnodeCacheIT {
 
     private void present(long counter, String path, String data) {
         long version = data.equals("new") ? counter : 1;
-        events.tryEmitNext(new TreeEvent.Present(zxid(counter), ZnodePath.of(path), ClientFixture.stat(version), bytes(data)))
+        events.tryEmitNext(new TreeEvent.Present(
+                        zxid(counter), ZnodePath.of(path), ClientFixture.stat(version), bytes(data)))
                 .orThrow();
     }
 

@@ -1,6 +1,5 @@
 package io.fluxkeeper.server;
 
-import io.fluxkeeper.server.runtime.PeerAssembly;
 import io.fluxkeeper.client.EnsembleMembers;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
@@ -11,6 +10,7 @@ import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.config.PeerAddress;
 import io.fluxkeeper.server.front.Operators;
+import io.fluxkeeper.server.runtime.PeerAssembly;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -152,7 +152,8 @@ public final class EmbeddedEnsemble {
                         EmbeddedEnsemble ensemble = new EmbeddedEnsemble(count, settings);
                         return ensemble.startAll();
                     } catch (IOException cannot) {
-                        return Mono.error(new StartException("cannot start the embedded ensemble: " + cannot.getMessage(), cannot));
+                        return Mono.error(new StartException(
+                                "cannot start the embedded ensemble: " + cannot.getMessage(), cannot));
                     }
                 })
                 .retryWhen(Retry.max(START_TRIES - 1)

@@ -1,14 +1,14 @@
 package io.fluxkeeper.server;
 
-import io.fluxkeeper.server.runtime.PeerSupervisor;
-import io.fluxkeeper.server.runtime.PeerAssembly;
-import io.fluxkeeper.server.runtime.RunningPeer;
-import io.fluxkeeper.server.runtime.PeerComponents;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.ConfigText;
 import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.config.ServerConfig;
+import io.fluxkeeper.server.runtime.PeerAssembly;
+import io.fluxkeeper.server.runtime.PeerComponents;
+import io.fluxkeeper.server.runtime.PeerSupervisor;
+import io.fluxkeeper.server.runtime.RunningPeer;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
 import java.nio.file.Path;
@@ -221,7 +221,8 @@ public final class FluxkeeperServer {
                 } catch (RuntimeException left) {
                     cannot.addSuppressed(left);
                 }
-                started.completeExceptionally(cannot instanceof LinkageError misfit ? classPathMismatch(misfit) : cannot);
+                started.completeExceptionally(
+                        cannot instanceof LinkageError misfit ? classPathMismatch(misfit) : cannot);
             }
         }
 

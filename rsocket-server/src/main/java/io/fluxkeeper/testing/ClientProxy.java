@@ -49,7 +49,9 @@ final class ClientProxy {
     }
 
     String[] addresses() {
-        return listeners.stream().map(listener -> LOOPBACK + ":" + listener.port()).toArray(String[]::new);
+        return listeners.stream()
+                .map(listener -> LOOPBACK + ":" + listener.port())
+                .toArray(String[]::new);
     }
 
     private void opened(Connection connection) {

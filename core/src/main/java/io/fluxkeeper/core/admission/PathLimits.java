@@ -2,8 +2,8 @@ package io.fluxkeeper.core.admission;
 
 import io.fluxkeeper.core.admission.Verdict.Rejection;
 import io.fluxkeeper.core.protocol.ErrorCode;
-import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.LogSanitizer;
+import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.znode.QuotaPaths;
 import org.jspecify.annotations.Nullable;

@@ -44,8 +44,7 @@ public final class BackupReader {
             }
             int format = in.readInt();
             if (format != BackupWriter.FORMAT) {
-                throw new DamagedBackupException(
-                        "the backup has format " + format + ", which needs a newer version");
+                throw new DamagedBackupException("the backup has format " + format + ", which needs a newer version");
             }
             in.readLong(); // the ensemble id, for information only
             return readState(consumer);
@@ -61,7 +60,8 @@ public final class BackupReader {
         long chunks = 0;
         for (int size = in.readInt(); size != BackupWriter.END; size = in.readInt()) {
             if (size < 0 || size > BackupWriter.CHUNK_BYTES_MAX) {
-                throw new DamagedBackupException("the backup is damaged: it has a chunk with the invalid size of " + size + " bytes");
+                throw new DamagedBackupException(
+                        "the backup is damaged: it has a chunk with the invalid size of " + size + " bytes");
             }
             byte[] bytes = in.readNBytes(size);
             if (bytes.length < size) {

@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.consensus;
 
-import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.value.BlobSource;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,11 @@
 package io.fluxkeeper.core.consensus;
 
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
-import io.fluxkeeper.core.consensus.membership.Lineage;
-import io.fluxkeeper.core.consensus.membership.JointConfig;
-import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.Lineage;
 import org.jspecify.annotations.Nullable;
 
 /** An action that the consensus state machine asks its host to perform. The host must preserve their order. */
@@ -151,7 +151,8 @@ public sealed interface Effect {
      * @param keepOld whether to keep the old state file for the operator, because the snapshot is not proven to contain
      *     all of its changes
      */
-    record InstallSnapshot(long transfer, String file, Zxid zxid, long digest, boolean keepOld) implements SnapshotStep {
+    record InstallSnapshot(long transfer, String file, Zxid zxid, long digest, boolean keepOld)
+            implements SnapshotStep {
         public static InstallSnapshot of(Input.SnapshotFetched fetched) {
             return new InstallSnapshot(
                     fetched.transfer(),

@@ -1,11 +1,11 @@
 package io.fluxkeeper.core.consensus;
 
-import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
-import io.fluxkeeper.core.consensus.membership.Lineage;
-import io.fluxkeeper.core.consensus.membership.MembershipState;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
+import io.fluxkeeper.core.consensus.membership.Lineage;
+import io.fluxkeeper.core.consensus.membership.MembershipState;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;

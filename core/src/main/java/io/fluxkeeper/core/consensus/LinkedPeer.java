@@ -1,22 +1,22 @@
 package io.fluxkeeper.core.consensus;
 
-import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
-import io.fluxkeeper.core.consensus.membership.PersistedMembership;
-import io.fluxkeeper.core.consensus.log.RecoveredLog;
-import io.fluxkeeper.core.consensus.membership.VoterTracker;
-import io.fluxkeeper.core.consensus.log.LogPosition;
-import io.fluxkeeper.core.consensus.membership.Ensemble;
-import io.fluxkeeper.core.consensus.membership.DuplicateIdGuard;
-import io.fluxkeeper.core.consensus.membership.VoterSet;
-import io.fluxkeeper.core.consensus.log.BroadcastLog;
-import io.fluxkeeper.core.consensus.membership.InitialState;
-import io.fluxkeeper.core.consensus.membership.MembershipState;
-import io.fluxkeeper.core.consensus.membership.JointConfig;
-import io.fluxkeeper.core.consensus.membership.UnsafeRecovery;
-import io.fluxkeeper.core.consensus.membership.Bootstrap;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
+import io.fluxkeeper.core.consensus.log.BroadcastLog;
 import io.fluxkeeper.core.consensus.log.DurableRecord.MembershipMark;
+import io.fluxkeeper.core.consensus.log.LogPosition;
+import io.fluxkeeper.core.consensus.log.RecoveredLog;
+import io.fluxkeeper.core.consensus.membership.Bootstrap;
+import io.fluxkeeper.core.consensus.membership.DuplicateIdGuard;
+import io.fluxkeeper.core.consensus.membership.Ensemble;
+import io.fluxkeeper.core.consensus.membership.InitialState;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.MembershipState;
+import io.fluxkeeper.core.consensus.membership.PersistedMembership;
+import io.fluxkeeper.core.consensus.membership.UnsafeRecovery;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
+import io.fluxkeeper.core.consensus.membership.VoterTracker;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -118,7 +118,9 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
 
     /** An error message if the disk is too full to replicate a leader; otherwise null. */
     public final @Nullable String diskFullError() {
-        return room == DiskSpaceLevel.NONE ? "this peer's disk is too full to store data from the leader. Free up disk space" : null;
+        return room == DiskSpaceLevel.NONE
+                ? "this peer's disk is too full to store data from the leader. Free up disk space"
+                : null;
     }
 
     /**
@@ -280,7 +282,8 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     public final void forceNewEnsemble() {
         voterTracker.forceNewEnsemble(promiseFarAhead(), this);
         bootstrap.forceVote(this);
-        startElection("--accept-loss: this peer is now the only voter, with data up to " + position().last());
+        startElection("--accept-loss: this peer is now the only voter, with data up to "
+                + position().last());
     }
 
     final String newestPeerNote() {
@@ -330,13 +333,14 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     @Override
     public final void onForcedConfigOverruled(PeerId to) {
         bootstrap.loseVote(this);
-        startElection("yielding to peer " + to + ": the forced configuration from an unsafe recovery was overruled. Rejoining without a vote");
+        startElection("yielding to peer " + to
+                + ": the forced configuration from an unsafe recovery was overruled. Rejoining without a vote");
     }
 
     @Override
     public final void onRollbackDetected(PeerId by) {
-        String why =
-                "this data directory is a copy or was rolled back (peer " + by + " has seen a newer run). Rejoining without a vote";
+        String why = "this data directory is a copy or was rolled back (peer " + by
+                + " has seen a newer run). Rejoining without a vote";
         bootstrap.loseVote(this);
         startElection(why);
     }

@@ -1,15 +1,15 @@
 package io.fluxkeeper.core.consensus;
 
-import io.fluxkeeper.core.consensus.health.HealthReport;
-import io.fluxkeeper.core.consensus.membership.MembershipStatus;
-import io.fluxkeeper.core.consensus.membership.Lineage;
-import io.fluxkeeper.core.consensus.health.PeerHealth;
-import io.fluxkeeper.core.consensus.log.BroadcastLog;
-import io.fluxkeeper.core.consensus.membership.MembershipState;
-import io.fluxkeeper.core.consensus.membership.JointConfig;
-import io.fluxkeeper.core.consensus.membership.ContinuityCheck;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.health.HealthReport;
+import io.fluxkeeper.core.consensus.health.PeerHealth;
+import io.fluxkeeper.core.consensus.log.BroadcastLog;
+import io.fluxkeeper.core.consensus.membership.ContinuityCheck;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.Lineage;
+import io.fluxkeeper.core.consensus.membership.MembershipState;
+import io.fluxkeeper.core.consensus.membership.MembershipStatus;
 import io.fluxkeeper.core.value.BlobSource;
 import org.jspecify.annotations.Nullable;
 

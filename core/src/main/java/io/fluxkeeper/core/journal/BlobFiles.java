@@ -114,7 +114,8 @@ public final class BlobFiles implements Closeable {
     /** Whether any file's index lists the blob. If none does, compaction has deleted it or this peer never had it. */
     public boolean shouldHave(BlobRef name) {
         return all.stream()
-                .anyMatch(file -> !file.queryExtents(extents -> extents.offsetsOf(name)).isEmpty());
+                .anyMatch(file ->
+                        !file.queryExtents(extents -> extents.offsetsOf(name)).isEmpty());
     }
 
     /** All files, newest first. */

@@ -34,8 +34,7 @@ record BlobHeader(BlobRef name, boolean lost) {
         }
         try {
             return new BlobHeader(
-                    BlobRef.read(new BinaryReader(bytes, at + Integer.BYTES, BlobRef.BYTES)),
-                    magic == LOST_MAGIC);
+                    BlobRef.read(new BinaryReader(bytes, at + Integer.BYTES, BlobRef.BYTES)), magic == LOST_MAGIC);
         } catch (MalformedBytesException partOfAValue) {
             return null;
         }

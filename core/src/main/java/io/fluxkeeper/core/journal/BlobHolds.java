@@ -38,8 +38,8 @@ public final class BlobHolds {
     public synchronized Predicate<BlobFile> neededByCurrentReaders() {
         long present = last;
         long base = historyBase.value();
-        return file ->
-                file.wasSegment && file.queryExtents(Extents::highest) > base || file.queryExtents(Extents::lowest) <= heldBy(present);
+        return file -> file.wasSegment && file.queryExtents(Extents::highest) > base
+                || file.queryExtents(Extents::lowest) <= heldBy(present);
     }
 
     private synchronized long heldBy(long lastNumber) {

@@ -1,11 +1,11 @@
 package io.fluxkeeper.core.journal;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.consensus.membership.PersistedMembership;
-import io.fluxkeeper.core.consensus.membership.VoterSet;
-import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.membership.Boot;
 import io.fluxkeeper.core.consensus.membership.BootHistory;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.PersistedMembership;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

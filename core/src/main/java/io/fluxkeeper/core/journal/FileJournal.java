@@ -5,8 +5,8 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
-import io.fluxkeeper.core.consensus.membership.PersistedMembership;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.membership.PersistedMembership;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -92,7 +92,8 @@ public final class FileJournal implements Journal {
         begin();
         persistMembership(batches);
         for (JournalBatch batch : batches) {
-            Invariant.check(batch.number() == lastNumber + 1, "batch %s does not follow batch %s", batch.number(), lastNumber);
+            Invariant.check(
+                    batch.number() == lastNumber + 1, "batch %s does not follow batch %s", batch.number(), lastNumber);
             add(batch.journalRecordsOnly());
         }
         forceBatches();
@@ -278,7 +279,10 @@ public final class FileJournal implements Journal {
                     state.last());
         } else if (record instanceof DurableRecord.Decided decided) {
             Invariant.check(
-                    !state.last().isAfter(decided.last()), "the decided position must not move back from %s to %s", state.last(), decided);
+                    !state.last().isAfter(decided.last()),
+                    "the decided position must not move back from %s to %s",
+                    state.last(),
+                    decided);
         }
     }
 

@@ -1,9 +1,9 @@
 package io.fluxkeeper.core.journal;
 
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.log.ChainHash;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
-import io.fluxkeeper.core.consensus.Membership;
 
 /**
  * The journal's state at one point, apart from the entries. Immutable; applying a record yields the next state. Every

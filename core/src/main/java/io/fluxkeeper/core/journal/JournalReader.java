@@ -149,7 +149,8 @@ final class JournalReader {
             }
             for (DurableRecord record : body.records()) {
                 segment.note(record);
-                startsAfterDeletedSegment |= record instanceof DurableRecord.TruncateAfter truncate && base.isAfter(truncate.last());
+                startsAfterDeletedSegment |=
+                        record instanceof DurableRecord.TruncateAfter truncate && base.isAfter(truncate.last());
                 if (startsAfterDeletedSegment) {
                     return;
                 }

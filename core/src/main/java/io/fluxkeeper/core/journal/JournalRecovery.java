@@ -3,11 +3,11 @@ package io.fluxkeeper.core.journal;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.log.AcceptedTail;
 import io.fluxkeeper.core.consensus.Algorithm;
+import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.log.AcceptedTail;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
-import io.fluxkeeper.core.consensus.Membership;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -335,7 +335,9 @@ public final class JournalRecovery {
             note(why + ".");
         } else if (acceptLoss && alone) {
             state = state.with(Membership.FOUNDED, state.ensembleId());
-            note(why + ": continuing with the remaining data because of --accept-loss; acknowledged writes may be lost.");
+            note(
+                    why
+                            + ": continuing with the remaining data because of --accept-loss; acknowledged writes may be lost.");
         } else if (alone) {
             throw new DataDirectoryException(why + " (data directory " + files.location()
                     + "): restore a backup, or start once with --accept-loss to continue with the remaining data.");
@@ -369,7 +371,8 @@ public final class JournalRecovery {
         }
         if (contents.state().membership() == Membership.FOUNDED && !SyncMarker.exists(files)) {
             throw missing(
-                    SyncMarker.NAME, hasSeparateJournalDirectory() ? "check that " + BOTH_KEYS + " and both disks are mounted" : "");
+                    SyncMarker.NAME,
+                    hasSeparateJournalDirectory() ? "check that " + BOTH_KEYS + " and both disks are mounted" : "");
         }
     }
 
@@ -393,7 +396,8 @@ public final class JournalRecovery {
     /** @param firstAdvice advice to try before any step that discards data; may be empty */
     private DataDirectoryException missing(String part, String firstAdvice) {
         String directories = hasSeparateJournalDirectory() ? "both directories" : "the directory";
-        return new DataDirectoryException("The data directory " + files.location() + " of an ensemble member lacks " + part
+        return new DataDirectoryException("The data directory " + files.location() + " of an ensemble member lacks "
+                + part
                 + (firstAdvice.isEmpty() ? ": restore it," : ": " + firstAdvice + ". Only if it is lost: restore it,")
                 + (alone ? "" : " or empty " + directories + " so that the peer comes back as a learner,")
                 + " or start once with --accept-loss.");

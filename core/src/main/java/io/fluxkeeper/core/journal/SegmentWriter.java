@@ -17,7 +17,8 @@ final class SegmentWriter implements AutoCloseable {
     private long position;
     private long zeroedTo;
 
-    private SegmentWriter(FileSystemPort.OpenFile file, JournalSettings settings, Preallocation preallocation, ByteBuffer buffer) {
+    private SegmentWriter(
+            FileSystemPort.OpenFile file, JournalSettings settings, Preallocation preallocation, ByteBuffer buffer) {
         this.file = file;
         this.settings = settings;
         this.preallocation = preallocation;

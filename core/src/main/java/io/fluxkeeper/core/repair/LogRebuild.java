@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.repair;
 
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.log.AcceptedTail;
 import io.fluxkeeper.core.consensus.Algorithm;
+import io.fluxkeeper.core.consensus.log.AcceptedTail;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.journal.AcknowledgedLog;
@@ -74,7 +74,9 @@ final class LogRebuild {
             }
         }
         List<ReplicatedEntry> longest = new ArrayList<>();
-        for (ReplicatedEntry next = successors.get(checkpoint.applied()); next != null; next = successors.get(next.zxid())) {
+        for (ReplicatedEntry next = successors.get(checkpoint.applied());
+                next != null;
+                next = successors.get(next.zxid())) {
             longest.add(next);
         }
         return longest;
@@ -132,7 +134,9 @@ final class LogRebuild {
     private @Nullable ReplicatedEntry entryAt(Zxid zxid) {
         ReplicatedEntry entry = entries.get(zxid);
         DurableRecord.Accepted vote = highestVotes.get(zxid);
-        return entry != null || vote == null ? entry : new ReplicatedEntry(zxid, AcceptedTail.previous(zxid), vote.payload(), 0);
+        return entry != null || vote == null
+                ? entry
+                : new ReplicatedEntry(zxid, AcceptedTail.previous(zxid), vote.payload(), 0);
     }
 
     /** Multi-Paxos: each slot in which the peer may have voted needs that vote, or one at least as new. */

@@ -1,19 +1,19 @@
 package io.fluxkeeper.core.replica;
 
-import io.fluxkeeper.core.replica.blob.BlobLoader;
-import io.fluxkeeper.core.replica.write.WriteProcessor;
-import io.fluxkeeper.core.replica.context.ReplicaContext;
-import io.fluxkeeper.core.replica.session.SessionProcessor;
-import io.fluxkeeper.core.replica.fifo.FifoProcessor;
-import io.fluxkeeper.core.replica.read.ReadProcessor;
-import io.fluxkeeper.core.replica.write.LeaderSequencer;
-import io.fluxkeeper.core.replica.maintenance.ConsistencyChecker;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.replica.blob.BlobLoader;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
+import io.fluxkeeper.core.replica.fifo.FifoProcessor;
+import io.fluxkeeper.core.replica.maintenance.ConsistencyChecker;
+import io.fluxkeeper.core.replica.read.ReadProcessor;
+import io.fluxkeeper.core.replica.session.SessionProcessor;
+import io.fluxkeeper.core.replica.write.LeaderSequencer;
+import io.fluxkeeper.core.replica.write.WriteProcessor;
 import io.fluxkeeper.core.state.Applied;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.watch.Watches;

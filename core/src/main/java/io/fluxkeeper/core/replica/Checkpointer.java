@@ -1,9 +1,9 @@
 package io.fluxkeeper.core.replica;
 
-import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.contract.CheckpointBounds;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.state.StateMachine;

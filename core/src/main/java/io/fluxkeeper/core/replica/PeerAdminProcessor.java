@@ -1,14 +1,14 @@
 package io.fluxkeeper.core.replica;
 
-import io.fluxkeeper.core.replica.context.ReplicaContext;
-import io.fluxkeeper.core.replica.session.Attachments;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.contract.ReplicaInput.Requested;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
+import io.fluxkeeper.core.replica.session.Attachments;
 import io.fluxkeeper.core.watch.Watches;
 import java.util.ArrayList;
 import java.util.List;

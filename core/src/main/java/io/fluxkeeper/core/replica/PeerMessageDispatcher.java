@@ -1,21 +1,21 @@
 package io.fluxkeeper.core.replica;
 
-import io.fluxkeeper.core.replica.maintenance.ConsistencyChecker;
-import io.fluxkeeper.core.replica.write.WriteProcessor;
-import io.fluxkeeper.core.replica.context.ReplicaContext;
-import io.fluxkeeper.core.replica.write.ForwardedWriteProcessor;
-import io.fluxkeeper.core.replica.session.SessionProcessor;
-import io.fluxkeeper.core.replica.read.ReadProcessor;
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.DigestMismatch;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.DigestReport;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.ForwardedRequest;
-import io.fluxkeeper.core.replica.contract.ReplicaMessage.ReadIndexResponse;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.ReadIndexRequest;
+import io.fluxkeeper.core.replica.contract.ReplicaMessage.ReadIndexResponse;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.RequestRefused;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.Touches;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.TouchesCounted;
+import io.fluxkeeper.core.replica.maintenance.ConsistencyChecker;
+import io.fluxkeeper.core.replica.read.ReadProcessor;
+import io.fluxkeeper.core.replica.session.SessionProcessor;
+import io.fluxkeeper.core.replica.write.ForwardedWriteProcessor;
+import io.fluxkeeper.core.replica.write.WriteProcessor;
 
 /**
  * Dispatches messages from other replicas to their processors. A message for another epoch or role is dropped, and its

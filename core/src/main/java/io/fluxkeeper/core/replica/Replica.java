@@ -1,27 +1,5 @@
 package io.fluxkeeper.core.replica;
 
-import io.fluxkeeper.core.replica.maintenance.MembershipProcessor;
-import io.fluxkeeper.core.replica.context.ReplicaProcessor;
-import io.fluxkeeper.core.replica.write.WriteProcessor;
-import io.fluxkeeper.core.replica.context.ReplicaContext;
-import io.fluxkeeper.core.replica.session.Attachments;
-import io.fluxkeeper.core.replica.context.InternalReplyHandle;
-import io.fluxkeeper.core.replica.fifo.FifoProcessor;
-import io.fluxkeeper.core.replica.session.StallEvictor;
-import io.fluxkeeper.core.replica.read.ReadProcessor;
-import io.fluxkeeper.core.replica.read.ResponseBudget;
-import io.fluxkeeper.core.replica.blob.BlobRepair;
-import io.fluxkeeper.core.replica.context.OperatorPolicy;
-import io.fluxkeeper.core.replica.maintenance.ContainerReaper;
-import io.fluxkeeper.core.replica.blob.BlobLoader;
-import io.fluxkeeper.core.replica.session.SessionProcessor;
-import io.fluxkeeper.core.replica.maintenance.SpaceReclaimer;
-import io.fluxkeeper.core.replica.maintenance.ConsistencyChecker;
-import io.fluxkeeper.core.replica.maintenance.TtlReaper;
-import io.fluxkeeper.core.replica.context.ReplicaOutput;
-import io.fluxkeeper.core.replica.write.ForwardedWriteProcessor;
-import io.fluxkeeper.core.replica.maintenance.FeatureVersionGate;
-import io.fluxkeeper.core.replica.write.LeaderSequencer;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
@@ -38,6 +16,13 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.protocol.WatchItem;
+import io.fluxkeeper.core.replica.blob.BlobLoader;
+import io.fluxkeeper.core.replica.blob.BlobRepair;
+import io.fluxkeeper.core.replica.context.InternalReplyHandle;
+import io.fluxkeeper.core.replica.context.OperatorPolicy;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.context.ReplicaOutput;
+import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.contract.AddressAnnouncement;
 import io.fluxkeeper.core.replica.contract.Caller;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
@@ -46,6 +31,21 @@ import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage;
 import io.fluxkeeper.core.replica.contract.ReplicaView;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
+import io.fluxkeeper.core.replica.fifo.FifoProcessor;
+import io.fluxkeeper.core.replica.maintenance.ConsistencyChecker;
+import io.fluxkeeper.core.replica.maintenance.ContainerReaper;
+import io.fluxkeeper.core.replica.maintenance.FeatureVersionGate;
+import io.fluxkeeper.core.replica.maintenance.MembershipProcessor;
+import io.fluxkeeper.core.replica.maintenance.SpaceReclaimer;
+import io.fluxkeeper.core.replica.maintenance.TtlReaper;
+import io.fluxkeeper.core.replica.read.ReadProcessor;
+import io.fluxkeeper.core.replica.read.ResponseBudget;
+import io.fluxkeeper.core.replica.session.Attachments;
+import io.fluxkeeper.core.replica.session.SessionProcessor;
+import io.fluxkeeper.core.replica.session.StallEvictor;
+import io.fluxkeeper.core.replica.write.ForwardedWriteProcessor;
+import io.fluxkeeper.core.replica.write.LeaderSequencer;
+import io.fluxkeeper.core.replica.write.WriteProcessor;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.watch.WatchOutput;
 import io.fluxkeeper.core.watch.Watches;
@@ -126,7 +126,8 @@ public final class Replica {
         gate = new DurabilityGate(lastBatch);
         context = new ReplicaContext(config, broadcast, new Sink(), new Output(), state);
         versions = new FeatureVersionGate(context, versionNeeded);
-        sequencer = new LeaderSequencer(broadcast, new TreeSizeLimit(config.bounds().treeBytesMax()), versions);
+        sequencer =
+                new LeaderSequencer(broadcast, new TreeSizeLimit(config.bounds().treeBytesMax()), versions);
         ForwardedWriteProcessor forwards = new ForwardedWriteProcessor(context, sequencer);
         writes = new WriteProcessor(context, attachments, sequencer, versions);
         values = new BlobLoader(context, effect -> effects.add(effect));
@@ -136,7 +137,8 @@ public final class Replica {
         sessions = new SessionProcessor(context, attachments, sequencer, reads);
         members = new MembershipProcessor(context, effect -> effects.add(effect));
         peer = new PeerAdminProcessor(context, attachments);
-        dispatcher = new RequestDispatcher(context, attachments, writes, reads, sessions, this::status, versions, members, peer);
+        dispatcher = new RequestDispatcher(
+                context, attachments, writes, reads, sessions, this::status, versions, members, peer);
         fifo = new FifoProcessor(
                 context,
                 dispatcher,

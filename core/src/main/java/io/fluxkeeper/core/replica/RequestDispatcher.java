@@ -1,14 +1,5 @@
 package io.fluxkeeper.core.replica;
 
-import io.fluxkeeper.core.replica.context.OperatorPolicy;
-import io.fluxkeeper.core.replica.maintenance.MembershipProcessor;
-import io.fluxkeeper.core.replica.write.WriteProcessor;
-import io.fluxkeeper.core.replica.context.ReplicaContext;
-import io.fluxkeeper.core.replica.session.Attachments;
-import io.fluxkeeper.core.replica.session.SessionProcessor;
-import io.fluxkeeper.core.replica.read.ReadProcessor;
-import io.fluxkeeper.core.replica.write.ReplyResendThrottle;
-import io.fluxkeeper.core.replica.maintenance.FeatureVersionGate;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -17,12 +8,21 @@ import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.protocol.WriteStamp;
-import io.fluxkeeper.core.replica.session.Attachments.Attachment;
+import io.fluxkeeper.core.replica.context.OperatorPolicy;
 import io.fluxkeeper.core.replica.context.OperatorPolicy.Action;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.contract.Caller;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplicaInput.Requested;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
+import io.fluxkeeper.core.replica.maintenance.FeatureVersionGate;
+import io.fluxkeeper.core.replica.maintenance.MembershipProcessor;
+import io.fluxkeeper.core.replica.read.ReadProcessor;
+import io.fluxkeeper.core.replica.session.Attachments;
+import io.fluxkeeper.core.replica.session.Attachments.Attachment;
+import io.fluxkeeper.core.replica.session.SessionProcessor;
+import io.fluxkeeper.core.replica.write.ReplyResendThrottle;
+import io.fluxkeeper.core.replica.write.WriteProcessor;
 import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.znode.Identity;
 import java.util.List;
@@ -229,7 +229,10 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
     @Override
     public void onStream(Requested from, ClientRequest.StreamRequest request) {
         if (isOpen(from)) {
-            reject(from.handle(), ErrorCode.BAD_ARGUMENTS, "a watch must be requested as a stream, not as a single request");
+            reject(
+                    from.handle(),
+                    ErrorCode.BAD_ARGUMENTS,
+                    "a watch must be requested as a stream, not as a single request");
         }
     }
 
@@ -359,7 +362,10 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
     }
 
     public static Refused sessionExpired(Zxid applied, SessionId session) {
-        return Refused.of(applied, ErrorCode.SESSION_EXPIRED, "session " + session + " has expired or was closed; open a new one");
+        return Refused.of(
+                applied,
+                ErrorCode.SESSION_EXPIRED,
+                "session " + session + " has expired or was closed; open a new one");
     }
 
     private void reject(ReplyHandle handle, ErrorCode code, String message) {

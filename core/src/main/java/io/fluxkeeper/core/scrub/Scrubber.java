@@ -2,9 +2,9 @@ package io.fluxkeeper.core.scrub;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.MalformedBytesException;
-import io.fluxkeeper.core.journal.SegmentCheck;
 import io.fluxkeeper.core.journal.BlobFile;
 import io.fluxkeeper.core.journal.BlobFiles;
+import io.fluxkeeper.core.journal.SegmentCheck;
 import io.fluxkeeper.core.state.StateDigest;
 import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.StateChunk;

@@ -53,7 +53,8 @@ record DamagedHistory(PartialState.Written state, List<ReplicatedEntry> entries)
     }
 
     /** Includes undecided Multi-Paxos votes, since a peer that continues alone would decide them. */
-    private static List<ReplicatedEntry> entriesAfter(StateMeta state, FileSystemPort files, PeerId self) throws IOException {
+    private static List<ReplicatedEntry> entriesAfter(StateMeta state, FileSystemPort files, PeerId self)
+            throws IOException {
         JournalRecovery journal = JournalRecovery.read(files, self, false, true);
         journal.extendBackTo(state.applied(), state.chain());
         List<ReplicatedEntry> logged = new ArrayList<>(journal.entries());

@@ -25,11 +25,11 @@ import io.fluxkeeper.core.state.Transaction.When;
 import io.fluxkeeper.core.state.Transaction.Write;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.ConditionEvaluator;
-import io.fluxkeeper.core.tree.EntryBlobs;
-import io.fluxkeeper.core.tree.WriteAuthorizer;
-import io.fluxkeeper.core.tree.ReservedPaths;
 import io.fluxkeeper.core.tree.EffectiveIdentities;
+import io.fluxkeeper.core.tree.EntryBlobs;
+import io.fluxkeeper.core.tree.ReservedPaths;
 import io.fluxkeeper.core.tree.TreePlan;
+import io.fluxkeeper.core.tree.WriteAuthorizer;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.watch.ChangeLog;
 import io.fluxkeeper.core.znode.Identity;
@@ -328,9 +328,11 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
         } catch (IllegalArgumentException notAllowed) {
             return Outcome.answer(Refused.of(zxid, ErrorCode.BAD_ARGUMENTS, String.valueOf(notAllowed.getMessage())));
         }
-        String planted = ReservedPaths.findConflict(tree, sessions.settings().semanticsVersion(), next.semanticsVersion());
+        String planted =
+                ReservedPaths.findConflict(tree, sessions.settings().semanticsVersion(), next.semanticsVersion());
         if (planted != null) {
-            return Outcome.answer(Refused.at(zxid, ErrorCode.BAD_ARGUMENTS, planted, ReservedPaths.conflictMessage(planted)));
+            return Outcome.answer(
+                    Refused.at(zxid, ErrorCode.BAD_ARGUMENTS, planted, ReservedPaths.conflictMessage(planted)));
         }
         return new Outcome(new ServerReply.SettingsChanged(zxid), null, null, null, null, next, null);
     }

@@ -188,7 +188,8 @@ public final class PartialState {
         }
         rows.putIfAbsent(SemanticsVersion.SETTING, (long) version);
         rows.putIfAbsent(StateMachine.TIME_SETTING, 0L);
-        for (SettingDefinition setting : SettingDefinition.of(Math.toIntExact(rows.getOrDefault(SemanticsVersion.SETTING, 0L)))) {
+        for (SettingDefinition setting :
+                SettingDefinition.of(Math.toIntExact(rows.getOrDefault(SemanticsVersion.SETTING, 0L)))) {
             long assumed = setting.name().equals(SettingDefinition.ENFORCE_ACLS) ? 1 : setting.initial();
             if (rows.putIfAbsent(setting.name(), assumed) == null) {
                 losses.add("the setting " + setting.name() + ", which is now " + assumed);

@@ -18,14 +18,14 @@ import io.fluxkeeper.core.session.LiveSession;
 import io.fluxkeeper.core.session.Session;
 import io.fluxkeeper.core.session.SessionTable;
 import io.fluxkeeper.core.store.DamagedStateException;
-import io.fluxkeeper.core.store.UnsupportedStateVersionException;
 import io.fluxkeeper.core.store.StateChange;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateVisitor;
+import io.fluxkeeper.core.store.UnsupportedStateVersionException;
+import io.fluxkeeper.core.tree.EffectiveIdentities;
 import io.fluxkeeper.core.tree.EntryBlobs;
 import io.fluxkeeper.core.tree.Quotas;
-import io.fluxkeeper.core.tree.EffectiveIdentities;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.value.BlobRef;
@@ -143,8 +143,9 @@ public final class StateMachine {
             transaction = TransactionCodec.decode(values == null ? in : in.withArrayListener(values));
             requireKnown(transaction);
         } catch (UnknownFormatException newer) {
-            throw new UnknownFormatException("The log entry at " + zxid + " has a format that this version cannot read ("
-                    + newer.getMessage() + "): start a newer version.");
+            throw new UnknownFormatException(
+                    "The log entry at " + zxid + " has a format that this version cannot read (" + newer.getMessage()
+                            + "): start a newer version.");
         } catch (MalformedBytesException e) {
             return execution(zxid, payload).refused(null, e);
         }
@@ -158,7 +159,8 @@ public final class StateMachine {
     }
 
     private void requireKnown(Transaction transaction) {
-        if (transaction.body() instanceof Transaction.ChangeSettings change && change.semanticsVersion() > supportedVersion) {
+        if (transaction.body() instanceof Transaction.ChangeSettings change
+                && change.semanticsVersion() > supportedVersion) {
             throw new UnknownFormatException("semantics version " + change.semanticsVersion() + " is not known");
         }
     }
@@ -273,7 +275,11 @@ public final class StateMachine {
         }
         Znode znode = tree.get(path.value());
         return znode == null
-                        || AccessRules.allow(znode.acl(), permission, EffectiveIdentities.of(identities, tree), sessions.enforcesAcls())
+                        || AccessRules.allow(
+                                znode.acl(),
+                                permission,
+                                EffectiveIdentities.of(identities, tree),
+                                sessions.enforcesAcls())
                 ? null
                 : Refused.at(
                         applied,
@@ -285,7 +291,8 @@ public final class StateMachine {
 
     /** Whether a client with these identities may read the znode. */
     public boolean mayRead(Znode znode, List<Identity> identities) {
-        return AccessRules.allow(znode.acl(), Acl.READ, EffectiveIdentities.of(identities, tree), sessions.enforcesAcls());
+        return AccessRules.allow(
+                znode.acl(), Acl.READ, EffectiveIdentities.of(identities, tree), sessions.enforcesAcls());
     }
 
     /** Hides password digests from clients without ADMIN permission, since a digest allows offline guessing. */

@@ -3,24 +3,24 @@ package io.fluxkeeper.core.state;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Algorithm;
+import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.log.ChainHash;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
-import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.journal.DamagedJournal;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.DistrustedState;
 import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.journal.JournalRecovery;
-import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.store.DamagedStateException;
-import io.fluxkeeper.core.store.UnsupportedStateVersionException;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateDirectory;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateStore;
-import io.fluxkeeper.core.valuestore.BlobRefCollector;
+import io.fluxkeeper.core.store.UnsupportedStateVersionException;
 import io.fluxkeeper.core.valuestore.BlobCheck;
+import io.fluxkeeper.core.valuestore.BlobRefCollector;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,12 +130,12 @@ final class StateSelection {
         if (!acceptLoss || !repairable || !journal.last().equals(Zxid.ZERO)) {
             return chosen;
         }
-        DamagedHistory saved =
-                journal.isAlone() ? DamagedHistory.salvage(files, stores, emptied ? abandonedFile(chosen) : "", self) : null;
+        DamagedHistory saved = journal.isAlone()
+                ? DamagedHistory.salvage(files, stores, emptied ? abandonedFile(chosen) : "", self)
+                : null;
         if (saved == null) {
             if (emptied) {
-                journal.note(
-                        "No state file is intact: starting with an empty tree. The old files are kept as kept-*.");
+                journal.note("No state file is intact: starting with an empty tree. The old files are kept as kept-*.");
             }
             return chosen;
         }

@@ -135,7 +135,8 @@ public final class TransactionCodec {
      */
     static void stampTime(byte[] encoded, long timeMillis) {
         if (encoded.length < Long.BYTES) {
-            throw new MalformedBytesException("a transaction of " + encoded.length + " bytes is too short for a timestamp");
+            throw new MalformedBytesException(
+                    "a transaction of " + encoded.length + " bytes is too short for a timestamp");
         }
         BigEndian.LONG.set(encoded, 0, timeMillis);
     }

@@ -76,7 +76,8 @@ final class CheckedTypes {
         int length = DataUtils.readVarInt(buffer);
         if (length < 0 || length > buffer.remaining()) {
             throw new MVStoreException(
-                    DataUtils.ERROR_FILE_CORRUPT, "invalid length " + length + " with " + buffer.remaining() + " bytes left");
+                    DataUtils.ERROR_FILE_CORRUPT,
+                    "invalid length " + length + " with " + buffer.remaining() + " bytes left");
         }
         byte[] bytes = new byte[length];
         buffer.get(bytes);

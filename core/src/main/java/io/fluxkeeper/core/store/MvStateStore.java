@@ -105,7 +105,8 @@ final class MvStateStore implements StateStore {
     private static MvStateStore start(FileSystemPort files, String name, PeerId peer) throws IOException {
         Closeable lock = files.tryLock(name);
         if (lock == null) {
-            throw new DataDirectoryException(path(files, name) + " is in use by another process: stop that process first.");
+            throw new DataDirectoryException(
+                    path(files, name) + " is in use by another process: stop that process first.");
         }
         return start(files, name, peer, lock, null);
     }
@@ -262,7 +263,11 @@ final class MvStateStore implements StateStore {
 
     private void writeMeta(StateMeta next) throws IOException {
         Invariant.check(
-                !meta.applied().isAfter(next.applied()), "%s must not move backwards from %s to %s", fileName, meta, next);
+                !meta.applied().isAfter(next.applied()),
+                "%s must not move backwards from %s to %s",
+                fileName,
+                meta,
+                next);
         metaMap.put(META_KEY, encode(next));
         file.forceHeaderWrite();
         store.commit();

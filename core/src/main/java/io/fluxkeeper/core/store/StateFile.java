@@ -120,7 +120,8 @@ final class StateFile extends RandomAccessStore {
     /** Whether both header copies point to a valid chunk. The header of a new file points to none. */
     private boolean isNewestChunkValid() {
         String header = new String(readFully((SFChunk) null, 0, 2 * BLOCK_BYTES).array(), StandardCharsets.ISO_8859_1);
-        return isNewestChunkValid(header.substring(0, BLOCK_BYTES)) && isNewestChunkValid(header.substring(BLOCK_BYTES));
+        return isNewestChunkValid(header.substring(0, BLOCK_BYTES))
+                && isNewestChunkValid(header.substring(BLOCK_BYTES));
     }
 
     private boolean isNewestChunkValid(String header) {

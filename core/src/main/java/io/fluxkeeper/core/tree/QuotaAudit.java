@@ -26,8 +26,10 @@ final class QuotaAudit {
                 continue;
             }
             found++;
-            Quotas.Quota quota = Invariant.present(indexed.get(limited), "the quota of %s is missing from the index", limited);
-            Invariant.check(quota.limits().equals(limits), "the indexed limits of %s differ from the stored ones", limited);
+            Quotas.Quota quota =
+                    Invariant.present(indexed.get(limited), "the quota of %s is missing from the index", limited);
+            Invariant.check(
+                    quota.limits().equals(limits), "the indexed limits of %s differ from the stored ones", limited);
             QuotaUse use = recount(limited);
             Invariant.check(quota.use().equals(use), "%s uses %s, but the index has %s", limited, use, quota.use());
             long excess = entries.values().stream()
@@ -35,10 +37,18 @@ final class QuotaAudit {
                     .mapToLong(ZnodeTree.Entry::excess)
                     .sum();
             Invariant.check(
-                    quota.excess() == excess, "%s has %s excess bytes, but the index has %s", limited, excess, quota.excess());
+                    quota.excess() == excess,
+                    "%s has %s excess bytes, but the index has %s",
+                    limited,
+                    excess,
+                    quota.excess());
             boolean above = QuotaLimits.isAbove(use.count(), limits.softCount())
                     || QuotaLimits.isAbove(use.bytes(), limits.softBytes());
-            Invariant.check(above == exceeded.contains(limited), "the index is wrong about the soft limit of %s (exceeded: %s)", limited, above);
+            Invariant.check(
+                    above == exceeded.contains(limited),
+                    "the index is wrong about the soft limit of %s (exceeded: %s)",
+                    limited,
+                    above);
         }
         Invariant.check(found == indexed.size(), "%s paths have quotas, but the index has %s", found, indexed.size());
     }

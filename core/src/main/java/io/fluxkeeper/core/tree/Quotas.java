@@ -105,7 +105,8 @@ public final class Quotas {
     /** Finds the quota that produced the given rejection message for the path; null if it no longer exists. */
     public @Nullable Quota findByRejection(String path, String message) {
         return applying(path).stream()
-                .filter(quota -> message.equals(rejectionMessage(quota.path, null)) || message.startsWith(rejectionMessage(quota.path, "")))
+                .filter(quota -> message.equals(rejectionMessage(quota.path, null))
+                        || message.startsWith(rejectionMessage(quota.path, "")))
                 .findFirst()
                 .orElse(null);
     }

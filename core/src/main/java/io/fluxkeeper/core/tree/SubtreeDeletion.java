@@ -33,7 +33,8 @@ final class SubtreeDeletion {
      * @return null if the writer lacks permission to delete one of those znodes
      */
     OperationResult.@Nullable SubtreeDeleted delete(Operation.DeleteSubtree delete) {
-        ReverseSubtreeIterator end = new ReverseSubtreeIterator(tree, plan, children, delete.path().value());
+        ReverseSubtreeIterator end =
+                new ReverseSubtreeIterator(tree, plan, children, delete.path().value());
         int before = visibleCount;
         String allowed = null;
         boolean listed = false;

@@ -33,11 +33,18 @@ final class TreeAudit {
     void run(long heapBytesKept) {
         entries.forEach(this::checkEntry);
         int indexed = ephemerals.values().stream().mapToInt(TreeSet::size).sum();
-        Invariant.check(children == entries.size() - 1, "the tree has %s znodes but %s child links", entries.size(), children);
+        Invariant.check(
+                children == entries.size() - 1, "the tree has %s znodes but %s child links", entries.size(), children);
         Invariant.check(owned == indexed, "%s znodes are ephemeral, but the index has %s", owned, indexed);
-        Invariant.check(emptyCount == emptyContainers.size(), "%s containers are empty, but the index has %s", emptyCount, emptyContainers.size());
-        Invariant.check(expiring == expiries.size(), "%s znodes can expire, but the index has %s", expiring, expiries.size());
-        Invariant.check(heapBytes == heapBytesKept, "the tree uses %s bytes, but the counter has %s", heapBytes, heapBytesKept);
+        Invariant.check(
+                emptyCount == emptyContainers.size(),
+                "%s containers are empty, but the index has %s",
+                emptyCount,
+                emptyContainers.size());
+        Invariant.check(
+                expiring == expiries.size(), "%s znodes can expire, but the index has %s", expiring, expiries.size());
+        Invariant.check(
+                heapBytes == heapBytesKept, "the tree uses %s bytes, but the counter has %s", heapBytes, heapBytesKept);
     }
 
     private void checkEntry(String path, ZnodeTree.Entry entry) {
@@ -48,10 +55,15 @@ final class TreeAudit {
         int ephemeralChildren = 0;
         for (String name : names) {
             ZnodeTree.Entry child = entries.get(ZnodeTree.childOf(path, name));
-            Invariant.check(child != null && child.parent() == entry, "child %s of %s is missing or has another parent", name, path);
+            Invariant.check(
+                    child != null && child.parent() == entry,
+                    "child %s of %s is missing or has another parent",
+                    name,
+                    path);
             ephemeralChildren += child != null && child.znode().isEphemeral() ? 1 : 0;
         }
-        Invariant.check(ephemeralChildren == entry.ephemeralChildren(), "the ephemeral child count of %s is wrong", path);
+        Invariant.check(
+                ephemeralChildren == entry.ephemeralChildren(), "the ephemeral child count of %s is wrong", path);
         if (znode.isEphemeral()) {
             Set<ZnodePath> ofOwner = ephemerals.getOrDefault(znode.ephemeralOwner(), new TreeSet<>());
             Invariant.check(ofOwner.contains(new ZnodePath(path)), "%s is missing from the ephemeral index", path);

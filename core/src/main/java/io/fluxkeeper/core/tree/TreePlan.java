@@ -493,8 +493,7 @@ public final class TreePlan {
             return refused(ErrorCode.NO_NODE, path, path + " does not exist");
         }
         Refused refused = checkAccess(set, path, path, znode.acl());
-        refused =
-                refused == null ? checkVersion(path, znode, "ACL version", znode.aversion(), set.version()) : refused;
+        refused = refused == null ? checkVersion(path, znode, "ACL version", znode.aversion(), set.version()) : refused;
         if (refused != null) {
             return refused;
         }
@@ -582,7 +581,9 @@ public final class TreePlan {
         Znode limited = get(excess.limited());
         boolean disclosed = limited != null && access.maySeeQuotaUsage(limited.acl());
         return refused(
-                ErrorCode.QUOTA_EXCEEDED, path, Quotas.rejectionMessage(excess.limited(), disclosed ? excess.numbers() : null));
+                ErrorCode.QUOTA_EXCEEDED,
+                path,
+                Quotas.rejectionMessage(excess.limited(), disclosed ? excess.numbers() : null));
     }
 
     private static int length(byte @Nullable [] data) {

@@ -565,8 +565,8 @@ public final class ZnodeTree {
         }
         ZnodePath znode = new ZnodePath(path);
         if (old.value() != 0) {
-            TreeSet<ZnodePath> owned =
-                    Invariant.present(ephemerals.get(old), "session %s owns %s but is missing from the ephemeral index", old, path);
+            TreeSet<ZnodePath> owned = Invariant.present(
+                    ephemerals.get(old), "session %s owns %s but is missing from the ephemeral index", old, path);
             Invariant.check(owned.remove(znode), "%s is missing from the ephemeral index of session %s", path, old);
             if (owned.isEmpty()) {
                 ephemerals.remove(old);

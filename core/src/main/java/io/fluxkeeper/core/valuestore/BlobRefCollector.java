@@ -28,8 +28,9 @@ public final class BlobRefCollector implements StateVisitor {
         try {
             collect(table, row);
         } catch (MalformedBytesException | IndexOutOfBoundsException e) {
-            firstError =
-                    firstError != null ? firstError : "row " + table.keyOf(key) + " of " + table + ": " + e.getMessage();
+            firstError = firstError != null
+                    ? firstError
+                    : "row " + table.keyOf(key) + " of " + table + ": " + e.getMessage();
         }
     }
 

@@ -52,7 +52,9 @@ final class AclFilter {
     }
 
     boolean allows(@Nullable List<Acl> acl) {
-        return acl == null || tree == null || AccessRules.allow(acl, Acl.READ, EffectiveIdentities.of(who, tree), enforced);
+        return acl == null
+                || tree == null
+                || AccessRules.allow(acl, Acl.READ, EffectiveIdentities.of(who, tree), enforced);
     }
 
     /** Returns the event type that the client sees for the change, or null if the change is hidden. */

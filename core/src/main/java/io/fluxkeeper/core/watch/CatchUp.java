@@ -262,7 +262,9 @@ final class CatchUp {
             if (subscription.resetDue
                     || !reserve(ItemSize.of(block.pathLength(), subscription.withData ? block.dataLength() : 0))) {
                 subscription.position = new ChangePosition(
-                        new Zxid(block.zxid()), block.ordinal(), HistoryHash.toWire(block.ordinal() == 0 ? before : history));
+                        new Zxid(block.zxid()),
+                        block.ordinal(),
+                        HistoryHash.toWire(block.ordinal() == 0 ? before : history));
                 return false;
             }
             if (subscription.dryRunFilter.isLimited()) {

@@ -3,8 +3,8 @@ package io.fluxkeeper.core.watch;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
-import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.binary.ByteArrayPool;
+import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.consensus.membership.Lineage;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.tree.Change;
@@ -225,7 +225,8 @@ public final class ChangeLog {
         BinaryReader in = new BinaryReader(value);
         Zxid previous = new Zxid(in.readLong());
         if (!blocks.isEmpty() && !previous.equals(last)) {
-            throw new MalformedBytesException("the block follows " + previous + ", but the previous block ends at " + last);
+            throw new MalformedBytesException(
+                    "the block follows " + previous + ", but the previous block ends at " + last);
         }
         ChangeBlock block = null;
         while (in.remaining() > 0) {

@@ -46,7 +46,8 @@ final class HistoryHash {
             if (stat != null) {
                 return after(before, zxid.value(), stat.mtime());
             }
-            deleted = 31 * deleted + PathBloomFilter.hashOf(change.path().value().getBytes(StandardCharsets.UTF_8));
+            deleted =
+                    31 * deleted + PathBloomFilter.hashOf(change.path().value().getBytes(StandardCharsets.UTF_8));
         }
         return after(before, zxid.value(), deleted);
     }

@@ -39,7 +39,8 @@ record WatchFilter(
     private static WatchFilter of(
             ZnodePath path, WatchScope scope, @Nullable Integer depth, @Nullable Set<EventType> types) {
         byte[] prefix = path.isRoot() ? new byte[0] : path.value().getBytes(StandardCharsets.UTF_8);
-        return new WatchFilter(path, scope, depth == null ? ALL_LEVELS : depth, types, prefix, PathBloomFilter.hashOf(prefix));
+        return new WatchFilter(
+                path, scope, depth == null ? ALL_LEVELS : depth, types, prefix, PathBloomFilter.hashOf(prefix));
     }
 
     boolean wants(EventType type) {

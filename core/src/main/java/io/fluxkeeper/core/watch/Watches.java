@@ -215,7 +215,9 @@ public final class Watches {
     }
 
     private AclFilter dryRunFilterOf(Subscription subscription) {
-        return aclsEnforced ? AclFilter.ALLOW_ALL : AclFilter.of(subscription.who, subscription.interest.path(), true, tree);
+        return aclsEnforced
+                ? AclFilter.ALLOW_ALL
+                : AclFilter.of(subscription.who, subscription.interest.path(), true, tree);
     }
 
     /** Adds to the number of items that the subscriber has requested. */
@@ -446,12 +448,14 @@ public final class Watches {
                         applied,
                         ErrorCode.SUBSCRIBER_STALLED,
                         last,
-                        "The subscriber of " + subscription.interest.path() + " left events pending for " + bounds.stallTicks()
-                                + " ticks without requesting or reading any",
+                        "The subscriber of " + subscription.interest.path() + " left events pending for "
+                                + bounds.stallTicks() + " ticks without requesting or reading any",
                         null,
                         null,
                         null,
-                        subscription.resetDue || subscription.sendingState && last == null ? null : subscription.position));
+                        subscription.resetDue || subscription.sendingState && last == null
+                                ? null
+                                : subscription.position));
     }
 
     /** Switches to a newer state. Each stream continues in the new log, or is reset if that log starts too late. */
@@ -590,7 +594,8 @@ public final class Watches {
             // A subscription that became a cursor mid-transaction still has changes of this transaction to come.
             boolean last = i == wanted.size() - 1 && subscription.live;
             Change change = wanted.get(i);
-            EventType seenAs = Objects.requireNonNull(subscription.aclFilter.of(change), "a change selected for sending must be visible");
+            EventType seenAs = Objects.requireNonNull(
+                    subscription.aclFilter.of(change), "a change selected for sending must be visible");
             items.add(shared.of(change, seenAs, last, subscription.withStat, subscription.withData));
         }
         send(subscription, items);

@@ -116,7 +116,8 @@ public final class ZooKeeperWatches {
     /** @return false if the watch budget has no room for the watch */
     public boolean add(long connection, WatchKind subject, String path) {
         Key key = new Key(subject, path);
-        ConnectionWatches owned = byConnection.computeIfAbsent(connection, c -> new ConnectionWatches(new HashSet<>(), budget.newAccount()));
+        ConnectionWatches owned = byConnection.computeIfAbsent(
+                connection, c -> new ConnectionWatches(new HashSet<>(), budget.newAccount()));
         if (owned.keys.contains(key)) {
             return true;
         }

@@ -1,17 +1,17 @@
 package io.fluxkeeper.core.consensus;
 
-import io.fluxkeeper.core.consensus.log.ChainHash;
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
-import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
-import io.fluxkeeper.core.consensus.log.DeliveryBudget;
-import io.fluxkeeper.core.consensus.membership.Lineage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AtomicBroadcast.Availability;
+import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
+import io.fluxkeeper.core.consensus.log.ChainHash;
+import io.fluxkeeper.core.consensus.log.DeliveryBudget;
 import io.fluxkeeper.core.consensus.log.DurableRecord.MembershipMark;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.membership.Lineage;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -613,7 +613,8 @@ public abstract class AtomicBroadcastContract {
 
     private static boolean wasOutrun(BroadcastHost leader) {
         return leader.traced(Effect.Disconnect.class).stream()
-                .anyMatch(closed -> closed.reason().equals("snapshot transfer aborted: the log retained for it grew too large"));
+                .anyMatch(closed ->
+                        closed.reason().equals("snapshot transfer aborted: the log retained for it grew too large"));
     }
 
     /** A follower is partitioned while ten writes are committed, and needs a snapshot when it returns. */
@@ -726,8 +727,10 @@ public abstract class AtomicBroadcastContract {
         PeerId id = gone.id();
 
         assertThat(gone.broadcast().whyNoLeaderTransfer(null)).isEqualTo("this peer is not the leader");
-        assertThat(leader.broadcast().whyNoLeaderTransfer(leader.id())).isEqualTo("peer " + leader.id() + " leads already");
-        assertThat(leader.broadcast().whyNoLeaderTransfer(new PeerId(9))).startsWith("there is no peer 9; the others are ");
+        assertThat(leader.broadcast().whyNoLeaderTransfer(leader.id()))
+                .isEqualTo("peer " + leader.id() + " leads already");
+        assertThat(leader.broadcast().whyNoLeaderTransfer(new PeerId(9)))
+                .startsWith("there is no peer 9; the others are ");
         assertThat(serving(1).leader().broadcast().whyNoLeaderTransfer(null)).isEqualTo("there is no other peer");
         cluster.crash(gone);
         cluster.settle();
@@ -926,7 +929,8 @@ public abstract class AtomicBroadcastContract {
         assertThat(cluster.host(1).status().membership()).isEqualTo(Membership.NONE);
         assertThat(cluster.host(1).role()).isEqualTo(Role.LOOKING);
         assertThat(cluster.host(1).status().note())
-                .isEqualTo("not in an ensemble yet: bootstrap starts when peers 1, 2, 3 are all up; still waiting for: 3");
+                .isEqualTo(
+                        "not in an ensemble yet: bootstrap starts when peers 1, 2, 3 are all up; still waiting for: 3");
     }
 
     @Test
@@ -949,7 +953,8 @@ public abstract class AtomicBroadcastContract {
         // Peer 2's FOUNDING record is not durable yet, so no other peer may learn of it.
         assertThat(cluster.host(1).status().membership()).isEqualTo(Membership.FOUNDING);
         assertThat(cluster.host(3).status().membership()).isEqualTo(Membership.FOUNDING);
-        assertThat(cluster.host(3).status().note()).isEqualTo("bootstrapping an ensemble; waiting for agreement from: 2");
+        assertThat(cluster.host(3).status().note())
+                .isEqualTo("bootstrapping an ensemble; waiting for agreement from: 2");
 
         cluster.host(2).diskHeld = false;
         cluster.runUntil("founded", cluster::allServe);
@@ -1162,8 +1167,8 @@ public abstract class AtomicBroadcastContract {
         cluster.ticks(3);
 
         assertThat(cluster.host(1).traced(Effect.Disconnect.class))
-                .anySatisfy(effect ->
-                        assertThat(effect.reason()).isEqualTo("peer 2 belongs to ensemble 16, but this peer belongs to b"));
+                .anySatisfy(effect -> assertThat(effect.reason())
+                        .isEqualTo("peer 2 belongs to ensemble 16, but this peer belongs to b"));
         assertThat(cluster.hosts()).noneMatch(BroadcastHost::isServing);
     }
 }

@@ -1,14 +1,14 @@
 package io.fluxkeeper.core.consensus;
 
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
-import io.fluxkeeper.core.consensus.log.RecoveredLog;
-import io.fluxkeeper.core.consensus.membership.Ensemble;
-import io.fluxkeeper.core.consensus.log.DurableRecord;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
+import io.fluxkeeper.core.consensus.log.RecoveredLog;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.membership.Ensemble;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

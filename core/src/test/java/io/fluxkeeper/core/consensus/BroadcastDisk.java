@@ -1,13 +1,13 @@
 package io.fluxkeeper.core.consensus;
 
-import io.fluxkeeper.core.consensus.log.AcceptedTail;
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
-import io.fluxkeeper.core.consensus.membership.PersistedMembership;
-import io.fluxkeeper.core.consensus.log.RecoveredLog;
-import io.fluxkeeper.core.consensus.log.InMemoryLog;
-import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.log.AcceptedTail;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
+import io.fluxkeeper.core.consensus.log.InMemoryLog;
+import io.fluxkeeper.core.consensus.log.RecoveredLog;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.membership.PersistedMembership;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

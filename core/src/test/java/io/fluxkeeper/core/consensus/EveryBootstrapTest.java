@@ -1,12 +1,12 @@
 package io.fluxkeeper.core.consensus;
 
-import io.fluxkeeper.core.consensus.membership.Quorum;
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
+import io.fluxkeeper.core.consensus.membership.Bootstrap;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.consensus.membership.InitialState;
 import io.fluxkeeper.core.consensus.membership.MembershipStatus;
-import io.fluxkeeper.core.consensus.log.DurableRecord;
-import io.fluxkeeper.core.consensus.membership.Bootstrap;
-import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.consensus.membership.Quorum;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,13 +1,13 @@
 package io.fluxkeeper.core.consensus;
 
-import io.fluxkeeper.core.consensus.membership.JointConfig;
-import io.fluxkeeper.core.consensus.membership.VoterSet;
-import io.fluxkeeper.core.consensus.membership.Quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.ForcedConfigModel.Peer;
 import io.fluxkeeper.core.consensus.ForcedConfigModel.Term;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.Quorum;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -159,7 +159,10 @@ class EveryMeetingTest {
         } else if (members.committed().isForced()
                 && new Quorum(state.wanted()).isReachedWhere(id -> state.follows(id.value(), term))) {
             VoterSet all = new VoterSet(term.epoch(), 1, state.wanted());
-            meet(state.with(leader, peer.knowing(members.enterJoint(all))), state, leader + " begins with all as members");
+            meet(
+                    state.with(leader, peer.knowing(members.enterJoint(all))),
+                    state,
+                    leader + " begins with all as members");
         }
     }
 

@@ -1,15 +1,15 @@
 package io.fluxkeeper.core.consensus;
 
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.log.LogPosition;
+import io.fluxkeeper.core.consensus.membership.BootHistory;
+import io.fluxkeeper.core.consensus.membership.Ensemble;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.MembershipState;
 import io.fluxkeeper.core.consensus.membership.PersistedMembership;
 import io.fluxkeeper.core.consensus.membership.VoterSet;
 import io.fluxkeeper.core.consensus.membership.VoterTracker;
-import io.fluxkeeper.core.consensus.log.LogPosition;
-import io.fluxkeeper.core.consensus.membership.Ensemble;
-import io.fluxkeeper.core.consensus.membership.MembershipState;
-import io.fluxkeeper.core.consensus.membership.JointConfig;
-import io.fluxkeeper.core.consensus.membership.BootHistory;
-import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.Zxid;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * @param givenUp the generations whose originating peer has yielded
  * @param misled whether a peer yielded to one that had not yet noticed the loss of its majority
  */
-record ForcedConfigModel(List<Peer> peers, int voters, int elections, int wentAlone, Set<VoterSet> givenUp, boolean misled) {
+record ForcedConfigModel(
+        List<Peer> peers, int voters, int elections, int wentAlone, Set<VoterSet> givenUp, boolean misled) {
     /** A cache: there are few distinct messages, and each occurs in many states. */
     private static final Map<Hearing, Heard> HEARD = new ConcurrentHashMap<>();
 
@@ -106,7 +107,8 @@ record ForcedConfigModel(List<Peer> peers, int voters, int elections, int wentAl
     /** Whether the voters among {@code those} form a quorum in the configuration of peer {@code of}. */
     boolean isQuorum(int of, IntPredicate those) {
         JointConfig members = peer(of).members();
-        return isMajority(members.committed(), those) && members.proposed().stream().allMatch(set -> isMajority(set, those));
+        return isMajority(members.committed(), those)
+                && members.proposed().stream().allMatch(set -> isMajority(set, those));
     }
 
     private boolean isMajority(VoterSet set, IntPredicate those) {

@@ -1,9 +1,9 @@
 package io.fluxkeeper.core.consensus;
 
-import io.fluxkeeper.core.consensus.membership.JointConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
-import io.fluxkeeper.core.consensus.Membership;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,8 @@ class BatchBodyTest {
 
     @Test
     void everyRecordComesBackAndHasRoom() {
-        assertThat(Stream.concat(RECORDS.stream().map(Object::getClass), Stream.of(DurableRecord.MembershipUpdate.class)))
+        assertThat(Stream.concat(
+                        RECORDS.stream().map(Object::getClass), Stream.of(DurableRecord.MembershipUpdate.class)))
                 .as("all kinds; what is remembered has a file of its own")
                 .containsExactlyInAnyOrder(DurableRecord.class.getPermittedSubclasses());
         for (DurableRecord record : RECORDS) {

@@ -3,8 +3,8 @@ package io.fluxkeeper.core.journal;
 import static io.fluxkeeper.core.journal.TestJournal.texts;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;

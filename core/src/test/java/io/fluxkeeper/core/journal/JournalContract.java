@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
-import io.fluxkeeper.core.consensus.Membership;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -283,7 +283,8 @@ interface JournalContract {
         FileSystemPort files = files();
         try (TestJournal journal = TestJournal.founded(files)) {
             journal.appendEntries(3);
-            ReplicatedEntry stray = ReplicatedEntry.after(Zxid.of(1, 4), 17, Zxid.of(1, 5), TestJournal.payload("stray"));
+            ReplicatedEntry stray =
+                    ReplicatedEntry.after(Zxid.of(1, 4), 17, Zxid.of(1, 5), TestJournal.payload("stray"));
             assertThatThrownBy(() -> journal.append(List.of(new DurableRecord.Append(stray))))
                     .isInstanceOf(Invariant.Broken.class)
                     .hasMessage("gap in the journal: entry 1:5 (after 1:4) comes after 1:3");

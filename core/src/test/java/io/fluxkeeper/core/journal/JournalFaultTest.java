@@ -10,9 +10,9 @@ import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
-import io.fluxkeeper.core.consensus.Membership;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -211,7 +211,9 @@ class JournalFaultTest {
         writeAndDamageTheThirdEntry();
         JournalRecovery found = JournalRecovery.read(files, SELF, false, true);
         assertThat(found.membership()).isEqualTo(Membership.LEARNER);
-        assertThat(found.note()).endsWith("because of --accept-loss, the peer with the newest data becomes the only voter unless a leader is found.");
+        assertThat(found.note())
+                .endsWith(
+                        "because of --accept-loss, the peer with the newest data becomes the only voter unless a leader is found.");
     }
 
     @Test
@@ -291,13 +293,15 @@ class JournalFaultTest {
         files.delete(SyncMarker.NAME);
         assertThatThrownBy(() -> TestJournal.read(files))
                 .isInstanceOf(DataDirectoryException.class)
-                .hasMessage("The data directory memory of an ensemble member lacks journal.state: restore it, or empty the"
-                        + " directory so that the peer comes back as a learner, or start once with --accept-loss.");
+                .hasMessage(
+                        "The data directory memory of an ensemble member lacks journal.state: restore it, or empty the"
+                                + " directory so that the peer comes back as a learner, or start once with --accept-loss.");
         assertThatThrownBy(() -> JournalRecovery.read(files, SELF, true, false))
                 .as("with nobody to learn from, an empty directory is all lost")
                 .isInstanceOf(DataDirectoryException.class)
-                .hasMessage("The data directory memory of an ensemble member lacks journal.state: restore it, or start once"
-                        + " with --accept-loss.");
+                .hasMessage(
+                        "The data directory memory of an ensemble member lacks journal.state: restore it, or start once"
+                                + " with --accept-loss.");
         FaultyFiles other = new FaultyFiles();
         try (FileSystemPort.OpenFile file = other.create(SyncMarker.NAME)) {
             file.write(0, ByteBuffer.wrap(sidecar));

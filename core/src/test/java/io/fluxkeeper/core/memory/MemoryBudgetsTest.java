@@ -38,6 +38,7 @@ class MemoryBudgetsTest {
                 .containsEntry("change log", ReplicaConfig.Bounds.DEFAULT.changeLogMemoryBytes())
                 .containsEntry(
                         "recorded replies",
-                        SettingDefinition.named(SettingDefinition.REPLY_BYTES_TOTAL_MAX).initial());
+                        SettingDefinition.named(SettingDefinition.REPLY_BYTES_TOTAL_MAX)
+                                .initial());
     }
 }

@@ -18,8 +18,8 @@ import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchScope;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
-import io.fluxkeeper.core.watch.ZooKeeperWatches.WatchKind;
 import io.fluxkeeper.core.watch.ZooKeeperWatches.RestoredWatches;
+import io.fluxkeeper.core.watch.ZooKeeperWatches.WatchKind;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.CreateOption;
 import io.fluxkeeper.core.znode.QuotaLimits;
@@ -231,7 +231,10 @@ final class AccessRows {
     }
 
     private void request(
-            String name, List<Integer> ofParent, List<Integer> ofZnode, Function<AccessFixture, ClientRequest> request) {
+            String name,
+            List<Integer> ofParent,
+            List<Integer> ofZnode,
+            Function<AccessFixture, ClientRequest> request) {
         row(name, ofParent, ofZnode, s -> isGranted(s.ask(request.apply(s))));
     }
 

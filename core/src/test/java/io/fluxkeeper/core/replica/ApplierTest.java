@@ -185,7 +185,8 @@ class ApplierTest {
         leaders.open();
         peer.drain(asks("a"));
         peer.broadcastEmits(
-                peer.deliverOldest(), new Effect.InstallSnapshot(9, "state", leaders.zxid, leaders.state.digest(), false));
+                peer.deliverOldest(),
+                new Effect.InstallSnapshot(9, "state", leaders.zxid, leaders.state.digest(), false));
         List<ReplicaEffect> effects = new ArrayList<>();
         peer.replica.handle(
                 new ReplicaInput.StateFetched(

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
+import io.fluxkeeper.core.journal.BlobFile;
+import io.fluxkeeper.core.journal.BlobWriter;
 import io.fluxkeeper.core.journal.DamagedBlobs;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.FaultyFiles;
@@ -13,8 +15,6 @@ import io.fluxkeeper.core.journal.FileJournal;
 import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.journal.JournalRecovery;
-import io.fluxkeeper.core.journal.BlobFile;
-import io.fluxkeeper.core.journal.BlobWriter;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.scrub.Scrubber;
 import io.fluxkeeper.core.store.StateChunk;
@@ -217,7 +217,9 @@ class BlobsOnDiskTest {
         peer = new SinglePeerOnDisk(files, false);
 
         assertHas(peer, written);
-        assertThat(peer.ask(SinglePeerOnDisk.getData("/kept-3"))).asString().contains("SYSTEM_ERROR", "set or delete it");
+        assertThat(peer.ask(SinglePeerOnDisk.getData("/kept-3")))
+                .asString()
+                .contains("SYSTEM_ERROR", "set or delete it");
         assertThat(copyOf(peer.recovered.store().pin()).ask(SinglePeerOnDisk.getData("/kept-3")))
                 .asString()
                 .contains("set or delete it");
@@ -243,7 +245,8 @@ class BlobsOnDiskTest {
                         meta.applied(),
                         List.of(
                                 new DurableRecord.Epochs(9, 9),
-                                new DurableRecord.SnapshotInstalled(file, meta.applied(), meta.chain(), meta.digest())))));
+                                new DurableRecord.SnapshotInstalled(
+                                        file, meta.applied(), meta.chain(), meta.digest())))));
         other.files.crash(new SplittableRandom(1));
         return new SinglePeerOnDisk(other.files, false);
     }

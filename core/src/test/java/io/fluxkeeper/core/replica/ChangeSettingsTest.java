@@ -12,10 +12,10 @@ import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.UnknownFormatException;
-import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -87,8 +87,8 @@ class ChangeSettingsTest {
     void aVersionThatIsNotKnownHereEndsThePeer() {
         assertThatThrownBy(() -> state.apply(change("semanticsVersion", NEWEST + 1)))
                 .isInstanceOf(UnknownFormatException.class)
-                .hasMessage("The log entry at 1:1 has a format that this version cannot read (semantics version " + (NEWEST + 1)
-                        + " is not known): start a newer version.");
+                .hasMessage("The log entry at 1:1 has a format that this version cannot read (semantics version "
+                        + (NEWEST + 1) + " is not known): start a newer version.");
     }
 
     @Test
@@ -175,7 +175,8 @@ class ChangeSettingsTest {
         byte[] raise = TransactionCodec.encode(StateHarness.transaction(0, change("semanticsVersion", NEWEST)));
         peer.broadcastEmits(
                 peer.send(),
-                new Effect.Persist(new DurableRecord.Append(ReplicatedEntry.after(Zxid.ZERO, 0, Zxid.of(1, 1), raise))));
+                new Effect.Persist(
+                        new DurableRecord.Append(ReplicatedEntry.after(Zxid.ZERO, 0, Zxid.of(1, 1), raise))));
 
         peer.consensus(new Input.Tick());
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.Effect.When;
 import io.fluxkeeper.core.consensus.PeerMessage;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import java.util.ArrayList;
 import java.util.List;

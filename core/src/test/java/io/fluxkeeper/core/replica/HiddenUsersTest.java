@@ -14,8 +14,8 @@ import io.fluxkeeper.core.replica.contract.FifoRequest.LookUp;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.session.EnsembleSettings;
-import io.fluxkeeper.core.watch.ZooKeeperWatches.WatchKind;
 import io.fluxkeeper.core.watch.ZooKeeperWatches.RestoredWatches;
+import io.fluxkeeper.core.watch.ZooKeeperWatches.WatchKind;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.Users;
@@ -72,7 +72,8 @@ class HiddenUsersTest {
             begin(enforced);
             String path = Users.pathOf(name);
             ClientRequest.ReadRequest exists = new ClientRequest.Exists(new ZnodePath(path), ReadStamp.NONE);
-            RestoredWatches watched = new RestoredWatches(Zxid.ZERO, List.of(path), List.of(path), List.of(path), List.of(), List.of());
+            RestoredWatches watched =
+                    new RestoredWatches(Zxid.ZERO, List.of(path), List.of(path), List.of(path), List.of(), List.of());
             List<String> answers = new ArrayList<>();
             for (FifoRequest request : List.of(
                     new FifoRequest.Read(path, exists, WatchKind.DATA, true),

@@ -2,9 +2,9 @@ package io.fluxkeeper.core.replica;
 
 import io.fluxkeeper.core.tree.ChangeType;
 import io.fluxkeeper.core.tree.NaiveTree;
-import io.fluxkeeper.core.watch.ZooKeeperWatches.WatchKind;
 import io.fluxkeeper.core.watch.WatchedEvent;
 import io.fluxkeeper.core.watch.WatchedEvent.Kind;
+import io.fluxkeeper.core.watch.ZooKeeperWatches.WatchKind;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;

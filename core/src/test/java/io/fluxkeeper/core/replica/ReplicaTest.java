@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AtomicBroadcast.Availability;
+import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
-import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ReadStamp;
@@ -112,9 +112,7 @@ class ReplicaTest {
         input(new ReplicaInput.Subscribed(HERE, 1, watch(), List.of(Identity.ANYONE)));
         assertThat(effects)
                 .contains(new ReplicaEffect.EndSubscription(
-                        1,
-                        Refused.of(
-                                Zxid.ZERO, ErrorCode.NOT_SERVING, "this peer is not serving; try another peer")));
+                        1, Refused.of(Zxid.ZERO, ErrorCode.NOT_SERVING, "this peer is not serving; try another peer")));
     }
 
     @Test
@@ -224,8 +222,7 @@ class ReplicaTest {
         assertRefused(
                 ask(create("/a", null)),
                 ErrorCode.TOO_BUSY,
-                "writes are throttled while a peer receives a snapshot; nothing was applied, try again"
-                        + " later");
+                "writes are throttled while a peer receives a snapshot; nothing was applied, try again" + " later");
         open();
         broadcast.transferRoom = true;
         assertThat(ask(create("/a", new WriteStamp(session, 1, 0)))).isInstanceOf(ServerReply.Created.class);
@@ -384,7 +381,10 @@ class ReplicaTest {
     void aWatchIsNoSingleRequest() {
         lead();
 
-        assertRefused(ask(watch()), ErrorCode.BAD_ARGUMENTS, "a watch must be requested as a stream, not as a single request");
+        assertRefused(
+                ask(watch()),
+                ErrorCode.BAD_ARGUMENTS,
+                "a watch must be requested as a stream, not as a single request");
     }
 
     @Test

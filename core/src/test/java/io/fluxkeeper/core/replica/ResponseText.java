@@ -62,7 +62,8 @@ final class ResponseText {
     /** Includes the message of an error. */
     static String wholly(ServerReply reply) {
         if (reply instanceof ServerReply.ManyRead many) {
-            return many.zxid() + " " + many.results().stream().map(ResponseText::text).toList();
+            return many.zxid() + " "
+                    + many.results().stream().map(ResponseText::text).toList();
         } else if (reply instanceof ServerReply.Listed page) {
             return page.zxid() + " " + page.stat() + page.more()
                     + page.children().stream()

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Algorithm;
-import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.consensus.zab.Zab;
 import io.fluxkeeper.core.consensus.zab.ZabLimits;
 import io.fluxkeeper.core.consensus.zab.ZabTiming;
+import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.journal.JournalSettings;
-import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ReadStamp;
@@ -68,7 +68,8 @@ public final class SinglePeerOnDisk {
         this(files, acceptLoss, knows, cacheBytes, CheckpointBounds.DEFAULT);
     }
 
-    SinglePeerOnDisk(FaultyFiles files, boolean acceptLoss, int knows, long cacheBytes, CheckpointBounds folds) throws IOException {
+    SinglePeerOnDisk(FaultyFiles files, boolean acceptLoss, int knows, long cacheBytes, CheckpointBounds folds)
+            throws IOException {
         this.files = files;
         Map<String, Long> settings = new TreeMap<>(EnsembleSettings.DEFAULT.byName());
         settings.put("changeLogCountMax", 16L);

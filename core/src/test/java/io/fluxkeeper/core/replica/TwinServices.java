@@ -20,8 +20,8 @@ import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.tree.NaiveAccess;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
-import io.fluxkeeper.core.watch.ZooKeeperWatches.WatchKind;
 import io.fluxkeeper.core.watch.ZooKeeperWatches.RestoredWatches;
+import io.fluxkeeper.core.watch.ZooKeeperWatches.WatchKind;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.CreateOption;
@@ -403,7 +403,8 @@ final class TwinServices {
             case 0 -> watches(WatchKind.DATA, new ClientRequest.GetData(at, ReadStamp.NONE));
             case 1 -> watches(WatchKind.DATA, new ClientRequest.Exists(at, ReadStamp.NONE));
             case 2 -> watches(WatchKind.CHILDREN, new ClientRequest.Children(at, null, null, ReadStamp.NONE));
-            case 3 -> ask(new FifoRequest.Watch(random.nextBoolean() ? WatchKind.PERSISTENT : WatchKind.RECURSIVE, path));
+            case 3 ->
+                ask(new FifoRequest.Watch(random.nextBoolean() ? WatchKind.PERSISTENT : WatchKind.RECURSIVE, path));
             default -> {
                 WatchKind subject = WatchKind.values()[random.nextInt(4)];
                 ask(new FifoRequest.FindWatches(Set.of(subject), path, random.nextBoolean()));

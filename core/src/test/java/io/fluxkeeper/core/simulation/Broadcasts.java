@@ -2,8 +2,8 @@ package io.fluxkeeper.core.simulation;
 
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.AtomicBroadcast;
-import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.consensus.log.RecoveredLog;
+import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.consensus.paxos.MultiPaxos;
 import io.fluxkeeper.core.consensus.paxos.PaxosLimits;
 import io.fluxkeeper.core.consensus.paxos.PaxosTiming;

@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.simulation;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
 import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
 import io.fluxkeeper.core.consensus.membership.BootHistory;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import java.io.IOException;

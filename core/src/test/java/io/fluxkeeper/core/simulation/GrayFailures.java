@@ -78,8 +78,8 @@ final class GrayFailures {
     /** Requires an otherwise idle ensemble in which no peer is considered slow yet. */
     void runScenario() {
         List<SimulatedPeer> peers = simulation.peers();
-        boolean quiet =
-                seed < UpgradeOperator.FIRST_SEED && simulation.options().bounds().counterMax() > 10_000;
+        boolean quiet = seed < UpgradeOperator.FIRST_SEED
+                && simulation.options().bounds().counterMax() > 10_000;
         if (!quiet || peers.size() < 3) {
             return;
         }

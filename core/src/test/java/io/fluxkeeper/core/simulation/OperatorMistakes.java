@@ -1,10 +1,10 @@
 package io.fluxkeeper.core.simulation;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.consensus.membership.VoterSet;
-import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.membership.Boot;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.simulation.check.Majorities;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.fluxkeeper.core.simulation;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.Role;
+import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;

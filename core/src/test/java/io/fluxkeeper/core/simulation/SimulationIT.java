@@ -52,8 +52,8 @@ class SimulationIT {
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
     void noSeedLosesAnythingByAnOperatorsMistake(String consensus) throws InterruptedException {
-        SimulationRun.Totals totals =
-                new SimulationRun(consensus, false, each -> {}).run(OperatorMistakes.FIRST_SEED + 1, OperatorMistakes.FIRST_SEED + 30);
+        SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
+                .run(OperatorMistakes.FIRST_SEED + 1, OperatorMistakes.FIRST_SEED + 30);
         assertThat(totals.memberSets()).isGreaterThan(totals.seeds());
         assertThat(totals.restored()).isPositive();
     }

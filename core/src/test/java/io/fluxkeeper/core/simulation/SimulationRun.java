@@ -119,7 +119,8 @@ final class SimulationRun {
             }
         }
         return "seed " + seed + " with " + again.options() + "\n" + violation.getMessage() + second
-                + "\nreplay: mvn -q -B -pl core -am verify -Psimulate -Dsim.consensus=" + consensus + " -Dsim.seed=" + seed
+                + "\nreplay: mvn -q -B -pl core -am verify -Psimulate -Dsim.consensus=" + consensus + " -Dsim.seed="
+                + seed
                 + "\n" + String.join("\n", last);
     }
 }

@@ -43,7 +43,8 @@ final class UpgradeOperator {
     private boolean raised;
     private int changedWhenHealed;
 
-    private record Asked(UpgradeOperator operator, long number, ClientRequest.ChangeSettings request) implements ReplyHandle {
+    private record Asked(UpgradeOperator operator, long number, ClientRequest.ChangeSettings request)
+            implements ReplyHandle {
         @Override
         public void deliver(ServerReply reply, Zxid applied) {
             operator.replied(this, reply);

@@ -54,7 +54,8 @@ class AcceptLossTest {
             peer.recovered.store().stage(new StateDelta(Zxid.of(1, 20), 666, digest, List.of()));
             peer.recovered.store().commit();
         }
-        assertThatThrownBy(() -> start(false)).hasMessageStartingWith("The journal and the state file have different histories");
+        assertThatThrownBy(() -> start(false))
+                .hasMessageStartingWith("The journal and the state file have different histories");
         requireGoesOnFromState(20);
     }
 
@@ -84,8 +85,7 @@ class AcceptLossTest {
         stores.damage(STATE, VersionedStateFiles.Damage.UNREADABLE, new SplittableRandom(1));
         try (StartedPeer peer = start(true)) {
             assertThat(peer.log().membership()).isEqualTo(Membership.FOUNDED);
-            assertThat(peer.log().note())
-                    .endsWith("starting with an empty tree. The old files are kept as kept-*.");
+            assertThat(peer.log().note()).endsWith("starting with an empty tree. The old files are kept as kept-*.");
             assertThat(peer.log().last()).isEqualTo(Zxid.ZERO);
             assertThat(stores.names()).containsExactly("state-0000000000000000-1.mv");
         }

@@ -6,18 +6,18 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Algorithm;
-import io.fluxkeeper.core.consensus.log.DurableRecord;
-import io.fluxkeeper.core.consensus.membership.PersistedMembership;
-import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.PersistedMembership;
 import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.journal.JournalScan;
 import io.fluxkeeper.core.journal.TestJournal;
 import io.fluxkeeper.core.repair.DirectoryRepair;
 import io.fluxkeeper.core.repair.LossyRepair;
 import io.fluxkeeper.core.repair.RepairResponder;
-import io.fluxkeeper.core.repair.RepairSource;
 import io.fluxkeeper.core.repair.RepairResult;
+import io.fluxkeeper.core.repair.RepairSource;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.store.VersionedStateFiles;
@@ -103,7 +103,8 @@ class DamagedDirectoryTest {
 
     @Test
     void aRepairedPeerVotesWithAllThatItHadAndKeepsLaterPromises() throws IOException {
-        RepairResult repaired = Objects.requireNonNull(repairedWhile(peer -> peer.append(new DurableRecord.Epochs(5, 1))));
+        RepairResult repaired =
+                Objects.requireNonNull(repairedWhile(peer -> peer.append(new DurableRecord.Epochs(5, 1))));
 
         assertThat(repaired.install(TestJournal.SMALL)).isTrue();
 
@@ -227,8 +228,8 @@ class DamagedDirectoryTest {
     }
 
     private void assertNotInstalledAfter(UnaryOperator<PersistedMembership> change) throws IOException {
-        RepairResult repaired = Objects.requireNonNull(repairedWhile(peer ->
-                peer.append(new DurableRecord.MembershipUpdate(change.apply(peer.log().memory())))));
+        RepairResult repaired = Objects.requireNonNull(repairedWhile(peer -> peer.append(
+                new DurableRecord.MembershipUpdate(change.apply(peer.log().memory())))));
 
         assertThat(repaired.install(TestJournal.SMALL)).isFalse();
 

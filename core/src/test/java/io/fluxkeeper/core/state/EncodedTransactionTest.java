@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Test;
 class EncodedTransactionTest {
     private static final Transaction.Body BODY = new Transaction.ExpireSession(new SessionId(5), 7);
 
-    private final EncodedTransaction draft = EncodedTransaction.of(StateHarness.transaction(0, BODY).origin(), BODY);
+    private final EncodedTransaction draft =
+            EncodedTransaction.of(StateHarness.transaction(0, BODY).origin(), BODY);
 
     @Test
     void aDraftThatIsTakenAgainGivesOtherBytes() {

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Algorithm;
+import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
+import io.fluxkeeper.core.consensus.membership.Boot;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.membership.PersistedMembership;
 import io.fluxkeeper.core.consensus.membership.VoterSet;
-import io.fluxkeeper.core.consensus.membership.JointConfig;
-import io.fluxkeeper.core.consensus.Membership;
-import io.fluxkeeper.core.consensus.membership.Boot;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.FaultyFiles;
 import io.fluxkeeper.core.journal.JournalSettings;
@@ -50,8 +50,9 @@ class EnsembleFileTest {
     }
 
     private static List<PeerId> members(StartedPeer peer) {
-        return List.copyOf(
-                Objects.requireNonNull(peer.log().memory().members()).committed().peers());
+        return List.copyOf(Objects.requireNonNull(peer.log().memory().members())
+                .committed()
+                .peers());
     }
 
     @Test

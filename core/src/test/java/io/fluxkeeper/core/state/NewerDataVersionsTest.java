@@ -81,8 +81,9 @@ class NewerDataVersionsTest {
         for (int twice = 0; twice < 2; twice++) {
             assertThatThrownBy(this::start)
                     .isInstanceOf(DataDirectoryException.class)
-                    .hasMessage("The log entry at 1:1 has a format that this version cannot read (transaction kind 99 is unknown):"
-                            + " start a newer version.");
+                    .hasMessage(
+                            "The log entry at 1:1 has a format that this version cannot read (transaction kind 99 is unknown):"
+                                    + " start a newer version.");
         }
     }
 

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Algorithm;
-import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.DiskFiles;
 import io.fluxkeeper.core.journal.FaultyFiles;
@@ -133,8 +133,9 @@ class PeerRecoveryTest {
 
         assertThatThrownBy(() -> PeerRecovery.start(files, stores, with(Algorithm.MULTI_PAXOS)))
                 .isInstanceOf(DataDirectoryException.class)
-                .hasMessage("The data directory memory was written with zab, but this peer is configured for multi-paxos:"
-                        + " start it with --consensus=zab, or give it a new data directory.");
+                .hasMessage(
+                        "The data directory memory was written with zab, but this peer is configured for multi-paxos:"
+                                + " start it with --consensus=zab, or give it a new data directory.");
         start().close();
     }
 
@@ -219,7 +220,8 @@ class PeerRecoveryTest {
         stores.delete("state-0000000000000000.mv");
         assertThatThrownBy(this::start)
                 .isInstanceOf(DataDirectoryException.class)
-                .hasMessageStartingWith("The data directory memory of an ensemble member lacks state-0000000000000000.mv");
+                .hasMessageStartingWith(
+                        "The data directory memory of an ensemble member lacks state-0000000000000000.mv");
     }
 
     @Test
@@ -305,9 +307,8 @@ class PeerRecoveryTest {
             assertThat(peer.log().last()).isEqualTo(Zxid.ZERO);
             assertThat(peer.recovered.state().sessions()).isEmpty();
             assertThat(peer.log().note())
-                    .isEqualTo(
-                            "The state was found to differ from the quorum's: this peer does not vote until it has"
-                                    + " recovered its data from the others.");
+                    .isEqualTo("The state was found to differ from the quorum's: this peer does not vote until it has"
+                            + " recovered its data from the others.");
             peer.append(new DurableRecord.MembershipMark(Membership.FOUNDED, 77));
         }
         try (StartedPeer peer = start()) {

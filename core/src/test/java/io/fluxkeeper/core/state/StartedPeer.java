@@ -1,10 +1,10 @@
 package io.fluxkeeper.core.state;
 
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.log.DurableRecord;
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.log.RecoveredLog;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.journal.FileSystemPort;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.store.StateDelta;
@@ -50,7 +50,8 @@ final class StartedPeer implements AutoCloseable {
 
     void log(Transaction.Body body) throws IOException {
         Zxid next = last.epoch() == 0 ? Zxid.of(1, 1) : last.next();
-        ReplicatedEntry entry = ReplicatedEntry.after(last, chain, next, TransactionCodec.encode(StateHarness.transaction(1_000, body)));
+        ReplicatedEntry entry = ReplicatedEntry.after(
+                last, chain, next, TransactionCodec.encode(StateHarness.transaction(1_000, body)));
         append(new DurableRecord.Append(entry));
         last = next;
         chain = entry.chain();

@@ -17,9 +17,9 @@ import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.store.DamagedStateException;
-import io.fluxkeeper.core.store.UnsupportedStateVersionException;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateTable;
+import io.fluxkeeper.core.store.UnsupportedStateVersionException;
 import io.fluxkeeper.core.watch.ChangeLog;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -166,7 +166,10 @@ class StateLoaderTest {
         assertDamaged(StateTable.ZNODES, "\u0001p", "row /p/e of ZNODES: /p/e has no parent");
         assertDamaged(StateTable.ZNODES, "\u0001p\u0001e", "/p has a child count that does not match its children");
         assertDamaged(StateTable.ZNODES, "\u0001zookeeper\u0001quota", "/zookeeper/quota is missing");
-        assertDamaged(StateTable.REPLIES, id + StateRows.hex(2), "reply 3 of session " + session + " is out of order: the previous one was 1");
+        assertDamaged(
+                StateTable.REPLIES,
+                id + StateRows.hex(2),
+                "reply 3 of session " + session + " is out of order: the previous one was 1");
         assertDamaged(StateTable.SESSIONS, id, "a reply belongs to session " + session + ", which does not exist");
         assertDamaged(StateTable.SETTINGS, "lastTimeMillis", "setting lastTimeMillis is missing");
         harness.table(StateTable.REPLIES).clear();

@@ -30,8 +30,8 @@ class UsersInStateTest {
     private final StateHarness harness = new StateHarness();
 
     private ServerReply raise() {
-        return harness.apply(new Transaction.ChangeSettings(new TreeMap<>(
-                        Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.USERS, SettingDefinition.ENFORCE_ACLS, 1L))))
+        return harness.apply(new Transaction.ChangeSettings(new TreeMap<>(Map.of(
+                        SemanticsVersion.SETTING, (long) SemanticsVersion.USERS, SettingDefinition.ENFORCE_ACLS, 1L))))
                 .reply();
     }
 

@@ -201,7 +201,8 @@ class HistoryHashTest {
     @Test
     void andOneWhereTheSameWasDeletedSince() {
         WatchFixture[] services = {
-            new WatchFixture(WatchFixture.BOUNDS, SMALL_LOG, 1 << 24), new WatchFixture(WatchFixture.BOUNDS, SMALL_LOG, 1 << 24)
+            new WatchFixture(WatchFixture.BOUNDS, SMALL_LOG, 1 << 24),
+            new WatchFixture(WatchFixture.BOUNDS, SMALL_LOG, 1 << 24)
         };
         sameBeginning(services);
         for (int i = 0; i < services.length; i++) {

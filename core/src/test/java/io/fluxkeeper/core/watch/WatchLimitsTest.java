@@ -30,7 +30,8 @@ class WatchLimitsTest {
     private static final String DEEP = "/abc".repeat(1_000);
 
     private final WatchBudget budget = new WatchBudget(BUDGET);
-    private final WatchFixture scene = new WatchFixture(new Watches.Bounds(1_000, 20, 0, budget, BUDGET, 10), 100, 1 << 24);
+    private final WatchFixture scene =
+            new WatchFixture(new Watches.Bounds(1_000, 20, 0, budget, BUDGET, 10), 100, 1 << 24);
     private final List<WatchedEvent> events = new ArrayList<>();
     private final ZooKeeperWatches registrations =
             new ZooKeeperWatches((connection, event) -> events.add(event), new Unrestricted(), budget);

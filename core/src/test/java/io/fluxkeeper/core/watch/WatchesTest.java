@@ -338,7 +338,8 @@ class WatchesTest {
         for (long seed = 1; seed <= 200; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             // With so few bytes, the log has small blocks, most of which are only in the store.
-            WatchFixture each = new WatchFixture(WatchFixture.BOUNDS, 10_000, random.nextBoolean() ? 1 << 24 : 16 << 10);
+            WatchFixture each =
+                    new WatchFixture(WatchFixture.BOUNDS, 10_000, random.nextBoolean() ? 1 << 24 : 16 << 10);
             for (long id = 1; id <= 5; id++) {
                 each.watch(id, "/a", WatchScope.SUBTREE, null);
             }
@@ -377,7 +378,9 @@ class WatchesTest {
     void theBookmarksOfAConnectionAreBoundedAndEachOfItsWatchesHasItsTurn() {
         int watches = 5_000;
         WatchFixture crowded = new WatchFixture(
-                WatchFixture.bounds(2 * watches, WatchFixture.BOOKMARK_TICKS, WatchFixture.STALL_TICKS), 10_000, 1 << 24);
+                WatchFixture.bounds(2 * watches, WatchFixture.BOOKMARK_TICKS, WatchFixture.STALL_TICKS),
+                10_000,
+                1 << 24);
         for (long id = 0; id < watches; id++) {
             crowded.watch(id, "/a/" + id, WatchScope.ZNODE, null);
             crowded.demand(id, 100);

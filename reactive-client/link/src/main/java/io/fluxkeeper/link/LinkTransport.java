@@ -94,8 +94,8 @@ public final class LinkTransport implements ClientTransport {
                         tls.install(channel, host, connectTimeout);
                     }
                 })
-                .doOnConnected(tcp ->
-                        tcp.addHandlerLast(new TextProtocolDetector()).addHandlerLast(new RSocketLengthCodec(frameBytesMax)));
+                .doOnConnected(tcp -> tcp.addHandlerLast(new TextProtocolDetector())
+                        .addHandlerLast(new RSocketLengthCodec(frameBytesMax)));
         this.withKeepAlive = tcp ->
                 LiveConnection.dialled(new TcpDuplexConnection("client", tcp), tcp.channel(), keepAlive, listener);
     }

@@ -109,7 +109,8 @@ public final class LiveConnection extends ForwardingConnection {
      */
     public static LiveConnection accepted(
             DuplexConnection source, Channel channel, UnaryOperator<KeepAlive> localKeepAlive, Listener listener) {
-        return new LiveConnection(source, channel, false, new KeepAlive(Duration.ZERO, Duration.ZERO), localKeepAlive, listener);
+        return new LiveConnection(
+                source, channel, false, new KeepAlive(Duration.ZERO, Duration.ZERO), localKeepAlive, listener);
     }
 
     /** The values from the SETUP frame; zero until it has arrived. */
@@ -210,7 +211,8 @@ public final class LiveConnection extends ForwardingConnection {
         silentIntervals = heard ? 0 : silentIntervals + 1;
         heard = false;
         if (silentIntervals >= keepAlive.silentIntervalsMax()) {
-            listener.onTimeout("nothing was received for " + keepAlive.lifetime().toMillis() + " ms");
+            listener.onTimeout(
+                    "nothing was received for " + keepAlive.lifetime().toMillis() + " ms");
             dispose();
             return;
         }

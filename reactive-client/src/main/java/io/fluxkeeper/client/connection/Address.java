@@ -29,7 +29,8 @@ public record Address(String host, int port) {
         String host = text.substring(0, colon);
         boolean bracketed = host.startsWith("[") && host.endsWith("]");
         if (!bracketed && host.indexOf(':') >= 0) {
-            throw new IllegalArgumentException("an IPv6 address must be written as [ADDRESS]:PORT, not \"" + text + "\"");
+            throw new IllegalArgumentException(
+                    "an IPv6 address must be written as [ADDRESS]:PORT, not \"" + text + "\"");
         }
         try {
             return new Address(

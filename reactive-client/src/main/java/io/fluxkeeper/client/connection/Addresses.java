@@ -45,7 +45,8 @@ public final class Addresses {
 
     /** Replaces the discovered addresses. */
     public void setDiscovered(Collection<Address> addresses) {
-        discovered = addresses.stream().filter(address -> !order.contains(address)).toList();
+        discovered =
+                addresses.stream().filter(address -> !order.contains(address)).toList();
     }
 
     /** The preferred peer, which is the first in the shuffled order, so preferences are spread evenly. */

@@ -1,8 +1,8 @@
 package io.fluxkeeper.client.connection;
 
+import io.fluxkeeper.link.HostResolver;
 import io.fluxkeeper.link.HostsFile;
 import io.fluxkeeper.link.Loops;
-import io.fluxkeeper.link.HostResolver;
 import io.fluxkeeper.link.SingleLoopResources;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;

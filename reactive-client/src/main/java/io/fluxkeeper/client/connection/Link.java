@@ -173,7 +173,8 @@ public final class Link {
             data.release();
             throw new BadRequestException(
                     ErrorCode.TOO_LARGE,
-                    "a " + route.name() + " of " + length + " bytes was not sent: the maximum request size is " + bytesMax,
+                    "a " + route.name() + " of " + length + " bytes was not sent: the maximum request size is "
+                            + bytesMax,
                     null);
         }
         return ByteBufPayload.create(

@@ -287,7 +287,8 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
             int dataLength = length - PipelineFormat.NUMBER_BYTES - PipelineFormat.CODE_BYTES;
             boolean whole = dataLength >= 0 && length <= entries.readableBytes();
             if (!whole
-                    || !dispatch(entries.readInt(), entries.readInt(), bytes, entries.readerIndex() - first, dataLength)) {
+                    || !dispatch(
+                            entries.readInt(), entries.readInt(), bytes, entries.readerIndex() - first, dataLength)) {
                 end(new IllegalStateException("the peer answered a request that was never made"), true);
                 return;
             }

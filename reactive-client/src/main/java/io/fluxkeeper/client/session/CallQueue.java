@@ -36,7 +36,8 @@ final class CallQueue {
     void submit(ClientCall<?> operation, CoreSubscriber<?> actual, PendingCalls pending) {
         actual.onSubscribe(operation);
         if (!pending.add()) {
-            operation.fail(new TooBusyException(null, pending.max() + " calls are pending, which is the limit; slow down and retry"));
+            operation.fail(new TooBusyException(
+                    null, pending.max() + " calls are pending, which is the limit; slow down and retry"));
             return;
         }
         operation.slot = pending;

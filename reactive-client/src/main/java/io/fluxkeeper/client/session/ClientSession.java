@@ -11,9 +11,9 @@ import io.fluxkeeper.client.connection.Addresses;
 import io.fluxkeeper.client.connection.Backoff;
 import io.fluxkeeper.client.connection.ClientLoop;
 import io.fluxkeeper.client.connection.Connector;
-import io.fluxkeeper.client.connection.StreamErrors;
 import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.NullableBytes;
+import io.fluxkeeper.client.connection.StreamErrors;
 import io.fluxkeeper.client.watch.WatchSubscription;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
@@ -113,7 +113,8 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         this.heartbeats = new Heartbeats(this);
         this.states = new SessionStates(loop, () -> heartbeats.leaseLeft(null));
         this.addresses = new Addresses(options.addresses(), random);
-        this.preferredPeerReturn = new PreferredPeerReturn(loop, options, addresses.preferred(), random, this::returnToPreferredPeer);
+        this.preferredPeerReturn =
+                new PreferredPeerReturn(loop, options, addresses.preferred(), random, this::returnToPreferredPeer);
         this.peerDiscovery = new PeerDiscovery(loop, addresses, options.learnsPeers());
         this.attacher = new SessionAttacher(loop, connector, addresses, options, newBackoff(), this);
     }

@@ -71,7 +71,8 @@ final class PeerDiscovery implements ReplyHandler<ServerReply.Members> {
             String place = member.address();
             if (written && place != null && !member.wanted().equals("none")) {
                 int last = place.lastIndexOf(':');
-                discovered.add(Address.parse(place.substring(0, place.lastIndexOf(':', last - 1)) + place.substring(last)));
+                discovered.add(
+                        Address.parse(place.substring(0, place.lastIndexOf(':', last - 1)) + place.substring(last)));
             }
         }
         addresses.setDiscovered(discovered);

@@ -8,9 +8,9 @@ import io.fluxkeeper.client.PeerStatus;
 import io.fluxkeeper.client.connection.Address;
 import io.fluxkeeper.client.connection.ClientLoop;
 import io.fluxkeeper.client.connection.Connector;
-import io.fluxkeeper.client.connection.StreamErrors;
 import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.ReplyHandler;
+import io.fluxkeeper.client.connection.StreamErrors;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Routes;
@@ -24,7 +24,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Queries one address for its status over a dedicated connection. Confined to one event loop. */
-public final class StatusRequest extends SingleValueSubscription<PeerStatus> implements ReplyHandler<ServerReply.Status> {
+public final class StatusRequest extends SingleValueSubscription<PeerStatus>
+        implements ReplyHandler<ServerReply.Status> {
     private final ClientLoop loop;
     private final Connector connector;
     private final Duration queryTimeout;
@@ -49,7 +50,8 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus> imp
             CoreSubscriber<? super PeerStatus> actual) {
         super(actual);
         this.loop = loop;
-        this.connector = new Connector(loop, queryTimeout, options.keepAlive(), options.keepAliveTimeout(), options.tls());
+        this.connector =
+                new Connector(loop, queryTimeout, options.keepAlive(), options.keepAliveTimeout(), options.tls());
         this.queryTimeout = queryTimeout;
         this.address = address;
         this.credentials = options.proofs();

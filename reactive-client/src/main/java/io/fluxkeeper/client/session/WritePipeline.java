@@ -497,7 +497,11 @@ final class WritePipeline {
             CallList.remove(this);
             releaseSlot();
             if (!answered) {
-                fail(unknown ? new OutcomeUnknownException(cxid, "the session ended before the response arrived", notApplied) : notApplied);
+                fail(
+                        unknown
+                                ? new OutcomeUnknownException(
+                                        cxid, "the session ended before the response arrived", notApplied)
+                                : notApplied);
             }
         }
     }

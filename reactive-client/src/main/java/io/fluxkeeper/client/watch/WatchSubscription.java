@@ -300,8 +300,9 @@ public final class WatchSubscription implements Subscription {
 
     private void onChanged(WatchItem.Changed changed) {
         Zxid zxid = changed.zxid();
-        ChangePosition behind =
-                changed.last() ? positionAfter(changed) : new ChangePosition(zxid, changed.ordinal() + 1, changed.history());
+        ChangePosition behind = changed.last()
+                ? positionAfter(changed)
+                : new ChangePosition(zxid, changed.ordinal() + 1, changed.history());
         ChangePosition before = position;
         if (!isDuplicate(changed)) {
             buffer.add(
@@ -342,10 +343,15 @@ public final class WatchSubscription implements Subscription {
         }
         if (refused.code() == ErrorCode.SUBSCRIBER_STALLED) {
             end(new SubscriberStalledException(delivered, refused.message()));
-        } else if (refused.code().passes() || refused.code() == ErrorCode.LIMIT_REACHED && acceptedBefore && withinRetryTimeout()) {
+        } else if (refused.code().passes()
+                || refused.code() == ErrorCode.LIMIT_REACHED && acceptedBefore && withinRetryTimeout()) {
             if (waitsSinceNanos == null) {
                 waitsSinceNanos = host.loop().nanos();
-                LOG.warn("{} failed and will be retried: {}: {}", spec.route().name(), refused.code(), refused.message());
+                LOG.warn(
+                        "{} failed and will be retried: {}: {}",
+                        spec.route().name(),
+                        refused.code(),
+                        refused.message());
             }
             retryLater();
         } else {

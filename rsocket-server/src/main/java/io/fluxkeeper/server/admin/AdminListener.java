@@ -129,7 +129,8 @@ public final class AdminListener {
         return operators.audited(request, who, query, answer);
     }
 
-    private static Mono<AdminResponse> answerOperator(AdminEndpoint page, HttpServerRequest request, AdminRequest query, Identities who) {
+    private static Mono<AdminResponse> answerOperator(
+            AdminEndpoint page, HttpServerRequest request, AdminRequest query, Identities who) {
         if (!AdminConnections.of(channelOf(request)).beginOperatorRequest()) {
             return Mono.just(AdminResponse.error(
                     HttpResponseStatus.SERVICE_UNAVAILABLE,
@@ -154,7 +155,8 @@ public final class AdminListener {
     }
 
     /** Handles a write request. Its timeout starts once the whole body has been received. */
-    private static Mono<AdminResponse> change(AdminEndpoint page, HttpServerRequest request, AdminRequest query, Identities who) {
+    private static Mono<AdminResponse> change(
+            AdminEndpoint page, HttpServerRequest request, AdminRequest query, Identities who) {
         return AdminWrite.read(request, query, who)
                 .flatMap(change -> page.change(change)
                         .timeout(

@@ -3,10 +3,10 @@ package io.fluxkeeper.server.admin;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.replica.contract.ResponseSize;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
+import io.fluxkeeper.core.replica.contract.ResponseSize;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.server.front.FrontServices;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -42,7 +42,8 @@ public final class AdminQuery {
 
     /** Returns the statistics for ZooKeeper-compatible monitoring. */
     public Mono<ServerReply.Overview> overview() {
-        return submit((number, handle) -> new ReplicaInput.FifoRequested(number, handle, new FifoRequest.Status(), OPERATOR))
+        return submit((number, handle) ->
+                        new ReplicaInput.FifoRequested(number, handle, new FifoRequest.Status(), OPERATOR))
                 .cast(ServerReply.Overview.class);
     }
 
@@ -50,7 +51,8 @@ public final class AdminQuery {
         return Mono.<ServerReply>create(sink -> send(input, sink))
                 .publishOn(scheduler)
                 .flatMap(reply -> reply instanceof ServerReply.Refused refused
-                        ? Mono.error(new AdminEndpoint.AdminRequestException(statusOf(refused.code()), refused.message()))
+                        ? Mono.error(
+                                new AdminEndpoint.AdminRequestException(statusOf(refused.code()), refused.message()))
                         : Mono.just(reply));
     }
 

@@ -103,6 +103,7 @@ public final class AdminRequest {
         } catch (NumberFormatException refusedBelow) {
             // reported below, like a number out of range
         }
-        throw new AdminEndpoint.AdminRequestException(name + " must be a whole number from " + min + " to " + max + ", not \"" + text + "\"");
+        throw new AdminEndpoint.AdminRequestException(
+                name + " must be a whole number from " + min + " to " + max + ", not \"" + text + "\"");
     }
 }

@@ -80,8 +80,8 @@ public final class BackupPage implements AdminEndpoint {
     public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of());
         if (ensembleId.getAsLong() == 0) {
-            return Mono.just(
-                    AdminResponse.error(HttpResponseStatus.SERVICE_UNAVAILABLE, "this peer has not joined an ensemble yet"));
+            return Mono.just(AdminResponse.error(
+                    HttpResponseStatus.SERVICE_UNAVAILABLE, "this peer has not joined an ensemble yet"));
         }
         if (!busy.compareAndSet(false, true)) {
             return Mono.just(AdminResponse.error(
@@ -89,9 +89,10 @@ public final class BackupPage implements AdminEndpoint {
                     "a backup of this peer is already in progress; try again later"));
         }
         PinnedState version = new PinnedState();
-        return inquiry.submit(new ClientRequest.Sync(ReadStamp.NONE)) // include every write that any peer has acknowledged
-                .flatMap(synced ->
-                        version.tryPin(synced.zxid()).repeatWhenEmpty(POLLS_MAX, looks -> looks.delayElements(POLL_INTERVAL)))
+        return inquiry.submit(
+                        new ClientRequest.Sync(ReadStamp.NONE)) // include every write that any peer has acknowledged
+                .flatMap(synced -> version.tryPin(synced.zxid())
+                        .repeatWhenEmpty(POLLS_MAX, looks -> looks.delayElements(POLL_INTERVAL)))
                 .map(ready -> new AdminResponse(
                         HttpResponseStatus.OK,
                         "application/octet-stream",
@@ -108,8 +109,8 @@ public final class BackupPage implements AdminEndpoint {
 
     /** Fails on timeout, which aborts the connection; a normal end would look like a complete backup. */
     static Flux<byte[]> within(Duration time, Flux<byte[]> parts) {
-        Mono<byte[]> late =
-                Mono.error(() -> new IOException("the backup was not downloaded within " + time.toMinutes() + " minutes"));
+        Mono<byte[]> late = Mono.error(
+                () -> new IOException("the backup was not downloaded within " + time.toMinutes() + " minutes"));
         return Flux.defer(() -> {
             AtomicBoolean whole = new AtomicBoolean();
             return parts.doOnComplete(() -> whole.set(true))

@@ -30,8 +30,9 @@ public record ConnectionsPage(FrontPort port) implements AdminEndpoint {
         while (items.size() < Math.min(limit, open.size()) && characters < CHARACTERS_MAX) {
             FrontConnection connection = open.get(items.size());
             items.add(json(connection));
-            characters +=
-                    connection.identityList().stream().mapToInt(who -> who.id().length()).sum();
+            characters += connection.identityList().stream()
+                    .mapToInt(who -> who.id().length())
+                    .sum();
         }
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("items", items);

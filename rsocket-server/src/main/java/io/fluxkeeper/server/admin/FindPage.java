@@ -48,7 +48,8 @@ public record FindPage(AdminQuery inquiry) implements AdminEndpoint {
      *
      * @param after the last child already searched; null for the first page
      */
-    private record PendingListing(ZnodePath parent, @Nullable String after) {}
+    private record PendingListing(
+            ZnodePath parent, @Nullable String after) {}
 
     /** A breadth-first search with one listing in flight at a time. */
     private final class Search {

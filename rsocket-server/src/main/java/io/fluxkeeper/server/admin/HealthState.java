@@ -19,7 +19,8 @@ public final class HealthState {
     /** How long one iteration of the replica loop may take before the liveness probe fails. */
     static final Duration TURN_MAX = Duration.ofSeconds(60);
 
-    private static final HealthSnapshot STARTING = new HealthSnapshot(LifecycleStage.STARTING, false, 0, "the peer is starting");
+    private static final HealthSnapshot STARTING =
+            new HealthSnapshot(LifecycleStage.STARTING, false, 0, "the peer is starting");
 
     private enum LifecycleStage {
         STARTING,
@@ -117,7 +118,8 @@ public final class HealthState {
         long idle = turns == null ? 0 : nanoTime.getAsLong() - turns.getAsLong();
         return now.stage != LifecycleStage.RUNNING || idle <= turnMaxNanos
                 ? ProbeResult.HEALTHY
-                : new ProbeResult("the replica has made no progress for " + TimeUnit.NANOSECONDS.toSeconds(idle) + " s");
+                : new ProbeResult(
+                        "the replica has made no progress for " + TimeUnit.NANOSECONDS.toSeconds(idle) + " s");
     }
 
     /** The readiness probe: whether clients should be sent to this peer. */

@@ -27,20 +27,25 @@ public record HoldersPage(AdminQuery inquiry) implements AdminEndpoint {
     public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of("path"));
         ZnodePath path = query.znode("path");
-        return line(path).flatMap(line -> line.size() > 0 ? Mono.just(json(line.participants(), line.size())) : leases(path));
+        return line(path)
+                .flatMap(line -> line.size() > 0 ? Mono.just(json(line.participants(), line.size())) : leases(path));
     }
 
     /** Curator's semaphore has its znodes one level deeper. */
     private Mono<AdminResponse> leases(ZnodePath path) {
         return Mono.zip(
-                lineIfAny(path.child(LockQueueView.LEASES)), lineIfAny(path.child(LockQueueView.LOCKS)), (given, wanting) -> {
+                lineIfAny(path.child(LockQueueView.LEASES)),
+                lineIfAny(path.child(LockQueueView.LOCKS)),
+                (given, wanting) -> {
                     List<LockQueueView.Participant> places = given.size() == 0 ? List.of() : given.leases(wanting);
                     return json(places, Math.max(places.size(), given.size()));
                 });
     }
 
     private Mono<LockQueueView> lineIfAny(ZnodePath path) {
-        return line(path).onErrorReturn(AdminRequestException.having(HttpResponseStatus.NOT_FOUND), new LockQueueView(ITEMS_MAX));
+        return line(path)
+                .onErrorReturn(
+                        AdminRequestException.having(HttpResponseStatus.NOT_FOUND), new LockQueueView(ITEMS_MAX));
     }
 
     private Mono<LockQueueView> line(ZnodePath path) {

@@ -31,7 +31,8 @@ import reactor.netty.http.server.HttpServerRequest;
 final class OperatorAuthenticator {
     private static final String BEARER = "Bearer ";
 
-    private static final String AUTH_REQUIRED = "authentication required: send the header" + " \"Authorization: Bearer TOKEN\", with the contents of "
+    private static final String AUTH_REQUIRED =
+            "authentication required: send the header" + " \"Authorization: Bearer TOKEN\", with the contents of "
                     + Operators.TOKEN_FILE + " in the data directory, or NAME:TOKEN of a user listed in access.super";
 
     /** Back-pressure: delays each response while the audit log has a backlog, so that requests cannot outpace it. */
@@ -78,7 +79,8 @@ final class OperatorAuthenticator {
      *
      * @param who read when the response is ready, so it includes identities authenticated in the meantime
      */
-    Mono<AdminResponse> audited(HttpServerRequest request, Identities who, AdminRequest query, Mono<AdminResponse> answer) {
+    Mono<AdminResponse> audited(
+            HttpServerRequest request, Identities who, AdminRequest query, Mono<AdminResponse> answer) {
         InetSocketAddress address =
                 (InetSocketAddress) ((Connection) request).channel().remoteAddress();
         AuditTrail trail = front.oversight().audit().trail("http", address, who::known);
@@ -153,7 +155,8 @@ final class OperatorAuthenticator {
                 sink.success();
             } else {
                 sink.success(AdminResponse.error(
-                        HttpResponseStatus.FORBIDDEN, "this user is not an operator; operators are listed in access.super"));
+                        HttpResponseStatus.FORBIDDEN,
+                        "this user is not an operator; operators are listed in access.super"));
             }
         }));
     }

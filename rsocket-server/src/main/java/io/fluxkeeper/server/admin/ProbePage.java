@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** {@code /livez} and {@code /readyz}: 200, perhaps with a warning, or 503 with the reason. */
-record ProbePage(Supplier<HealthState.ProbeResult> verdict, Supplier<@Nullable String> warnings) implements AdminEndpoint {
+record ProbePage(Supplier<HealthState.ProbeResult> verdict, Supplier<@Nullable String> warnings)
+        implements AdminEndpoint {
     @Override
     public Mono<AdminResponse> answer(AdminRequest query) {
         String why = verdict.get().why();

@@ -92,8 +92,8 @@ public record ZnodePage(AdminQuery inquiry) implements AdminEndpoint {
             return write(path, new Operation.Delete(path, version(change)), change)
                     .map(result -> AdminResponse.json(Map.of("path", path.value())));
         }
-        return Mono.just(
-                AdminResponse.error(HttpResponseStatus.METHOD_NOT_ALLOWED, "/znode supports only GET, POST, PUT and DELETE"));
+        return Mono.just(AdminResponse.error(
+                HttpResponseStatus.METHOD_NOT_ALLOWED, "/znode supports only GET, POST, PUT and DELETE"));
     }
 
     private Mono<OperationResult> write(ZnodePath path, Operation operation, AdminWrite change) {

@@ -38,7 +38,9 @@ final class LogText {
         for (Identity identity : known) {
             Identity shown = identity.withoutSecret();
             text.append(text.length() == 1 ? "" : ",");
-            quote(truncate(shown.scheme() + ":" + shown.id(), isDigest(shown) ? digestCharacters : CHARACTERS_MAX), text);
+            quote(
+                    truncate(shown.scheme() + ":" + shown.id(), isDigest(shown) ? digestCharacters : CHARACTERS_MAX),
+                    text);
         }
         return text.append(']').toString();
     }

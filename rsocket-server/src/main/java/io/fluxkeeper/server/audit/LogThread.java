@@ -67,7 +67,9 @@ public final class LogThread implements WorkerThread.Work {
         this.hangsAfterNanos = hangsAfter.toNanos();
         this.whenDropped = whenDropped;
         this.thread = new WorkerThread(
-                "fluxkeeper-log", this, (part, broken) -> LOG.error("thread {} has failed, and will write no more log lines", part, broken));
+                "fluxkeeper-log",
+                this,
+                (part, broken) -> LOG.error("thread {} has failed, and will write no more log lines", part, broken));
     }
 
     /** Creates a log thread that does not report dropped lines. */

@@ -93,7 +93,10 @@ public final class SlowRequests {
         if (request.traceParent != null) {
             out.append(" trace=").append(TraceParent.traceOf(request.traceParent));
         }
-        out.append(" protocol=").append(requester.protocol).append(" address=").append(LogText.address(requester.address));
+        out.append(" protocol=")
+                .append(requester.protocol)
+                .append(" address=")
+                .append(LogText.address(requester.address));
         out.append(" identities=").append(LogText.identities(requester.identities));
         return more == 0 ? out.toString() : out + "; " + more + " more since the last of these lines";
     }

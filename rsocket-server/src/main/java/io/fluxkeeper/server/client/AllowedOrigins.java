@@ -56,8 +56,7 @@ public final class AllowedOrigins {
 
     private static boolean isFromNonBrowser(String origin, HttpHeaders headers) {
         String host = headers.get(HttpHeaderNames.HOST, "");
-        boolean matchesHost =
-                origin.equalsIgnoreCase("http://" + host) || origin.equalsIgnoreCase("https://" + host);
+        boolean matchesHost = origin.equalsIgnoreCase("http://" + host) || origin.equalsIgnoreCase("https://" + host);
         return matchesHost && !headers.get(HttpHeaderNames.USER_AGENT, "").startsWith(BROWSER);
     }
 

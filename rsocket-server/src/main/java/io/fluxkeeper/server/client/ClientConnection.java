@@ -86,7 +86,8 @@ final class ClientConnection implements RSocket, FrontConnection {
         String trace = compositeMetadata ? TraceMetadata.of(payload) : null;
         try {
             RouteTable.RouteEntry route = reader.route(payload);
-            requests.handle(reader, route, FrameGate.requestBytes(payload), payload.sliceData(), start, trace, reply, 0);
+            requests.handle(
+                    reader, route, FrameGate.requestBytes(payload), payload.sliceData(), start, trace, reply, 0);
         } catch (MalformedRequestException malformed) {
             reply.answered(0, connection.listener.refuse(null, malformed, start));
         } finally {

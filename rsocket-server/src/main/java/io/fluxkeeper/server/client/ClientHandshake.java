@@ -141,7 +141,8 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
             return "this port requires TLS: connect with --tls, or with --ca and the CA certificate file";
         }
         if (format == null) {
-            return "the data MIME type must be application/json or application/cbor, not " + quoted(setup.dataMimeType());
+            return "the data MIME type must be application/json or application/cbor, not "
+                    + quoted(setup.dataMimeType());
         }
         String metadata = setup.metadataMimeType();
         if (!COMPOSITE.equalsIgnoreCase(metadata) && !ROUTING.equalsIgnoreCase(metadata)) {

@@ -2,8 +2,8 @@ package io.fluxkeeper.server.client;
 
 import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.server.front.FrontServices;
-import io.fluxkeeper.server.front.TimeSlicedReads;
 import io.fluxkeeper.server.front.PartialFrameBudget;
+import io.fluxkeeper.server.front.TimeSlicedReads;
 import io.fluxkeeper.server.loop.PeerMeters;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;

@@ -4,14 +4,14 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.MalformedRequestException;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.replica.contract.ResponseSize;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.replica.contract.ResponseSize;
 import io.fluxkeeper.core.znode.Users;
 import io.fluxkeeper.server.audit.RequestObservers;
 import io.fluxkeeper.server.audit.SlowRequests;
 import io.fluxkeeper.server.front.FrontConnection;
-import io.fluxkeeper.server.front.RequestCost;
 import io.fluxkeeper.server.front.RequestBudget;
+import io.fluxkeeper.server.front.RequestCost;
 import io.netty.buffer.ByteBuf;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicLong;
@@ -136,9 +136,8 @@ final class ClientRequestProcessor {
                 return authenticateUser(pending, authenticate);
             }
             if (!connection.identities.authenticate(authenticate.scheme(), authenticate.proof())) {
-                return rejectCredential(
-                        "authentication failed for the scheme " + authenticate.scheme()
-                                + "; the schemes are user and digest (NAME:PASSWORD) and super (this peer's operator token)");
+                return rejectCredential("authentication failed for the scheme " + authenticate.scheme()
+                        + "; the schemes are user and digest (NAME:PASSWORD) and super (this peer's operator token)");
             }
         }
         ServerReply.Refused unauthenticated = connection.checkRequiredAuthentication();
@@ -178,18 +177,21 @@ final class ClientRequestProcessor {
     }
 
     /** Authenticates asynchronously. Until it completes, other requests run with the client's previous identities. */
-    private ServerReply.@Nullable Refused authenticateUser(PendingRequest pending, ClientRequest.Authenticate authenticate) {
+    private ServerReply.@Nullable Refused authenticateUser(
+            PendingRequest pending, ClientRequest.Authenticate authenticate) {
         if (authenticating) {
             return RequestRejectedException.reply(
-                    ErrorCode.TOO_BUSY, "another authentication is in progress on this connection; wait for its response");
+                    ErrorCode.TOO_BUSY,
+                    "another authentication is in progress on this connection; wait for its response");
         }
         authenticating = true;
         unanswered++;
         listener.front().users().authenticate(client, authenticate.proof(), why -> {
             authenticating = false;
             unanswered--;
-            ServerReply.Refused refused =
-                    why == null ? sendToReplica(pending) : why.code() == ErrorCode.NO_AUTH ? rejectCredential(why.message()) : why;
+            ServerReply.Refused refused = why == null
+                    ? sendToReplica(pending)
+                    : why.code() == ErrorCode.NO_AUTH ? rejectCredential(why.message()) : why;
             if (refused != null) {
                 pending.refused(refused);
             }

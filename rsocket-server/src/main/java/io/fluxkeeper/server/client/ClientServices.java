@@ -6,8 +6,8 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.server.front.ClientLimits;
 import io.fluxkeeper.server.front.FrontPort;
 import io.fluxkeeper.server.front.FrontServices;
-import io.fluxkeeper.server.front.RequestBudget;
 import io.fluxkeeper.server.front.PartialFrameBudget;
+import io.fluxkeeper.server.front.RequestBudget;
 import org.jspecify.annotations.Nullable;
 
 /** The services that the connections of a listener share. */
@@ -34,7 +34,8 @@ record ClientServices(FrontServices front, WatchBudget watchBudget, LoopEncoders
      * @param route null if the request names no valid route
      * @return the error for the client
      */
-    ServerReply.Refused refuse(RouteTable.@Nullable RouteEntry route, MalformedRequestException malformed, long startNanos) {
+    ServerReply.Refused refuse(
+            RouteTable.@Nullable RouteEntry route, MalformedRequestException malformed, long startNanos) {
         metrics.request(route == null ? -1 : route.index(), malformed.code(), System.nanoTime() - startNanos);
         return RequestRejectedException.reply(malformed.code(), malformed.getMessage());
     }

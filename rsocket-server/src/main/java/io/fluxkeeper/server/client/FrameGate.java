@@ -232,7 +232,10 @@ final class FrameGate extends ForwardingConnection {
 
     private boolean refuse(int streamId, ErrorCode code, String message) {
         metrics.request(-1, code, 0);
-        sendFrame(streamId, ErrorFrameCodec.encode(alloc(), streamId, RequestRejectedException.of(RequestRejectedException.reply(code, message))));
+        sendFrame(
+                streamId,
+                ErrorFrameCodec.encode(
+                        alloc(), streamId, RequestRejectedException.of(RequestRejectedException.reply(code, message))));
         return false;
     }
 

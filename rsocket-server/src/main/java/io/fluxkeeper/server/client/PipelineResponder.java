@@ -143,8 +143,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
         if (size > PipelineFormat.PAYLOAD_BYTES_MAX) {
             throw new MalformedRequestException(
                     ErrorCode.TOO_LARGE,
-                    "a pipeline payload must have at most " + PipelineFormat.PAYLOAD_BYTES_MAX + " bytes, not "
-                            + size);
+                    "a pipeline payload must have at most " + PipelineFormat.PAYLOAD_BYTES_MAX + " bytes, not " + size);
         }
         int end = entries.writerIndex();
         for (int at = entries.readerIndex(); at < end; ) {
@@ -159,7 +158,12 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
     }
 
     private void submit(
-            RSocketRequestReader reader, int number, ByteBuf request, int size, long startNanos, @Nullable String trace) {
+            RSocketRequestReader reader,
+            int number,
+            ByteBuf request,
+            int size,
+            long startNanos,
+            @Nullable String trace) {
         unanswered++;
         try {
             requests.handle(reader, RouteTable.readTag(request), size, request, startNanos, trace, this, number);

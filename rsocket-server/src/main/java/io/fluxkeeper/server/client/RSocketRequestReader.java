@@ -89,13 +89,16 @@ final class RSocketRequestReader {
      * Extracts the cxid of a malformed write, if it has one. The write must still consume it, or later writes would see
      * a gap.
      */
-    PendingRequest.@Nullable Invalid asInvalidWrite(RouteTable.RouteEntry route, ByteBuf data, MalformedRequestException malformed) {
+    PendingRequest.@Nullable Invalid asInvalidWrite(
+            RouteTable.RouteEntry route, ByteBuf data, MalformedRequestException malformed) {
         Class<?> type = route.route().request();
         if (!ClientRequest.WriteRequest.class.isAssignableFrom(type)) {
             return null;
         }
         WriteStamp stamp = codec.findStamp(new ByteBufInputStream(data));
-        return stamp == null ? null : new PendingRequest.Invalid(stamp, malformed.code(), shortened(malformed.getMessage()));
+        return stamp == null
+                ? null
+                : new PendingRequest.Invalid(stamp, malformed.code(), shortened(malformed.getMessage()));
     }
 
     /** Truncates a message, because it stays in the session's reply table until it is acknowledged. */

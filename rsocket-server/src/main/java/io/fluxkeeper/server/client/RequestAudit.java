@@ -45,7 +45,8 @@ final class RequestAudit {
             return null;
         }
         throttled++;
-        return RequestRejectedException.reply(ErrorCode.TOO_BUSY, "the audit log of this peer has a backlog; try again later");
+        return RequestRejectedException.reply(
+                ErrorCode.TOO_BUSY, "the audit log of this peer has a backlog; try again later");
     }
 
     private void reportThrottled() {

@@ -35,7 +35,11 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
 
     private List<Long> demands = new ArrayList<>();
 
-    SharedStreamsResponder(ClientServices listener, RSocketRequestReader reader, WatchStreamProcessor processor, PipelineResponder pipeline) {
+    SharedStreamsResponder(
+            ClientServices listener,
+            RSocketRequestReader reader,
+            WatchStreamProcessor processor,
+            PipelineResponder pipeline) {
         this.listener = listener;
         this.reader = reader;
         this.processor = processor;
@@ -98,7 +102,8 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
             throws MalformedRequestException {
         if (streams.containsKey(number)) {
             throw new MalformedRequestException(
-                    ErrorCode.MALFORMED, "the stream " + number + " is already open; each stream must have its own number");
+                    ErrorCode.MALFORMED,
+                    "the stream " + number + " is already open; each stream must have its own number");
         }
         RouteTable.RouteEntry route = RouteTable.readTag(entry);
         route.requireStream("stream");

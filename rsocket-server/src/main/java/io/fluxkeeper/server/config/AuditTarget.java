@@ -16,8 +16,7 @@ public record AuditTarget(boolean on, @Nullable Path file) {
             return new AuditTarget(text.equalsIgnoreCase("on"), null);
         }
         Path file = ConfigValues.path(text);
-        if (file.getNameCount() < 2
-                || text.contains("%")) { // a bare word is likely a typo; Logback expands %
+        if (file.getNameCount() < 2 || text.contains("%")) { // a bare word is likely a typo; Logback expands %
             throw new IllegalArgumentException();
         }
         return new AuditTarget(true, file);

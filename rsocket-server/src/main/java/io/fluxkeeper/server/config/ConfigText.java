@@ -42,8 +42,7 @@ public final class ConfigText {
         }
         if (text.values.isEmpty()) {
             // An empty file is almost certainly a mistake, such as a failed mount or an unrendered template.
-            throw new ConfigException(
-                    "config: " + source + " is empty: it sets no key. Correct it, or omit --config");
+            throw new ConfigException("config: " + source + " is empty: it sets no key. Correct it, or omit --config");
         }
         return text;
     }

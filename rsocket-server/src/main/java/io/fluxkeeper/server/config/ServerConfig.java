@@ -194,7 +194,8 @@ public record ServerConfig(
         return new ServerConfig(
                 id,
                 ensemble,
-                text.find(ConfigKey.PEER).orElseGet(() -> addressOf(id, ensemble).forPeers()),
+                text.find(ConfigKey.PEER)
+                        .orElseGet(() -> addressOf(id, ensemble).forPeers()),
                 clients,
                 webSocketPort < 0 ? null : new HostPort(clients.host(), webSocketPort),
                 zooKeeperPort < 0 ? null : new HostPort(clients.host(), zooKeeperPort),

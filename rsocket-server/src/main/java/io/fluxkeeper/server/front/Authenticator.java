@@ -4,13 +4,13 @@ import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.protocol.LogSanitizer;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
-import io.fluxkeeper.core.protocol.LogSanitizer;
-import io.fluxkeeper.core.replica.contract.ResponseSize;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
+import io.fluxkeeper.core.replica.contract.ResponseSize;
 import io.fluxkeeper.core.znode.Account;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.Users;
@@ -78,7 +78,8 @@ public final class Authenticator {
      * Like {@link #authenticate}, but accepts only {@code NAME:TOKEN}. Tokens are cheap to verify, which suits clients that
      * authenticate with every request.
      */
-    public void authenticateToken(FrontConnection connection, byte[] credentialBytes, Consumer<@Nullable Refused> then) {
+    public void authenticateToken(
+            FrontConnection connection, byte[] credentialBytes, Consumer<@Nullable Refused> then) {
         authenticate(connection, credentialBytes, false, then);
     }
 
@@ -93,8 +94,13 @@ public final class Authenticator {
     }
 
     private void authenticate(
-            FrontConnection connection, byte[] credentialBytes, boolean takesPassword, Consumer<@Nullable Refused> then) {
-        String text = credentialBytes.length <= CREDENTIAL_BYTES_MAX ? new String(credentialBytes, StandardCharsets.UTF_8) : "";
+            FrontConnection connection,
+            byte[] credentialBytes,
+            boolean takesPassword,
+            Consumer<@Nullable Refused> then) {
+        String text = credentialBytes.length <= CREDENTIAL_BYTES_MAX
+                ? new String(credentialBytes, StandardCharsets.UTF_8)
+                : "";
         int colon = text.indexOf(':');
         InetAddress address = ((InetSocketAddress) connection.channel().remoteAddress()).getAddress();
         if (colon < 0 || Users.validateName(text.substring(0, colon)) != null) {
@@ -105,7 +111,8 @@ public final class Authenticator {
                             + " machine only, unless its configuration sets access.plain"));
         } else {
             accounts.startWatching();
-            new AuthAttempt(connection, text.substring(0, colon), text.substring(colon + 1), takesPassword, then).begin();
+            new AuthAttempt(connection, text.substring(0, colon), text.substring(colon + 1), takesPassword, then)
+                    .begin();
         }
     }
 

@@ -51,7 +51,8 @@ public final class Operators {
         Files.deleteIfExists(temporary);
         boolean posix = file.getFileSystem().supportedFileAttributeViews().contains("posix");
         if (posix) {
-            Files.createFile(temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            Files.createFile(
+                    temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         }
         Files.writeString(
                 temporary, HexFormat.of().formatHex(random) + "\n", StandardOpenOption.CREATE, StandardOpenOption.SYNC);

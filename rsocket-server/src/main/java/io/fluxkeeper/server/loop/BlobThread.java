@@ -1,9 +1,9 @@
 package io.fluxkeeper.server.loop;
 
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.journal.DamagedBlobs;
 import io.fluxkeeper.core.journal.BlobFiles;
 import io.fluxkeeper.core.journal.BlobWriter;
+import io.fluxkeeper.core.journal.DamagedBlobs;
 import io.fluxkeeper.core.replica.blob.BlobReader;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.value.BlobCondition;

@@ -1,9 +1,9 @@
 package io.fluxkeeper.server.loop;
 
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
-import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.journal.Journal;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -263,8 +263,7 @@ public final class JournalThread implements WorkerThread.Work {
                 LOG.warn(
                         "{} bytes are free in the data directory, less than journal.freeBytesMin ({}): this peer accepts no"
                                 + " writes except deletes until free space is 25% above that minimum",
-                        free,
-                        floor);
+                        free, floor);
             case NONE ->
                 LOG.warn(
                         "{} bytes are free in the data directory, less than half of journal.freeBytesMin ({}): this peer does"
@@ -281,7 +280,9 @@ public final class JournalThread implements WorkerThread.Work {
         if (free < (diskSpace == DiskSpaceLevel.NONE ? half + half / 4 : half)) {
             return DiskSpaceLevel.NONE;
         }
-        return free < (diskSpace == DiskSpaceLevel.PLENTY ? floor : floor + floor / 4) ? DiskSpaceLevel.LOW : DiskSpaceLevel.PLENTY;
+        return free < (diskSpace == DiskSpaceLevel.PLENTY ? floor : floor + floor / 4)
+                ? DiskSpaceLevel.LOW
+                : DiskSpaceLevel.PLENTY;
     }
 
     private long parkNanos(long now) {

@@ -42,7 +42,8 @@ public final class PauseMonitor implements WorkerThread.Work {
 
     /** Starts a monitor on a new thread, which the caller must stop. */
     public static WorkerThread start(Mailbox mailbox, PeerFailure failure) {
-        WorkerThread thread = new WorkerThread("fluxkeeper-pauses", new PauseMonitor(mailbox, System::nanoTime), failure);
+        WorkerThread thread =
+                new WorkerThread("fluxkeeper-pauses", new PauseMonitor(mailbox, System::nanoTime), failure);
         thread.start();
         return thread;
     }

@@ -86,7 +86,10 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
         this.commitAtNanos = System.nanoTime();
         this.commits = meters.timer("fluxkeeper.store.commit", "Time to write and fsync a checkpoint");
         meters.gauge("fluxkeeper.store.waiting", "Changes waiting to be applied to the store", waitingChanges::get);
-        meters.gauge("fluxkeeper.store.waiting.bytes", "Bytes of the changes waiting to be applied to the store", waitingBytes::get);
+        meters.gauge(
+                "fluxkeeper.store.waiting.bytes",
+                "Bytes of the changes waiting to be applied to the store",
+                waitingBytes::get);
         thread = new WorkerThread("fluxkeeper-store", this, failure);
     }
 

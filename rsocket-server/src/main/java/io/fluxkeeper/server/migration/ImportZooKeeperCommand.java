@@ -39,18 +39,14 @@ public final class ImportZooKeeperCommand extends Tool {
     @Parameters(
             index = "0",
             paramLabel = "DIR",
-            description =
-                    "ZooKeeper's dataDir, or its version-2 subdirectory. Given a zoo.cfg instead, prints the"
+            description = "ZooKeeper's dataDir, or its version-2 subdirectory. Given a zoo.cfg instead, prints the"
                     + " equivalent Fluxkeeper configuration.")
     private Path data = Path.of("");
 
     @Option(names = "--logs", paramLabel = "DIR", description = "ZooKeeper's dataLogDir, if zoo.cfg sets one.")
     private @Nullable Path logs;
 
-    @Option(
-            names = "--out",
-            paramLabel = "FILE",
-            description = "The backup file, which must not exist yet.")
+    @Option(names = "--out", paramLabel = "FILE", description = "The backup file, which must not exist yet.")
     private @Nullable Path out;
 
     @Option(names = "--dry-run", description = "Only report what can and cannot be imported.")

@@ -190,8 +190,9 @@ final class ZooCfg {
         int tick = number(given.remove("tickTime"), TICK_DEFAULT);
         int least = number(given.remove("minSessionTimeout"), SESSION_TICKS_MIN * tick);
         int most = number(given.remove("maxSessionTimeout"), SESSION_TICKS_MAX * tick);
-        notes.add("session timeouts were " + least + " to " + most + " ms: once the ensemble is up, run `fluxkeeper settings"
-                + " sessionTimeoutMillisMin=" + least + " sessionTimeoutMillisMax=" + most + "`");
+        notes.add("session timeouts were " + least + " to " + most
+                + " ms: once the ensemble is up, run `fluxkeeper settings" + " sessionTimeoutMillisMin=" + least
+                + " sessionTimeoutMillisMax=" + most + "`");
     }
 
     private static int number(@Nullable String text, int absent) {

@@ -126,7 +126,8 @@ final class ZooKeeperData {
         }
     }
 
-    private static ZooKeeperZnode readZnode(JuteFileReader reader, Map<Long, @Nullable List<Acl>> acls) throws IOException {
+    private static ZooKeeperZnode readZnode(JuteFileReader reader, Map<Long, @Nullable List<Acl>> acls)
+            throws IOException {
         ZooKeeperZnode znode = new ZooKeeperZnode();
         znode.data = reader.readBytes();
         long acl = reader.readLong();

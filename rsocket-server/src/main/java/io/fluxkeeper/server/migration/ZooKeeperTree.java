@@ -94,7 +94,8 @@ final class ZooKeeperTree {
         }
     }
 
-    private void operation(long zxid, long timeMillis, long session, int type, JuteFileReader record) throws IOException {
+    private void operation(long zxid, long timeMillis, long session, int type, JuteFileReader record)
+            throws IOException {
         switch (type) {
             case CREATE, CREATE_2 -> {
                 String path = record.readText();
@@ -108,7 +109,9 @@ final class ZooKeeperTree {
                 byte[] data = record.readBytes();
                 List<Acl> acl = record.readAcl();
                 int parentCreates = record.readInt();
-                long owner = type == CREATE_TTL ? ZooKeeperZnode.ownerOfTtl(record.readLong()) : ZooKeeperZnode.ownerOfContainer();
+                long owner = type == CREATE_TTL
+                        ? ZooKeeperZnode.ownerOfTtl(record.readLong())
+                        : ZooKeeperZnode.ownerOfContainer();
                 create(path, ZooKeeperZnode.created(data, acl, zxid, timeMillis, owner), parentCreates);
             }
             case DELETE, DELETE_CONTAINER -> delete(record.readText(), zxid);

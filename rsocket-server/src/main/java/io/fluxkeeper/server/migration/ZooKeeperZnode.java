@@ -32,7 +32,8 @@ final class ZooKeeperZnode {
     /** ZooKeeper's ephemeralOwner; 0 for a plain persistent znode. */
     long owner;
 
-    static ZooKeeperZnode created(byte @Nullable [] data, @Nullable List<Acl> acl, long zxid, long timeMillis, long owner) {
+    static ZooKeeperZnode created(
+            byte @Nullable [] data, @Nullable List<Acl> acl, long zxid, long timeMillis, long owner) {
         ZooKeeperZnode znode = new ZooKeeperZnode();
         znode.data = data;
         znode.acl = acl;

@@ -1,9 +1,9 @@
 package io.fluxkeeper.server.peer;
 
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.link.HostResolver;
 import io.fluxkeeper.link.LinkTransport;
 import io.fluxkeeper.link.LiveConnection;
-import io.fluxkeeper.link.HostResolver;
 import io.fluxkeeper.link.SingleLoopResources;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;

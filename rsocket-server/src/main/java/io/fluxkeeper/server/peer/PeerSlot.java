@@ -147,7 +147,10 @@ final class PeerSlot {
             whenUp.run();
             log.info("link {} with peer {} is up", number, peer);
             mailbox.internal(new ReplicaInput.Consensus(new Input.LinkUp(
-                    peer, number, next.remoteVersions().semanticsMax(), next.remoteVersions().sendsMembershipState())));
+                    peer,
+                    number,
+                    next.remoteVersions().semanticsMax(),
+                    next.remoteVersions().sendsMembershipState())));
         }
     }
 }

@@ -66,8 +66,8 @@ final class SnapshotReceiver implements CoreSubscriber<Payload> {
      */
     static void start(Shared shared, Effect.FetchSnapshot wanted, Zxid lastChange, @Nullable PeerLink link) {
         if (link == null) {
-            shared.mailbox.internal(new ReplicaInput.Consensus(
-                    new Input.SnapshotFetchFailed(wanted.transfer(), "the link to peer " + wanted.from() + " is gone")));
+            shared.mailbox.internal(new ReplicaInput.Consensus(new Input.SnapshotFetchFailed(
+                    wanted.transfer(), "the link to peer " + wanted.from() + " is gone")));
             return;
         }
         SnapshotReceiver fetch = new SnapshotReceiver(shared, wanted, link);

@@ -1,9 +1,9 @@
 package io.fluxkeeper.server.process;
 
-import io.fluxkeeper.server.Main;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.util.ContextInitializer;
 import ch.qos.logback.core.joran.spi.JoranException;
+import io.fluxkeeper.server.Main;
 import io.fluxkeeper.server.config.ConfigException;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.LoggerFactory;

@@ -2,7 +2,9 @@ package io.fluxkeeper.server.runtime;
 
 import io.fluxkeeper.link.Loops;
 import io.fluxkeeper.link.tls.TlsFiles;
+import io.fluxkeeper.server.admin.AdminEndpoint;
 import io.fluxkeeper.server.admin.AdminListener;
+import io.fluxkeeper.server.admin.AdminQuery;
 import io.fluxkeeper.server.admin.BackupPage;
 import io.fluxkeeper.server.admin.ChangesPage;
 import io.fluxkeeper.server.admin.CommandsPage;
@@ -10,15 +12,13 @@ import io.fluxkeeper.server.admin.ConnectionsPage;
 import io.fluxkeeper.server.admin.ConsolePage;
 import io.fluxkeeper.server.admin.DisksPage;
 import io.fluxkeeper.server.admin.EnsemblePage;
-import io.fluxkeeper.server.admin.PrometheusExporter;
 import io.fluxkeeper.server.admin.FindPage;
+import io.fluxkeeper.server.admin.HealthState;
 import io.fluxkeeper.server.admin.HoldersPage;
-import io.fluxkeeper.server.admin.AdminQuery;
-import io.fluxkeeper.server.admin.AdminEndpoint;
 import io.fluxkeeper.server.admin.PeersByClient;
+import io.fluxkeeper.server.admin.PrometheusExporter;
 import io.fluxkeeper.server.admin.SettingsPage;
 import io.fluxkeeper.server.admin.StatusPage;
-import io.fluxkeeper.server.admin.HealthState;
 import io.fluxkeeper.server.admin.ZnodePage;
 import io.fluxkeeper.server.admin.ZnodesPage;
 import io.fluxkeeper.server.config.HostPort;
@@ -89,7 +89,8 @@ final class AdminPort {
     }
 
     private AdminQuery inquiry(FrontServices front) {
-        return new AdminQuery(front, Schedulers.fromExecutor(loops.onServer(true).next()));
+        return new AdminQuery(
+                front, Schedulers.fromExecutor(loops.onServer(true).next()));
     }
 
     private Map<String, AdminEndpoint> pages(FrontServices front, HostPort clients, @Nullable HttpCommands commands) {

@@ -1,16 +1,17 @@
 package io.fluxkeeper.server.runtime;
 
-import io.fluxkeeper.server.StartException;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.journal.Journal;
 import io.fluxkeeper.core.journal.BlobFiles;
+import io.fluxkeeper.core.journal.Journal;
 import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.core.store.StateStores;
-import io.fluxkeeper.server.admin.PrometheusExporter;
+import io.fluxkeeper.server.StartException;
 import io.fluxkeeper.server.admin.HealthState;
+import io.fluxkeeper.server.admin.PrometheusExporter;
 import io.fluxkeeper.server.audit.RequestObservers;
 import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.config.ServerConfig;
+import io.fluxkeeper.server.loop.BlobTasks;
 import io.fluxkeeper.server.loop.ClientPort;
 import io.fluxkeeper.server.loop.Mailbox;
 import io.fluxkeeper.server.loop.PeerFailure;
@@ -20,7 +21,6 @@ import io.fluxkeeper.server.loop.ReplicaExecutor;
 import io.fluxkeeper.server.loop.ReplicaSteps;
 import io.fluxkeeper.server.loop.StateSize;
 import io.fluxkeeper.server.loop.StoreTasks;
-import io.fluxkeeper.server.loop.BlobTasks;
 import io.fluxkeeper.server.repair.RepairThread;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;

@@ -1,9 +1,9 @@
 package io.fluxkeeper.server.runtime;
 
-import io.fluxkeeper.server.StartException;
-import io.fluxkeeper.server.PeerFailedException;
 import io.fluxkeeper.core.journal.JournalSettings;
 import io.fluxkeeper.core.repair.RepairResult;
+import io.fluxkeeper.server.PeerFailedException;
+import io.fluxkeeper.server.StartException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;

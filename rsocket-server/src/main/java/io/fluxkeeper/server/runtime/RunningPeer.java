@@ -1,29 +1,28 @@
 package io.fluxkeeper.server.runtime;
 
-import io.fluxkeeper.server.FluxkeeperServer;
-import io.fluxkeeper.server.process.HeapExhausted;
-import io.fluxkeeper.server.PeerFailedException;
-import io.fluxkeeper.server.PeerStatus;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.repair.RepairResult;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.store.DamagedStateException;
-import io.fluxkeeper.server.admin.PrometheusExporter;
+import io.fluxkeeper.server.FluxkeeperServer;
+import io.fluxkeeper.server.PeerFailedException;
+import io.fluxkeeper.server.PeerStatus;
 import io.fluxkeeper.server.admin.HealthState;
+import io.fluxkeeper.server.admin.PrometheusExporter;
 import io.fluxkeeper.server.audit.RequestObservers;
 import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.config.ServerConfig;
+import io.fluxkeeper.server.loop.BlobThread;
 import io.fluxkeeper.server.loop.Delays;
 import io.fluxkeeper.server.loop.EffectExecutor;
 import io.fluxkeeper.server.loop.JournalThread;
 import io.fluxkeeper.server.loop.PauseMonitor;
 import io.fluxkeeper.server.loop.PeerMeters;
-import io.fluxkeeper.server.loop.WorkerThread;
 import io.fluxkeeper.server.loop.ReplicaExecutor;
 import io.fluxkeeper.server.loop.ReplicaListener;
 import io.fluxkeeper.server.loop.ReplicaLoop;
@@ -31,7 +30,8 @@ import io.fluxkeeper.server.loop.ReplicaMailbox;
 import io.fluxkeeper.server.loop.ScrubSchedule;
 import io.fluxkeeper.server.loop.StateSize;
 import io.fluxkeeper.server.loop.StoreThread;
-import io.fluxkeeper.server.loop.BlobThread;
+import io.fluxkeeper.server.loop.WorkerThread;
+import io.fluxkeeper.server.process.HeapExhausted;
 import io.fluxkeeper.server.repair.RepairThread;
 import io.micrometer.core.instrument.DistributionSummary;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -202,8 +202,8 @@ public final class RunningPeer implements ReplicaListener {
             return replicaThread.stop();
         });
 
-        RequestObservers told =
-                RequestObservers.of(config.audit(), new Delays(loop.longTurns(), journal.longAppends()), meters, observations);
+        RequestObservers told = RequestObservers.of(
+                config.audit(), new Delays(loop.longTurns(), journal.longAppends()), meters, observations);
         closeLater(crash -> told.stop());
         oversight = told;
         PeerComponents.Host host = new PeerComponents.Host(
@@ -265,10 +265,7 @@ public final class RunningPeer implements ReplicaListener {
                 () -> config.replica().treeBytesMax());
         meters.gauge("fluxkeeper.sessions", "Live sessions of the ensemble", size::sessions);
         meters.counter("fluxkeeper.sessions.expired", "Sessions of the ensemble that expired", size::sessionsExpired);
-        meters.gauge(
-                "fluxkeeper.peers.foreign",
-                "Peers of other ensembles seen in the last 10 s",
-                size::foreignPeers);
+        meters.gauge("fluxkeeper.peers.foreign", "Peers of other ensembles seen in the last 10 s", size::foreignPeers);
         meters.gauge("fluxkeeper.quotas.exceeded", "Paths that exceed a soft quota limit", size::quotasExceeded);
         meters.counter(
                 "fluxkeeper.states.differ",
@@ -278,8 +275,8 @@ public final class RunningPeer implements ReplicaListener {
                 "fluxkeeper.access.would.refuse",
                 "Requests at this peer that ACLs would have denied if they were enforced",
                 accessRefusals::sum);
-        synchronisations.forEach((mode, count) -> meters.counter(
-                "fluxkeeper.sync", "Synchronisations with a leader", count::sum, "mode", mode.name()));
+        synchronisations.forEach((mode, count) ->
+                meters.counter("fluxkeeper.sync", "Synchronisations with a leader", count::sum, "mode", mode.name()));
         for (ReplicaMailbox.LaneName lane : ReplicaMailbox.LaneName.values()) {
             String name = lane.name().toLowerCase(Locale.ROOT);
             meters.gauge(

@@ -9,7 +9,8 @@ import java.util.stream.LongStream;
 /** The expiry times of the certificates that a port uses, in epoch seconds. Thread-safe. */
 final class CertificateExpiry {
     private static final String METER = "fluxkeeper.certificate.expiry.timestamp.seconds";
-    private static final String DESCRIPTION = "Earliest expiry in the certificate file, or latest expiry in the CA file";
+    private static final String DESCRIPTION =
+            "Earliest expiry in the certificate file, or latest expiry in the CA file";
     private static final String FILE = "file";
 
     private final TlsFiles files;

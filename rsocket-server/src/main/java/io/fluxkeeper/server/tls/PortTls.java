@@ -177,7 +177,9 @@ public final class PortTls implements AutoCloseable {
                 handler.handshakeFuture().addListener(done -> {
                     if (!done.isSuccess()) {
                         LOG.debug(
-                                "TLS handshake with {} failed: {}", context.channel().remoteAddress(), done.cause());
+                                "TLS handshake with {} failed: {}",
+                                context.channel().remoteAddress(),
+                                done.cause());
                     }
                 });
                 context.pipeline().addAfter(context.name(), "fluxkeeper.ssl", handler);

@@ -60,10 +60,7 @@ final class BackupCommand extends Tool {
                     "operator.token in the peer's data directory, or a file with NAME:TOKEN of a user who is an operator.")
     private @Nullable Path tokenFile;
 
-    @Option(
-            names = "--ca",
-            paramLabel = "FILE",
-            description = "Connect by TLS, trusting these CA certificates (PEM).")
+    @Option(names = "--ca", paramLabel = "FILE", description = "Connect by TLS, trusting these CA certificates (PEM).")
     private @Nullable Path ca;
 
     @Option(names = "--cert", paramLabel = "FILE", description = "The client certificate and its key (PEM).")

@@ -1,12 +1,12 @@
 package io.fluxkeeper.server.tool;
 
-import io.fluxkeeper.server.StartException;
 import io.fluxkeeper.core.backup.Restoration;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.DiskFiles;
 import io.fluxkeeper.core.journal.SplitDirectories;
 import io.fluxkeeper.core.store.MvStateStores;
 import io.fluxkeeper.core.store.StateMeta;
+import io.fluxkeeper.server.StartException;
 import io.fluxkeeper.server.config.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Path;

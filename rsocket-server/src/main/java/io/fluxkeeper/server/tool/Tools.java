@@ -1,7 +1,7 @@
 package io.fluxkeeper.server.tool;
 
-import io.fluxkeeper.server.Main;
 import io.fluxkeeper.core.TerminalOutput;
+import io.fluxkeeper.server.Main;
 import io.fluxkeeper.server.migration.ImportZooKeeperCommand;
 import io.fluxkeeper.server.migration.Tool;
 import java.io.IOException;

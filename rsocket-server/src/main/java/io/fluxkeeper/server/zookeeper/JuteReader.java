@@ -47,7 +47,8 @@ final class JuteReader {
             return null;
         }
         if (length < 0 || length > remaining()) {
-            throw new MalformedFrameException("a field of " + length + " bytes exceeds the " + remaining() + " left in the frame");
+            throw new MalformedFrameException(
+                    "a field of " + length + " bytes exceeds the " + remaining() + " left in the frame");
         }
         byte[] bytes = new byte[length];
         frame.readBytes(bytes);
@@ -70,7 +71,8 @@ final class JuteReader {
             return List.of();
         }
         if (count < 0 || count > remaining() / ELEMENT_BYTES_MIN) {
-            throw new MalformedFrameException("a list of " + count + " elements exceeds the " + remaining() + " bytes left in the frame");
+            throw new MalformedFrameException(
+                    "a list of " + count + " elements exceeds the " + remaining() + " bytes left in the frame");
         }
         List<T> elements = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

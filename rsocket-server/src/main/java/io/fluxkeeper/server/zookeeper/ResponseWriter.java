@@ -1,8 +1,8 @@
 package io.fluxkeeper.server.zookeeper;
 
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.replica.contract.ResponseSize;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.replica.contract.ResponseSize;
 import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.server.front.FrontPort;
 import io.fluxkeeper.server.front.Outbox;

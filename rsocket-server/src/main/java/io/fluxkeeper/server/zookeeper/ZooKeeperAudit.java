@@ -108,14 +108,16 @@ final class ZooKeeperAudit {
             }
             return;
         }
-        List<String> names = request.operations().stream().map(ZooKeeperAudit::name).toList();
+        List<String> names =
+                request.operations().stream().map(ZooKeeperAudit::name).toList();
         trail.refused(names, request.paths(), request.failedOperation(), session, reply);
     }
 
     /** Whether the SASL exchange, which takes several rounds, has finished. */
     private boolean isSaslFinished(ServerReply reply) {
         return reply instanceof ServerReply.Refused
-                || connection.identityList().stream().anyMatch(who -> who.scheme().equals("sasl"));
+                || connection.identityList().stream()
+                        .anyMatch(who -> who.scheme().equals("sasl"));
     }
 
     private static String name(int operation) {

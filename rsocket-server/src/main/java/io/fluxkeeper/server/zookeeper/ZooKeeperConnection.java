@@ -14,9 +14,9 @@ import io.fluxkeeper.server.front.FrontConnection;
 import io.fluxkeeper.server.front.Identities;
 import io.fluxkeeper.server.front.Outbox;
 import io.fluxkeeper.server.front.ReplicaLane;
+import io.fluxkeeper.server.front.RequestBudget;
 import io.fluxkeeper.server.front.RequestCost;
 import io.fluxkeeper.server.front.RequestTimers;
-import io.fluxkeeper.server.front.RequestBudget;
 import io.fluxkeeper.server.tls.PortTls;
 import io.fluxkeeper.server.zookeeper.sasl.SaslService;
 import io.netty.buffer.ByteBuf;
@@ -115,8 +115,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         SaslService saslService = services.settings().sasl();
         this.sasl = saslService == null
                 ? null
-                : new SaslHandshake(
-                        channel.eventLoop(), identities, saslService.begin((InetSocketAddress) channel.remoteAddress()));
+                : new SaslHandshake(channel.eventLoop(), identities, saslService.begin((InetSocketAddress)
+                        channel.remoteAddress()));
         this.reader = new ZooKeeperRequestReader(this, identities);
         this.writer = new ReplyEncoder(channel.alloc());
         this.outbox = services.front().port().outboxOf(channel.eventLoop());
@@ -262,8 +262,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                 timeout,
                 opens ? null : new SessionId(wanted),
                 opens || password == null ? services.front().passwords().next() : password);
-        PendingZooKeeperRequest pending =
-                new PendingZooKeeperRequest(this, 0, 0, connect, "", List.of(), List.of(), -1, baseCost, System.nanoTime());
+        PendingZooKeeperRequest pending = new PendingZooKeeperRequest(
+                this, 0, 0, connect, "", List.of(), List.of(), -1, baseCost, System.nanoTime());
         if (opens && !services.front().access().admits(identities.known())) {
             setUnanswered(unanswered + 1);
             provisional = new ProvisionalSession(this, services, trail);
@@ -328,7 +328,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         if (answered.contains(word)) {
             FifoRequest status = new FifoRequest.Status();
             submit(
-                    new PendingZooKeeperRequest(this, 0, 0, status, word, List.of(), List.of(), -1, 0, System.nanoTime()),
+                    new PendingZooKeeperRequest(
+                            this, 0, 0, status, word, List.of(), List.of(), -1, 0, System.nanoTime()),
                     status);
         } else {
             refuseWord(word, "it is not one of " + answered);
@@ -523,7 +524,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         SlowRequests slow = services.front().oversight().slow();
         if (slow.isSlow(took)) {
             slow.log(
-                    new SlowRequests.Requester(protocol(), (InetSocketAddress) channel.remoteAddress(), identities.known()),
+                    new SlowRequests.Requester(
+                            protocol(), (InetSocketAddress) channel.remoteAddress(), identities.known()),
                     new SlowRequests.Request(
                             RequestTimers.name(route),
                             pending.subject(),

@@ -23,7 +23,8 @@ final class FaultInjector {
     private final RandomGenerator random;
     private final long endNanos;
 
-    FaultInjector(World world, Peers peers, Collection<SimulatedProcess> processes, List<Fault> faults, Duration length) {
+    FaultInjector(
+            World world, Peers peers, Collection<SimulatedProcess> processes, List<Fault> faults, Duration length) {
         this.world = world;
         this.peers = peers;
         this.processes = processes;
@@ -93,7 +94,9 @@ final class FaultInjector {
             if (random.nextBoolean()) {
                 strike.run();
             } else {
-                world.network().injectOnNextSend(process.loop(), strike); // a random instant would rarely hit a request in flight
+                world.network()
+                        .injectOnNextSend(
+                                process.loop(), strike); // a random instant would rarely hit a request in flight
             }
         }
     }

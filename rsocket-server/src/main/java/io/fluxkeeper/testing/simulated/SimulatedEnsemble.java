@@ -63,7 +63,8 @@ public final class SimulatedEnsemble {
             Function<FluxkeeperClient, ? extends Publisher<?>> program) {
         Mono<FluxkeeperClient> connect = options.apply(builder()).connect();
         if (!machines.add(name)) {
-            throw new IllegalArgumentException("the name \"" + name + "\" is already in use; process names must be unique");
+            throw new IllegalArgumentException(
+                    "the name \"" + name + "\" is already in use; process names must be unique");
         }
         SimulatedProcess process = new SimulatedProcess(world, peers, name, connect, program);
         processes.put(name, process);
@@ -132,7 +133,8 @@ public final class SimulatedEnsemble {
      * @param faults the faults to choose from; all of them if empty
      */
     public void troubleFor(Duration length, Fault... faults) {
-        new FaultInjector(world, peers, processes.values(), List.of(faults.length == 0 ? Fault.values() : faults), length)
+        new FaultInjector(
+                        world, peers, processes.values(), List.of(faults.length == 0 ? Fault.values() : faults), length)
                 .scheduleNext();
         runFor(length);
     }

@@ -145,7 +145,8 @@ final class VirtualLoop extends AbstractEventLoop {
     }
 
     /** A timer, for Netty and for Reactor. */
-    final class VirtualTimer extends DefaultPromise<@Nullable Void> implements ScheduledFuture<@Nullable Void>, Disposable {
+    final class VirtualTimer extends DefaultPromise<@Nullable Void>
+            implements ScheduledFuture<@Nullable Void>, Disposable {
         private final long dueNanos;
         private final Disposable event;
 

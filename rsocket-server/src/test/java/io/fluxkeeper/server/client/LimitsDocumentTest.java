@@ -48,7 +48,8 @@ class LimitsDocumentTest {
     void anImpossibleLimitIsRefusedByName() {
         assertThatThrownBy(() -> limits(100, Duration.ofSeconds(5), 1, 1))
                 .hasMessage("requestBytesMax must be in 1024..15728640, not 100");
-        assertThatThrownBy(() -> limits(2_000, Duration.ZERO, 1, 1)).hasMessage("setupTimeout must be positive, not PT0S");
+        assertThatThrownBy(() -> limits(2_000, Duration.ZERO, 1, 1))
+                .hasMessage("setupTimeout must be positive, not PT0S");
         assertThatThrownBy(() -> limits(2_000, Duration.ofSeconds(5), 2, 1))
                 .hasMessage("unsentBytesMax must be in 2..2147483647, not 1");
         assertThatThrownBy(() -> keepAlive(2, 1, 3))

@@ -38,7 +38,8 @@ class AuthenticatorTest {
             String address, boolean plain, boolean encrypted, boolean accepted) throws Exception {
         Authenticator proofs = new Authenticator(new Asked(), new FrontPort(), plain);
 
-        proofs.authenticate(new Client(address, encrypted), "anna:secret".getBytes(StandardCharsets.UTF_8), refused::add);
+        proofs.authenticate(
+                new Client(address, encrypted), "anna:secret".getBytes(StandardCharsets.UTF_8), refused::add);
 
         boolean reads = asked.stream()
                 .anyMatch(input -> input instanceof ReplicaInput.Requested requested

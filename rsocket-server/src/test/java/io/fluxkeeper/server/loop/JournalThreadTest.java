@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
-import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -133,7 +133,9 @@ class JournalThreadTest {
         await().until(() -> mailbox.inputs().size() == 3);
 
         assertThat(mailbox.inputs().subList(1, 3))
-                .containsExactly(new ReplicaInput.DiskSpace(DiskSpaceLevel.LOW), new ReplicaInput.DiskSpace(DiskSpaceLevel.PLENTY));
+                .containsExactly(
+                        new ReplicaInput.DiskSpace(DiskSpaceLevel.LOW),
+                        new ReplicaInput.DiskSpace(DiskSpaceLevel.PLENTY));
     }
 
     @Test
@@ -145,8 +147,9 @@ class JournalThreadTest {
 
         assertThat(journal.calls).contains("distrust").noneMatch(call -> call.startsWith("append"));
         assertThat(failures)
-                .containsExactly("fluxkeeper-journal: its state at 1:128 differs from that of a quorum; restart this peer"
-                        + " to fetch a snapshot from the others. Please report this");
+                .containsExactly(
+                        "fluxkeeper-journal: its state at 1:128 differs from that of a quorum; restart this peer"
+                                + " to fetch a snapshot from the others. Please report this");
     }
 
     @Test

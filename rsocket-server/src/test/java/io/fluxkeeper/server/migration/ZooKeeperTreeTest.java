@@ -32,9 +32,11 @@ class ZooKeeperTreeTest {
 
     @Test
     void aSessionOfServer255IsNoTimeToLive() {
-        assertThat(ZooKeeperZnode.created(null, null, 1, 0, 0xff00_2a3b_4c5d_0001L).isEphemeral())
+        assertThat(ZooKeeperZnode.created(null, null, 1, 0, 0xff00_2a3b_4c5d_0001L)
+                        .isEphemeral())
                 .isTrue();
-        assertThat(ZooKeeperZnode.created(null, null, 1, 0, 0xff00_0000_0000_03e8L).ttl())
+        assertThat(ZooKeeperZnode.created(null, null, 1, 0, 0xff00_0000_0000_03e8L)
+                        .ttl())
                 .isEqualTo(1_000);
     }
 }

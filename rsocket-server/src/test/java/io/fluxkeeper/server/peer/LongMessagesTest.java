@@ -32,7 +32,8 @@ class LongMessagesTest {
 
             assertThat(incoming.messagesOf(frames.get(0)).remaining()).isZero();
             assertThat(incoming.messagesOf(frames.get(1)).remaining()).isZero();
-            assertThat(incoming.messagesOf(frames.get(2)).remainingEquals(message)).isTrue();
+            assertThat(incoming.messagesOf(frames.get(2)).remainingEquals(message))
+                    .isTrue();
         }
     }
 

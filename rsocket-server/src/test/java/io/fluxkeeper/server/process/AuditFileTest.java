@@ -1,6 +1,5 @@
 package io.fluxkeeper.server.process;
 
-import io.fluxkeeper.server.LogTrouble;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +9,7 @@ import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
 import ch.qos.logback.core.read.ListAppender;
+import io.fluxkeeper.server.LogTrouble;
 import io.fluxkeeper.server.config.AuditTarget;
 import io.fluxkeeper.server.config.ConfigException;
 import java.nio.charset.StandardCharsets;

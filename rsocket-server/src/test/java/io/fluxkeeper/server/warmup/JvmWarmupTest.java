@@ -3,9 +3,9 @@ package io.fluxkeeper.server.warmup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.consensus.AtomicBroadcast;
-import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.consensus.PeerMessageCodec;
 import io.fluxkeeper.core.consensus.log.RecoveredLog;
+import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.consensus.paxos.MultiPaxos;
 import io.fluxkeeper.core.consensus.paxos.PaxosCodec;
 import io.fluxkeeper.core.consensus.paxos.PaxosLimits;

@@ -54,7 +54,8 @@ class FrameReaderTest {
                 // nothing is left to do
             }
         };
-        return new FrameReader(0xfffff, gate, new PartialFrameBudget(Long.MAX_VALUE).new FrameAccount(channel, why -> {}));
+        return new FrameReader(
+                0xfffff, gate, new PartialFrameBudget(Long.MAX_VALUE).new FrameAccount(channel, why -> {}));
     }
 
     @AfterEach

@@ -24,8 +24,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule theServerKnowsNothingOfItsClients = noClasses()
             .that()
-            .doNotHaveFullyQualifiedName(
-                    "io.fluxkeeper.server.admin.PeersByClient") // queries other peers as a client
+            .doNotHaveFullyQualifiedName("io.fluxkeeper.server.admin.PeersByClient") // queries other peers as a client
             .and()
             .doNotHaveFullyQualifiedName("io.fluxkeeper.server.admin.EnsemblePage") // uses PeersByClient
             .and()
@@ -35,8 +34,7 @@ class ArchitectureTest {
             .and()
             .doNotHaveFullyQualifiedName("io.fluxkeeper.server.admin.ChangesPage") // watches the tree as a client
             .and()
-            .doNotHaveFullyQualifiedName(
-                    "io.fluxkeeper.server.EmbeddedEnsemble") // changes membership as an operator
+            .doNotHaveFullyQualifiedName("io.fluxkeeper.server.EmbeddedEnsemble") // changes membership as an operator
             .should()
             .dependOnClassesThat(resideInAnyPackage("io.fluxkeeper.client.."));
 

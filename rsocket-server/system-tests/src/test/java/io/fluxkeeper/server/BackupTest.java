@@ -1,8 +1,5 @@
 package io.fluxkeeper.server;
 
-import io.fluxkeeper.server.tool.RestoreCommand;
-import io.fluxkeeper.server.tool.Tools;
-import io.fluxkeeper.server.tool.InspectCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -17,6 +14,9 @@ import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.ConfigText;
 import io.fluxkeeper.server.config.ServerConfig;
+import io.fluxkeeper.server.tool.InspectCommand;
+import io.fluxkeeper.server.tool.RestoreCommand;
+import io.fluxkeeper.server.tool.Tools;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

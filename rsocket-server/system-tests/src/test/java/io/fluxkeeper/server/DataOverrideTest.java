@@ -1,13 +1,13 @@
 package io.fluxkeeper.server;
 
-import io.fluxkeeper.server.runtime.PeerAssembly;
-import io.fluxkeeper.server.process.DataOverride;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.ConfigText;
 import io.fluxkeeper.server.config.ServerConfig;
+import io.fluxkeeper.server.process.DataOverride;
+import io.fluxkeeper.server.runtime.PeerAssembly;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

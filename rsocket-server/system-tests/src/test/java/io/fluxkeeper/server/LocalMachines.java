@@ -1,7 +1,5 @@
 package io.fluxkeeper.server;
 
-import io.fluxkeeper.server.tool.RestoreCommand;
-import io.fluxkeeper.server.tool.Tools;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +8,8 @@ import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.ConfigText;
 import io.fluxkeeper.server.config.ServerConfig;
+import io.fluxkeeper.server.tool.RestoreCommand;
+import io.fluxkeeper.server.tool.Tools;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;

@@ -1,13 +1,13 @@
 package io.fluxkeeper.server;
 
-import io.fluxkeeper.server.runtime.PeerAssembly;
-import io.fluxkeeper.server.runtime.PeerComponents;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.server.config.ConfigException;
 import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.config.ServerConfig;
+import io.fluxkeeper.server.runtime.PeerAssembly;
+import io.fluxkeeper.server.runtime.PeerComponents;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -60,7 +60,8 @@ class MainTest {
         run(() -> parts, (server, timeout, ended) -> server.kill().subscribe());
 
         assertThat(text(out))
-                .contains("data in fluxkeeper-data (a single peer for development; --help says how to start an ensemble)");
+                .contains(
+                        "data in fluxkeeper-data (a single peer for development; --help says how to start an ensemble)");
     }
 
     @Test

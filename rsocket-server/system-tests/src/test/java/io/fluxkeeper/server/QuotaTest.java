@@ -130,7 +130,8 @@ class QuotaTest {
                         "{\"path\":\"/app\",\"znodes\":1,\"bytes\":3,\"softZnodesMax\":null,\"softBytesMax\":5,"
                                 + "\"znodesMax\":null,\"bytesMax\":100}\n",
                         ""));
-        assertThat(run("quota", "--bytes", "many", "/app").err()).contains("a limit must be 0 or more, or none, not 'many'");
+        assertThat(run("quota", "--bytes", "many", "/app").err())
+                .contains("a limit must be 0 or more, or none, not 'many'");
         assertThat(run("quota", "--delete", "--bytes", "1", "/app").code()).isEqualTo(2);
         assertThat(run("quota", "--delete", "/app")).isEqualTo(new Run(0, "", ""));
         assertThat(run("quota", "/app").code()).isEqualTo(1);

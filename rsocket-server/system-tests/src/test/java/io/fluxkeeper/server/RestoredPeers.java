@@ -1,17 +1,17 @@
 package io.fluxkeeper.server;
 
-import io.fluxkeeper.server.tool.RestoreCommand;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.journal.DiskFiles;
 import io.fluxkeeper.core.journal.EnsembleFile;
 import io.fluxkeeper.server.config.ConfigKey;
 import io.fluxkeeper.server.config.ConfigText;
 import io.fluxkeeper.server.config.ServerConfig;
+import io.fluxkeeper.server.tool.RestoreCommand;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -92,7 +92,8 @@ public final class RestoredPeers implements AutoCloseable {
                             .matches(status -> status.serving() && status.membership() == Membership.FOUNDED);
                     JointConfig members = EnsembleFile.read(new DiskFiles(peer.dataDirectory()))
                             .members();
-                    assertThat(members).matches(known -> known.committed().peers().size() >= running.size());
+                    assertThat(members)
+                            .matches(known -> known.committed().peers().size() >= running.size());
                 }));
     }
 

@@ -44,7 +44,8 @@ final class SinglePeerEnsemble implements AutoCloseable {
      * @param more additional server settings
      * @param first options of the client that waits for the version
      */
-    SinglePeerEnsemble(Path data, UnaryOperator<FluxkeeperServer.Builder> more, UnaryOperator<FluxkeeperClientBuilder> first) {
+    SinglePeerEnsemble(
+            Path data, UnaryOperator<FluxkeeperServer.Builder> more, UnaryOperator<FluxkeeperClientBuilder> first) {
         this.data = data;
         server = more.apply(FluxkeeperServer.builder().dataDirectory(data).set(ConfigKey.ZOOKEEPER_PORT, "0"))
                 .start()

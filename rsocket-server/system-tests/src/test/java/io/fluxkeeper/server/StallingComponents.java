@@ -1,19 +1,19 @@
 package io.fluxkeeper.server;
 
-import io.fluxkeeper.server.runtime.PeerAssembly;
-import io.fluxkeeper.server.runtime.PeerComponents;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.journal.Journal;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.store.StateStore;
-import io.fluxkeeper.server.admin.PrometheusExporter;
 import io.fluxkeeper.server.admin.HealthState;
+import io.fluxkeeper.server.admin.PrometheusExporter;
 import io.fluxkeeper.server.config.ServerConfig;
 import io.fluxkeeper.server.loop.PeerFailure;
 import io.fluxkeeper.server.loop.ReplicaExecutor;
 import io.fluxkeeper.server.loop.ReplicaSteps;
+import io.fluxkeeper.server.runtime.PeerAssembly;
+import io.fluxkeeper.server.runtime.PeerComponents;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;

@@ -186,7 +186,8 @@ public final class ApiCodec implements MessageCodec {
         } catch (IOException notReadable) {
             throw new IllegalArgumentException(
                     "not a " + type.getSimpleName() + ": "
-                            + JacksonErrorMessages.translate(notReadable, format).getMessage(),
+                            + JacksonErrorMessages.translate(notReadable, format)
+                                    .getMessage(),
                     notReadable);
         }
         if (reply == null) {

@@ -502,7 +502,8 @@ public sealed interface ClientRequest {
             require(reads, "reads");
             reads = List.copyOf(reads);
             if (reads.isEmpty() || reads.size() > MULTI_READS_MAX) {
-                throw new IllegalArgumentException("the number of reads must be in 1.." + MULTI_READS_MAX + ", not " + reads.size());
+                throw new IllegalArgumentException(
+                        "the number of reads must be in 1.." + MULTI_READS_MAX + ", not " + reads.size());
             }
             reads.forEach(read -> require(read.path(), "path"));
             stamp = stamp == null ? ReadStamp.NONE : stamp; // absent in JSON
@@ -758,7 +759,8 @@ public sealed interface ClientRequest {
         public ChangeSettings {
             require(changes, "changes");
             if (changes.isEmpty() || changes.size() > CHANGES_MAX) {
-                throw new IllegalArgumentException("the number of changes must be in 1.." + CHANGES_MAX + ", not " + changes.size());
+                throw new IllegalArgumentException(
+                        "the number of changes must be in 1.." + CHANGES_MAX + ", not " + changes.size());
             }
             changes = Map.copyOf(changes);
         }

@@ -144,7 +144,10 @@ public final class CompactCodec implements MessageCodec {
             return new ClientRequest.Multi(OperationCodec.readOperations(in), stamp);
         } else if (type == ClientRequest.When.class) {
             return new ClientRequest.When(
-                    ConditionCodec.read(in), OperationCodec.readOptionalOperations(in), OperationCodec.readOptionalOperations(in), stamp);
+                    ConditionCodec.read(in),
+                    OperationCodec.readOptionalOperations(in),
+                    OperationCodec.readOptionalOperations(in),
+                    stamp);
         } else if (type == ClientRequest.CloseSession.class) {
             return closeSessionRequest(stamp);
         }

@@ -44,7 +44,9 @@ public final class Acls {
             case Users.SCHEME -> Users.validateName(id);
             case "sasl", "x509" -> id.isEmpty() ? "the scheme " + identity.scheme() + " needs an id" : null;
             case AUTH ->
-                authenticated(who).isEmpty() ? "the scheme auth stands for who you are, and you have not proved that" : null;
+                authenticated(who).isEmpty()
+                        ? "the scheme auth stands for who you are, and you have not proved that"
+                        : null;
             default ->
                 "there is no scheme " + identity.scheme() + "; there are world, auth, digest, ip, sasl, user and"
                         + " x509";

@@ -34,7 +34,8 @@ public record Json<T>(JavaType type) {
         try {
             return MAPPER.writeValueAsBytes(value);
         } catch (JsonProcessingException failure) {
-            throw new IllegalArgumentException("cannot serialize " + name() + " as JSON: " + failure.getOriginalMessage(), failure);
+            throw new IllegalArgumentException(
+                    "cannot serialize " + name() + " as JSON: " + failure.getOriginalMessage(), failure);
         }
     }
 

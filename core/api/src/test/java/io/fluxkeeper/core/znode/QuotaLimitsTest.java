@@ -34,7 +34,8 @@ class QuotaLimitsTest {
         for (String text : new String[] {"x", "count", "count=", "count=many", ",count=1", "count=1.5"}) {
             assertThat(parse(text)).as(text).isNull();
         }
-        assertThatThrownBy(() -> new QuotaLimits(null, -1L, null, null)).hasMessage("a quota limit must not be negative: -1");
+        assertThatThrownBy(() -> new QuotaLimits(null, -1L, null, null))
+                .hasMessage("a quota limit must not be negative: -1");
         assertThat(QuotaUse.parse(bytes("count=2,bytes=x"))).isNull();
         assertThat(QuotaUse.parse(new QuotaUse(2, 3).toBytes())).isEqualTo(new QuotaUse(2, 3));
     }

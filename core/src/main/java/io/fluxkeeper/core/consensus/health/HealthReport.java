@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.consensus.health;
 
-import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.consensus.PeerMessage;
 
 /**
  * Reports that the sender is degraded or has recovered. A peer counts as healthy until it sends one on the link.

@@ -1,10 +1,10 @@
 package io.fluxkeeper.core.consensus.health;
 
+import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.LinkedPeer;
-import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.SemanticsVersion;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;

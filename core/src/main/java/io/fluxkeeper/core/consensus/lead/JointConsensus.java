@@ -2,11 +2,11 @@ package io.fluxkeeper.core.consensus.lead;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.membership.MembershipState;
 import io.fluxkeeper.core.consensus.LinkedPeer;
-import io.fluxkeeper.core.consensus.membership.VoterSet;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.MembershipState;
 import io.fluxkeeper.core.consensus.membership.Quorum;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +73,9 @@ final class JointConsensus {
             return true;
         }
         MembershipState peerState = peer.voterTracker.stateOf(voter);
-        return peerState != null && peerState.desiredVoters().equals(peer.ensemble.voters()) && leading.isServedVoter(voter);
+        return peerState != null
+                && peerState.desiredVoters().equals(peer.ensemble.voters())
+                && leading.isServedVoter(voter);
     }
 
     private void commitWhenPersisted(VoterSet proposed) {

@@ -5,9 +5,9 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AtomicBroadcast.Availability;
 import io.fluxkeeper.core.consensus.Leadership;
 import io.fluxkeeper.core.consensus.LinkedPeer;
+import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.consensus.health.PeerHealth;
 import io.fluxkeeper.core.consensus.membership.Quorum;
-import io.fluxkeeper.core.consensus.Role;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -170,7 +170,10 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         if (!acked.isAfter(follower.sent())) {
             return false;
         }
-        drop(follower, "follower " + follower.id() + " acknowledged " + acked + ", but was only sent up to " + follower.sent());
+        drop(
+                follower,
+                "follower " + follower.id() + " acknowledged " + acked + ", but was only sent up to "
+                        + follower.sent());
         return true;
     }
 
@@ -327,7 +330,8 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
             }
         }
         ticked();
-        String reason = leaderTransfer.isOverdue() ? "leader transfer timed out before any follower caught up" : whyStepDown();
+        String reason =
+                leaderTransfer.isOverdue() ? "leader transfer timed out before any follower caught up" : whyStepDown();
         if (reason != null) {
             stepDown(reason);
             return;

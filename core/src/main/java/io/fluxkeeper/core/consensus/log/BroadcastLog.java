@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.consensus.log;
 
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effects;
 import io.fluxkeeper.core.consensus.membership.PersistedMembership;
-import io.fluxkeeper.core.Zxid;
 
 /** The part of a peer's log that is common to both consensus algorithms. */
 public interface BroadcastLog {

@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.consensus.log;
 
-import io.fluxkeeper.core.consensus.membership.PersistedMembership;
-import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.membership.PersistedMembership;
 
 /** A record that consensus writes to the journal. Batches are atomic, and later records supersede earlier ones. */
 public sealed interface DurableRecord {

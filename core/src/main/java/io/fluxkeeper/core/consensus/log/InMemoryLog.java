@@ -213,8 +213,9 @@ public final class InMemoryLog {
         int blockEntries = Math.max(1, Math.min(BLOCK_ENTRIES_MAX, entriesKept / BLOCKS_MIN));
         long blockBytes = Math.min(BLOCK_BYTES_MAX, bytesKept / BLOCKS_MIN);
         if (deliveredCount >= blockEntries || deliveredCount > 0 && bytesNotPacked(deliveredCount) >= blockBytes) {
-            List<ReplicatedEntry> due =
-                    entries.subList(0, deliveredCount).stream().map(SizedEntry::entry).toList();
+            List<ReplicatedEntry> due = entries.subList(0, deliveredCount).stream()
+                    .map(SizedEntry::entry)
+                    .toList();
             int visitor = packed.add(due, packed.end(base), blockEntries, blockBytes, rest);
             entries.subList(0, visitor).clear();
         }

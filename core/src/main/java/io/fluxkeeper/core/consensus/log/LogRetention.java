@@ -46,8 +46,7 @@ public final class LogRetention {
      * @param entriesKept the number of entries retained even if no longer needed, up to {@code bytesKept}
      * @param bytesPinnedMax the maximum size of the log while it is retained for other peers
      */
-    public LogRetention(
-            InMemoryLog history, Zxid checkpointed, int entriesKept, long bytesKept, long bytesPinnedMax) {
+    public LogRetention(InMemoryLog history, Zxid checkpointed, int entriesKept, long bytesKept, long bytesPinnedMax) {
         this.history = history;
         this.checkpointed = checkpointed;
         this.entriesKept = entriesKept;

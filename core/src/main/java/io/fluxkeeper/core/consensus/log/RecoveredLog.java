@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.consensus.log;
 
-import io.fluxkeeper.core.consensus.membership.PersistedMembership;
-import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.membership.PersistedMembership;
 import java.util.List;
 
 /**

@@ -1,9 +1,9 @@
 package io.fluxkeeper.core.consensus.membership;
 
-import io.fluxkeeper.core.consensus.log.DurableRecord;
-import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -126,7 +126,8 @@ public final class Bootstrap {
             case NONE ->
                 "not in an ensemble yet: bootstrap starts when peers " + joinIds(founders) + " are all up"
                         + missingFounders(heard::containsKey, "still waiting for: ");
-            case FOUNDING -> "bootstrapping an ensemble" + missingFounders(this::agrees, "waiting for agreement from: ");
+            case FOUNDING ->
+                "bootstrapping an ensemble" + missingFounders(this::agrees, "waiting for agreement from: ");
             case LEARNER, FOUNDED -> missingVotes(quorum, newestPeerNote);
         };
     }
@@ -166,7 +167,8 @@ public final class Bootstrap {
     }
 
     public MembershipStatus status() {
-        return new MembershipStatus(membership, restored != null && holdsBackup() ? restored.ensembleId(0) : ensembleId);
+        return new MembershipStatus(
+                membership, restored != null && holdsBackup() ? restored.ensembleId(0) : ensembleId);
     }
 
     /** Whether this peer's votes, promises and acknowledgements count. */
@@ -266,7 +268,10 @@ public final class Bootstrap {
             become(Membership.FOUNDING, proposed, callbacks);
         } else if (ensemble.self().equals(founders.first())) {
             InitialState initial = foundersBackup();
-            become(Membership.FOUNDING, initial == null ? freshEnsembleId : initial.ensembleId(freshEnsembleId), callbacks);
+            become(
+                    Membership.FOUNDING,
+                    initial == null ? freshEnsembleId : initial.ensembleId(freshEnsembleId),
+                    callbacks);
         }
     }
 
@@ -337,9 +342,7 @@ public final class Bootstrap {
 
     private boolean agrees(PeerId peer) {
         MembershipStatus status = heard.get(peer);
-        return status != null
-                && status.membership() == Membership.FOUNDING
-                && status.ensembleId() == ensembleId;
+        return status != null && status.membership() == Membership.FOUNDING && status.ensembleId() == ensembleId;
     }
 
     private void become(Membership next, long id, Callbacks callbacks) {

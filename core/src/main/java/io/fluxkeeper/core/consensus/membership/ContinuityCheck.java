@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.consensus.membership;
 
-import io.fluxkeeper.core.consensus.RolePeer;
-import io.fluxkeeper.core.consensus.LinkedPeer;
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.consensus.LinkedPeer;
+import io.fluxkeeper.core.consensus.RolePeer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 

@@ -96,7 +96,8 @@ public final class Ensemble {
         for (PeerId peer : others()) {
             String address = (atListedAddress ? addresses : startupAddresses).get(peer);
             if (address != null) {
-                addressList.append(addressList.isEmpty() ? "" : ", ")
+                addressList
+                        .append(addressList.isEmpty() ? "" : ", ")
                         .append(peer)
                         .append(" at ")
                         .append(peerAddress(address));

@@ -23,7 +23,8 @@ record ForcedConfigResolver(PeerId self, JointConfig ours, boolean serves, long 
             return theirs;
         }
         VoterSet other = theirs.committed();
-        if (other.equals(ours.committed()) || !other.isForced() && !ours.committed().isForced()) {
+        if (other.equals(ours.committed())
+                || !other.isForced() && !ours.committed().isForced()) {
             return ours.merge(theirs);
         }
         // Never merge across a forced configuration: one side's pending changes mean nothing to the other.

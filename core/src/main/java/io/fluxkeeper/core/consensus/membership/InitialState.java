@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.consensus.membership;
 
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.log.RecoveredLog;
-import io.fluxkeeper.core.Zxid;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,12 +1,12 @@
 package io.fluxkeeper.core.consensus.membership;
 
-import io.fluxkeeper.core.consensus.log.LogPosition;
-import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.MalformedBytesException;
+import io.fluxkeeper.core.consensus.PeerMessage;
+import io.fluxkeeper.core.consensus.log.LogPosition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

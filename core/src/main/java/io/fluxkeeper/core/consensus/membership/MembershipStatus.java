@@ -1,10 +1,10 @@
 package io.fluxkeeper.core.consensus.membership;
 
-import io.fluxkeeper.core.consensus.Membership;
-import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.MalformedBytesException;
+import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.PeerMessage;
 
 /**
  * The sender's membership status and ensemble id, sent when a link comes up and whenever they change. Each algorithm's

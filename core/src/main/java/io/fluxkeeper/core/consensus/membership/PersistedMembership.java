@@ -19,8 +19,13 @@ import org.jspecify.annotations.Nullable;
  * @param hasMemberList whether there is a member list, which overrides the members in {@code --ensemble}
  */
 public record PersistedMembership(
-        @Nullable JointConfig members, BootHistory boots, SortedMap<PeerId, Boot> met, boolean lossAccepted, boolean hasMemberList) {
-    public static final PersistedMembership NONE = new PersistedMembership(null, BootHistory.NONE, new TreeMap<>(), false, false);
+        @Nullable JointConfig members,
+        BootHistory boots,
+        SortedMap<PeerId, Boot> met,
+        boolean lossAccepted,
+        boolean hasMemberList) {
+    public static final PersistedMembership NONE =
+            new PersistedMembership(null, BootHistory.NONE, new TreeMap<>(), false, false);
 
     public PersistedMembership {
         met = Collections.unmodifiableSortedMap(new TreeMap<>(met));

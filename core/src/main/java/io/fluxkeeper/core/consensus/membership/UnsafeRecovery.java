@@ -1,9 +1,9 @@
 package io.fluxkeeper.core.consensus.membership;
 
-import io.fluxkeeper.core.consensus.LinkedPeer;
-import io.fluxkeeper.core.consensus.log.LogPosition;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.LinkedPeer;
+import io.fluxkeeper.core.consensus.log.LogPosition;
 import java.util.Map;
 
 /**
@@ -78,7 +78,8 @@ public final class UnsafeRecovery {
 
     private Holder newest() {
         Holder most = new Holder(peer.self(), peer.position());
-        for (Map.Entry<PeerId, MembershipState> other : peer.voterTracker.peerStates().entrySet()) {
+        for (Map.Entry<PeerId, MembershipState> other :
+                peer.voterTracker.peerStates().entrySet()) {
             Holder next = new Holder(other.getKey(), other.getValue().position());
             most = next.isPreferredTo(most) ? next : most;
         }

@@ -1,7 +1,7 @@
 package io.fluxkeeper.core.consensus.membership;
 
-import io.fluxkeeper.core.consensus.log.LogPosition;
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.consensus.log.LogPosition;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -176,7 +176,8 @@ public final class VoterTracker {
         JointConfig theirs = peerState.members();
         JointConfig ours = persisted.members();
         if (theirs != null && ours != null) {
-            ForcedConfigResolver resolver = new ForcedConfigResolver(ensemble.self(), ours, serves, callbacks.promised());
+            ForcedConfigResolver resolver =
+                    new ForcedConfigResolver(ensemble.self(), ours, serves, callbacks.promised());
             JointConfig known = resolver.resolve(from, peerState, theirs);
             if (resolver.isOverruledBy(known)) {
                 callbacks.onForcedConfigOverruled(from);

@@ -2,14 +2,14 @@ package io.fluxkeeper.core.consensus.paxos;
 
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.consensus.membership.Ensemble;
-import io.fluxkeeper.core.consensus.membership.Bootstrap;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.membership.MembershipStatus;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.PeerMessage;
-import io.fluxkeeper.core.consensus.log.RecoveredLog;
 import io.fluxkeeper.core.consensus.RolePeer;
+import io.fluxkeeper.core.consensus.log.RecoveredLog;
+import io.fluxkeeper.core.consensus.membership.Bootstrap;
+import io.fluxkeeper.core.consensus.membership.Ensemble;
+import io.fluxkeeper.core.consensus.membership.MembershipStatus;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -163,7 +163,8 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
 
     @Override
     protected boolean precedesAnyLoss(long leadership) {
-        return new Ballot(leadership).round() < PaxosPeer.RECOVERY_ROUND_GAP || leadership <= peer.log.lastAcceptedBallot();
+        return new Ballot(leadership).round() < PaxosPeer.RECOVERY_ROUND_GAP
+                || leadership <= peer.log.lastAcceptedBallot();
     }
 
     @Override

@@ -5,13 +5,13 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.MalformedBytesException;
+import io.fluxkeeper.core.consensus.PeerMessage;
+import io.fluxkeeper.core.consensus.PeerMessageCodec;
+import io.fluxkeeper.core.consensus.health.HealthReport;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.log.EntryCodec;
 import io.fluxkeeper.core.consensus.membership.MembershipState;
-import io.fluxkeeper.core.consensus.health.HealthReport;
 import io.fluxkeeper.core.consensus.membership.MembershipStatus;
-import io.fluxkeeper.core.consensus.PeerMessage;
-import io.fluxkeeper.core.consensus.PeerMessageCodec;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -81,7 +81,8 @@ public final class PaxosCodec implements PeerMessageCodec {
             case NACK -> new PaxosMessage.Nack(readBallot(in), readBallot(in));
             case FETCH -> new PaxosMessage.Fetch(readBallot(in), readZxid(in));
             case LEARN -> new PaxosMessage.Learn(readBallot(in), EntryCodec.read(in));
-            case SNAP -> new PaxosMessage.Snap(readSession(in), in.readLong(), readZxid(in), in.readLong(), in.readLong());
+            case SNAP ->
+                new PaxosMessage.Snap(readSession(in), in.readLong(), readZxid(in), in.readLong(), in.readLong());
             case HEARTBEAT -> new PaxosMessage.Heartbeat(readBallot(in), in.readLong());
             case PONG -> new PaxosMessage.Pong(readSession(in), in.readLong(), in.readBoolean());
             case JOIN ->

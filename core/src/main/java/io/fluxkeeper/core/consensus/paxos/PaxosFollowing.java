@@ -4,8 +4,8 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.membership.Lineage;
 import io.fluxkeeper.core.consensus.Role;
+import io.fluxkeeper.core.consensus.membership.Lineage;
 
 /**
  * The role of a Multi-Paxos follower, which has promised its leader's ballot. Learners and observers use it too, but do
@@ -222,7 +222,8 @@ final class PaxosFollowing implements PaxosRole {
         } else if (++peer.olderSnapshots > OLDER_SNAPSHOTS_MAX) {
             stopAsDiverged(snap.zxid());
         } else {
-            backOff("the snapshot that leader " + leader + " offers, at " + snap.zxid() + ", is no newer than this peer's state");
+            backOff("the snapshot that leader " + leader + " offers, at " + snap.zxid()
+                    + ", is no newer than this peer's state");
         }
     }
 

@@ -3,9 +3,9 @@ package io.fluxkeeper.core.consensus.paxos;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.log.AcceptedTail;
 import io.fluxkeeper.core.consensus.health.PeerHealth;
 import io.fluxkeeper.core.consensus.lead.LeaderRole;
+import io.fluxkeeper.core.consensus.log.AcceptedTail;
 import org.jspecify.annotations.Nullable;
 
 /**

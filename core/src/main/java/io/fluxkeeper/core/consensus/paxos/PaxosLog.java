@@ -2,18 +2,18 @@ package io.fluxkeeper.core.consensus.paxos;
 
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Effect;
+import io.fluxkeeper.core.consensus.Effects;
+import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.log.AcceptedTail;
 import io.fluxkeeper.core.consensus.log.BroadcastLog;
 import io.fluxkeeper.core.consensus.log.DeliveryBudget;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
-import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.Effects;
-import io.fluxkeeper.core.consensus.membership.PersistedMembership;
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.log.InMemoryLog;
 import io.fluxkeeper.core.consensus.log.LogRetention;
-import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.log.RecoveredLog;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.membership.PersistedMembership;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -188,14 +188,19 @@ final class PaxosLog implements BroadcastLog {
 
     /** Promises not to accept values with a lower ballot. */
     void promise(Ballot ballot) {
-        Invariant.check(ballot.isAbove(promised), "ballot %s must be higher than the promised ballot %s", ballot, promised);
+        Invariant.check(
+                ballot.isAbove(promised), "ballot %s must be higher than the promised ballot %s", ballot, promised);
         promised = ballot;
         persist(new DurableRecord.Promised(ballot.number()));
     }
 
     /** Starts a run: values of this ballot are accepted in slot order, beginning after the last decided slot. */
     void beginRun(Ballot ballot) {
-        Invariant.check(ballot.equals(promised), "cannot accept values of ballot %s: the promised ballot is %s", ballot, promised);
+        Invariant.check(
+                ballot.equals(promised),
+                "cannot accept values of ballot %s: the promised ballot is %s",
+                ballot,
+                promised);
         run = ballot;
         runEnd = decided();
     }
@@ -220,10 +225,14 @@ final class PaxosLog implements BroadcastLog {
     void accept(Zxid slot, SlotAcceptor<byte[]> accepted) {
         SlotAcceptor.Vote<byte[]> vote = accepted.vote();
         if (vote == null || !vote.ballot().equals(run) || !run.equals(promised)) {
-            throw new Invariant.Broken(
-                    vote + " is accepted for " + slot + " under ballot " + run + ", but the promised ballot is " + promised);
+            throw new Invariant.Broken(vote + " is accepted for " + slot + " under ballot " + run
+                    + ", but the promised ballot is " + promised);
         }
-        Invariant.check(slot.equals(AcceptedTail.next(runEnd)), "slot %s does not follow the last accepted slot %s", slot, runEnd);
+        Invariant.check(
+                slot.equals(AcceptedTail.next(runEnd)),
+                "slot %s does not follow the last accepted slot %s",
+                slot,
+                runEnd);
         put(new DurableRecord.Accepted(vote.ballot().number(), slot, vote.value()));
         runEnd = slot;
         lastAcceptedBallot = run.number();
@@ -285,7 +294,11 @@ final class PaxosLog implements BroadcastLog {
 
     /** Replaces the decided log with a snapshot, in one journal batch. Values accepted for later slots are kept. */
     void install(Input.SnapshotFetched state) {
-        Invariant.check(state.zxid().isAfter(decided()), "a snapshot at %s must be newer than the last decided slot %s", state.zxid(), decided());
+        Invariant.check(
+                state.zxid().isAfter(decided()),
+                "a snapshot at %s must be newer than the last decided slot %s",
+                state.zxid(),
+                decided());
         long batch = openBatch();
         history.restartAt(state.zxid(), state.chain());
         tail.dropUpTo(state.zxid());
@@ -298,7 +311,8 @@ final class PaxosLog implements BroadcastLog {
         decidedWritten = decided();
         run = Ballot.NONE;
         runEnd = decided();
-        Invariant.check(openBatch() == batch, "a snapshot installation was split over batches %d and %d", batch, openBatch());
+        Invariant.check(
+                openBatch() == batch, "a snapshot installation was split over batches %d and %d", batch, openBatch());
     }
 
     /** The values after {@code position}, first decided ones and then the run's; null if they have been trimmed. */

@@ -2,10 +2,10 @@ package io.fluxkeeper.core.consensus.paxos;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.Effect.When;
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.PeerMessage;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import java.util.List;
 
 /**
@@ -190,7 +190,8 @@ public sealed interface PaxosMessage extends PeerMessage {
     }
 
     /** Starts a snapshot transfer to a peer that the log cannot catch up. For a candidate, the session number is 0. */
-    record Snap(PaxosFollowerSession session, long transfer, Zxid zxid, long chain, long digest) implements PaxosMessage {
+    record Snap(PaxosFollowerSession session, long transfer, Zxid zxid, long chain, long digest)
+            implements PaxosMessage {
         @Override
         public When when() {
             return When.NOW;
@@ -245,7 +246,8 @@ public sealed interface PaxosMessage extends PeerMessage {
      * @param chain the chain hash at {@code decided}
      * @param voter whether the sender's acceptances count toward a quorum
      */
-    record Join(PaxosFollowerSession session, long ensembleId, Zxid decided, long chain, boolean voter) implements PaxosMessage {
+    record Join(PaxosFollowerSession session, long ensembleId, Zxid decided, long chain, boolean voter)
+            implements PaxosMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
             role.onJoin(from, this);

@@ -1,12 +1,12 @@
 package io.fluxkeeper.core.consensus.paxos;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.consensus.log.DurableRecord.MembershipMark;
-import io.fluxkeeper.core.consensus.membership.Ensemble;
-import io.fluxkeeper.core.consensus.membership.Bootstrap;
 import io.fluxkeeper.core.consensus.LinkedPeer;
+import io.fluxkeeper.core.consensus.log.DurableRecord.MembershipMark;
 import io.fluxkeeper.core.consensus.log.LogPosition;
 import io.fluxkeeper.core.consensus.log.RecoveredLog;
+import io.fluxkeeper.core.consensus.membership.Bootstrap;
+import io.fluxkeeper.core.consensus.membership.Ensemble;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;

@@ -21,7 +21,10 @@ final class PaxosSnapshotTransfers {
 
     /** @param pinned the snapshot's position; null until the host has pinned it */
     private record OutgoingSnapshot(
-            long transfer, PaxosFollowerSession bond, long since, @Nullable Zxid pinned) {}
+            long transfer,
+            PaxosFollowerSession bond,
+            long since,
+            @Nullable Zxid pinned) {}
 
     PaxosSnapshotTransfers(PaxosPeer peer) {
         this.peer = peer;
@@ -58,7 +61,8 @@ final class PaxosSnapshotTransfers {
         outgoing.put(to, new OutgoingSnapshot(snapshot.transfer(), snapshot.bond(), snapshot.since(), pinned.zxid()));
         peer.send(
                 to,
-                new PaxosMessage.Snap(snapshot.bond(), pinned.transfer(), pinned.zxid(), pinned.chain(), pinned.digest()));
+                new PaxosMessage.Snap(
+                        snapshot.bond(), pinned.transfer(), pinned.zxid(), pinned.chain(), pinned.digest()));
     }
 
     /** The host has unpinned the snapshot. The log after the snapshot is retained independently of that. */
@@ -72,7 +76,9 @@ final class PaxosSnapshotTransfers {
     /** Whether the peer, whose log ends at {@code decided}, has installed the snapshot that it was sent. */
     boolean hasInstalled(PeerId by, Zxid decided) {
         OutgoingSnapshot snapshot = outgoing.get(by);
-        return snapshot != null && snapshot.pinned() != null && !snapshot.pinned().isAfter(decided);
+        return snapshot != null
+                && snapshot.pinned() != null
+                && !snapshot.pinned().isAfter(decided);
     }
 
     /** Ends the transfer when its receiver rejoins. The log after {@code decided} is retained until it catches up. */

@@ -3,11 +3,11 @@ package io.fluxkeeper.core.consensus.paxos;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.consensus.log.AcceptedTail;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
-import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.membership.Lineage;
-import io.fluxkeeper.core.consensus.Role;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -187,7 +187,9 @@ final class Proposer implements PaxosRole {
         if (!sender.equals(source) || !learn.ballot().equals(ballot) || learner.isFetching()) {
             return;
         }
-        String error = learn.entries().isEmpty() ? "the peer sent none of the decided entries that it reported" : learner.learn(learn.entries());
+        String error = learn.entries().isEmpty()
+                ? "the peer sent none of the decided entries that it reported"
+                : learner.learn(learn.entries());
         if (error != null) {
             giveUp(error);
         } else {
@@ -254,9 +256,13 @@ final class Proposer implements PaxosRole {
      */
     private void lead(Collection<Report> quorum) {
         Zxid decided = peer.log.decided();
-        Invariant.check(!decidedMax.isAfter(decided), "slot %s is already decided and must not be proposed again", decidedMax);
         Invariant.check(
-                ballot.equals(peer.log.promised()), "cannot lead with ballot %s: the promised ballot is %s", ballot, peer.log.promised());
+                !decidedMax.isAfter(decided), "slot %s is already decided and must not be proposed again", decidedMax);
+        Invariant.check(
+                ballot.equals(peer.log.promised()),
+                "cannot lead with ballot %s: the promised ballot is %s",
+                ballot,
+                peer.log.promised());
         TreeMap<Zxid, List<SlotAcceptor.Vote<byte[]>>> found = new TreeMap<>();
         for (Report report : quorum) {
             for (DurableRecord.Accepted vote : report.votes) {

@@ -39,7 +39,8 @@ final class Discovery {
             proposeEpochWhenQuorum();
         } else if (follower.acceptedEpoch > epoch) {
             // This follower could never join the epoch. Restart the election to pick a higher one.
-            peer.startElection("peer " + follower.id() + " has promised epoch " + follower.acceptedEpoch + ", which is higher than " + epoch);
+            peer.startElection("peer " + follower.id() + " has promised epoch " + follower.acceptedEpoch
+                    + ", which is higher than " + epoch);
         } else {
             sendLeaderInfo(follower);
             restartIfStuck();
@@ -53,7 +54,8 @@ final class Discovery {
      */
     private void restartIfStuck() {
         if (!done && leading.isQuorum(follower -> true) && !leading.isQuorum(this::canCount)) {
-            peer.startElection("epoch " + epoch + " has no quorum: followers reconnected after promising it. Retrying with a new epoch");
+            peer.startElection("epoch " + epoch
+                    + " has no quorum: followers reconnected after promising it. Retrying with a new epoch");
         }
     }
 

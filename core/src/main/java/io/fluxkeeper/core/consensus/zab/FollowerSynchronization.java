@@ -3,9 +3,9 @@ package io.fluxkeeper.core.consensus.zab;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
-import io.fluxkeeper.core.consensus.log.InMemoryLog;
 import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.consensus.log.InMemoryLog;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +50,8 @@ final class FollowerSynchronization {
 
     /** Returns false if the log cannot be truncated to that entry, after sending the leader an alternative. */
     boolean begin(ZabMessage.Trunc trunc) {
-        if (history().contains(trunc.to(), trunc.chain()) && !peer.log.committed().isAfter(trunc.to())) {
+        if (history().contains(trunc.to(), trunc.chain())
+                && !peer.log.committed().isAfter(trunc.to())) {
             start(StagedSync.trunc(trunc.to(), trunc.chain()));
             return true;
         }

@@ -2,8 +2,8 @@ package io.fluxkeeper.core.consensus.zab;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -3,9 +3,9 @@ package io.fluxkeeper.core.consensus.zab;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
-import io.fluxkeeper.core.consensus.log.InMemoryLog;
 import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.consensus.log.InMemoryLog;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.zab.ZabFollower.Phase;
 import java.util.List;
 import java.util.OptionalLong;
@@ -118,7 +118,11 @@ final class Synchronization {
         peer.sendNow(
                 follower.id(),
                 new ZabMessage.Snap(
-                        leading.sessionOf(follower), pinned.transfer(), pinned.zxid(), pinned.chain(), pinned.digest()));
+                        leading.sessionOf(follower),
+                        pinned.transfer(),
+                        pinned.zxid(),
+                        pinned.chain(),
+                        pinned.digest()));
         startAt(follower, pinned.zxid());
     }
 
@@ -195,7 +199,8 @@ final class Synchronization {
             return;
         }
         if (history().base().isAfter(follower.sent())) {
-            leading.drop(follower, "follower " + follower.id() + " fell behind the retained log, at " + follower.sent());
+            leading.drop(
+                    follower, "follower " + follower.id() + " fell behind the retained log, at " + follower.sent());
             return;
         }
         sendEntries(follower);
@@ -214,7 +219,8 @@ final class Synchronization {
             if (room <= 0) {
                 return;
             }
-            List<ReplicatedEntry> entries = history().after(follower.sent(), Math.min(room, peer.limits.messageBytesMax()));
+            List<ReplicatedEntry> entries =
+                    history().after(follower.sent(), Math.min(room, peer.limits.messageBytesMax()));
             // An entry may exceed the window only if nothing else is in flight.
             if (entries.get(0).size() > room && follower.inFlightBytes() > 0) {
                 return;

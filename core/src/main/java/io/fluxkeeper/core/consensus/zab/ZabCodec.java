@@ -5,13 +5,13 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.MalformedBytesException;
-import io.fluxkeeper.core.consensus.log.EntryCodec;
-import io.fluxkeeper.core.consensus.membership.MembershipState;
-import io.fluxkeeper.core.consensus.health.HealthReport;
-import io.fluxkeeper.core.consensus.membership.MembershipStatus;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.PeerMessageCodec;
 import io.fluxkeeper.core.consensus.Role;
+import io.fluxkeeper.core.consensus.health.HealthReport;
+import io.fluxkeeper.core.consensus.log.EntryCodec;
+import io.fluxkeeper.core.consensus.membership.MembershipState;
+import io.fluxkeeper.core.consensus.membership.MembershipStatus;
 import org.jspecify.annotations.Nullable;
 
 /** Serializes {@link ZabMessage}s and the shared messages such as {@link MembershipStatus}. Owns tags 1 to 63. */
@@ -85,7 +85,8 @@ public final class ZabCodec implements PeerMessageCodec {
             case TRUNC -> new ZabMessage.Trunc(readSession(in), readZxid(in), in.readLong());
             case TRUNC_REFUSED ->
                 new ZabMessage.TruncRefused(readSession(in), in.readBoolean() ? readZxid(in) : null, in.readLong());
-            case SNAP -> new ZabMessage.Snap(readSession(in), in.readLong(), readZxid(in), in.readLong(), in.readLong());
+            case SNAP ->
+                new ZabMessage.Snap(readSession(in), in.readLong(), readZxid(in), in.readLong(), in.readLong());
             case SYNC_PROGRESS -> new ZabMessage.SyncProgress(readSession(in), readZxid(in));
             case NEW_LEADER -> new ZabMessage.NewLeader(readSession(in), readZxid(in), in.readLong());
             case ACK_NEW_LEADER -> new ZabMessage.AckNewLeader(readSession(in), readZxid(in));

@@ -2,8 +2,8 @@ package io.fluxkeeper.core.consensus.zab;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.lead.Follower;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 
 /** The leader's view of a Zab follower and its progress through the phases. */
 final class ZabFollower extends Follower {

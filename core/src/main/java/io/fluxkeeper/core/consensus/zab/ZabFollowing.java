@@ -2,11 +2,11 @@ package io.fluxkeeper.core.consensus.zab;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
-import io.fluxkeeper.core.consensus.log.InMemoryLog;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.membership.Lineage;
 import io.fluxkeeper.core.consensus.Role;
+import io.fluxkeeper.core.consensus.log.InMemoryLog;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.membership.Lineage;
 import io.fluxkeeper.core.consensus.zab.ZabMessage.Vote;
 import org.jspecify.annotations.Nullable;
 
@@ -201,7 +201,8 @@ final class ZabFollowing implements ZabRole {
         if (++peer.olderSnapshots > OLDER_SNAPSHOTS_MAX) {
             stopAsDiverged(offered);
         } else {
-            backOff("the snapshot that leader " + leader + " offers, at " + offered + ", is older than this peer's state");
+            backOff("the snapshot that leader " + leader + " offers, at " + offered
+                    + ", is older than this peer's state");
         }
     }
 
@@ -416,7 +417,8 @@ final class ZabFollowing implements ZabRole {
     private void leaderLeft(@Nullable Candidate successor) {
         String note = "leader " + leader + " has stepped down";
         boolean handedOver = successor != null && !successor.id().equals(leader);
-        if (successor != null && (peer.isDiskLow() || handedOver && successor.id().compareTo(peer.self()) < 0)) {
+        if (successor != null
+                && (peer.isDiskLow() || handedOver && successor.id().compareTo(peer.self()) < 0)) {
             peer.startElectionFor(successor.id(), note);
         } else {
             peer.startElection(note);

@@ -3,8 +3,8 @@ package io.fluxkeeper.core.consensus.zab;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.health.PeerHealth;
 import io.fluxkeeper.core.consensus.Role;
+import io.fluxkeeper.core.consensus.health.PeerHealth;
 import io.fluxkeeper.core.consensus.lead.LeaderRole;
 import io.fluxkeeper.core.consensus.zab.ZabFollower.Phase;
 import io.fluxkeeper.core.consensus.zab.ZabMessage.Vote;
@@ -233,7 +233,9 @@ final class ZabLeading extends LeaderRole<ZabFollower> implements ZabRole {
     @Override
     protected @Nullable String whyStepDown() {
         if (isServing()) {
-            return peer.now() - quorumHeardAt() > peer.timing.syncTicks() ? "heartbeat timeout: lost contact with a quorum of followers" : null;
+            return peer.now() - quorumHeardAt() > peer.timing.syncTicks()
+                    ? "heartbeat timeout: lost contact with a quorum of followers"
+                    : null;
         }
         return peer.now() - progressAt > establishingTicks() ? "no quorum of followers for epoch " + epoch() : null;
     }

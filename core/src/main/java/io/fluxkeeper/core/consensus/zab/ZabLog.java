@@ -2,17 +2,17 @@ package io.fluxkeeper.core.consensus.zab;
 
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Effect;
+import io.fluxkeeper.core.consensus.Effects;
+import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.log.BroadcastLog;
 import io.fluxkeeper.core.consensus.log.DeliveryBudget;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
-import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.Effects;
-import io.fluxkeeper.core.consensus.membership.PersistedMembership;
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.log.InMemoryLog;
 import io.fluxkeeper.core.consensus.log.LogRetention;
-import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.log.RecoveredLog;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.membership.PersistedMembership;
 import java.util.ArrayDeque;
 
 /**
@@ -160,7 +160,8 @@ final class ZabLog implements BroadcastLog {
 
     /** Promises not to follow any leader with a lower epoch. */
     void promise(long epoch) {
-        Invariant.check(epoch > acceptedEpoch, "epoch %d must be higher than the promised epoch %d", epoch, acceptedEpoch);
+        Invariant.check(
+                epoch > acceptedEpoch, "epoch %d must be higher than the promised epoch %d", epoch, acceptedEpoch);
         acceptedEpoch = epoch;
         persist(new DurableRecord.Epochs(acceptedEpoch, currentEpoch));
     }
@@ -188,7 +189,8 @@ final class ZabLog implements BroadcastLog {
      * without the other (ZOOKEEPER-4643), or a part of either (ZOOKEEPER-3642, ZOOKEEPER-5094).
      */
     void adopt(StagedSync stage, long epoch) {
-        Invariant.check(epoch == acceptedEpoch, "cannot follow epoch %d: the promised epoch is %d", epoch, acceptedEpoch);
+        Invariant.check(
+                epoch == acceptedEpoch, "cannot follow epoch %d: the promised epoch is %d", epoch, acceptedEpoch);
         Invariant.check(
                 !committed.isAfter(stage.end()),
                 "the leader of epoch %d has history up to %s, but %s is committed",
@@ -209,7 +211,11 @@ final class ZabLog implements BroadcastLog {
     }
 
     private void installSnapshot(long batch, Input.SnapshotFetched state) {
-        Invariant.check(!delivered.isAfter(state.zxid()), "a snapshot at %s would undo delivered entry %s", state.zxid(), delivered);
+        Invariant.check(
+                !delivered.isAfter(state.zxid()),
+                "a snapshot at %s would undo delivered entry %s",
+                state.zxid(),
+                delivered);
         history.restartAt(state.zxid(), state.chain());
         limitDurable(Zxid.ZERO);
         persist(new DurableRecord.SnapshotInstalled(state.file(), state.zxid(), state.chain(), state.digest()));
@@ -285,7 +291,8 @@ final class ZabLog implements BroadcastLog {
         if (deliveryBudget.isExhausted() || !hasMoreToDeliver()) {
             return;
         }
-        for (ReplicatedEntry entry : history.between(delivered, Zxid.min(committed, durable), DeliveryBudget.ENTRIES_MAX)) {
+        for (ReplicatedEntry entry :
+                history.between(delivered, Zxid.min(committed, durable), DeliveryBudget.ENTRIES_MAX)) {
             if (deliveryBudget.isExhausted()) {
                 return;
             }

@@ -2,9 +2,9 @@ package io.fluxkeeper.core.consensus.zab;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.Role;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -120,7 +120,8 @@ public sealed interface ZabMessage extends PeerMessage {
      *
      * @param counts false if the follower had already promised this epoch, possibly to another leader
      */
-    record AckEpoch(ZabFollowerSession session, boolean counts, long currentEpoch, Zxid last, long chain) implements ZabMessage {
+    record AckEpoch(ZabFollowerSession session, boolean counts, long currentEpoch, Zxid last, long chain)
+            implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
             role.onAckEpoch(from, this);
@@ -150,7 +151,8 @@ public sealed interface ZabMessage extends PeerMessage {
      *
      * @param held the follower's closest earlier entry; null if it has none that it could truncate to
      */
-    record TruncRefused(ZabFollowerSession session, @Nullable Zxid held, long chain) implements ZabMessage {
+    record TruncRefused(
+            ZabFollowerSession session, @Nullable Zxid held, long chain) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
             role.onTruncRefused(from, this);

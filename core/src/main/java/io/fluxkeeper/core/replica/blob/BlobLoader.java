@@ -1,11 +1,11 @@
 package io.fluxkeeper.core.replica.blob;
 
-import io.fluxkeeper.core.replica.context.ReplicaProcessor;
-import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.value.BlobCache;
@@ -99,8 +99,8 @@ public final class BlobLoader implements ReplicaProcessor {
     public void sendToConnection(long connection, ReplicaEffect effect) {
         connections.send(connection, effect, takeAwaited());
         if (connections.countOf(connection) == HELD_MAX) {
-            out.accept(
-                    new ReplicaEffect.CloseConnection(connection, HELD_MAX + " responses and events are waiting for disk reads"));
+            out.accept(new ReplicaEffect.CloseConnection(
+                    connection, HELD_MAX + " responses and events are waiting for disk reads"));
         }
     }
 

@@ -1,12 +1,12 @@
 package io.fluxkeeper.core.replica.blob;
 
-import io.fluxkeeper.core.replica.context.ReplicaProcessor;
-import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.membership.Quorum;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.tree.ZnodeDataSource;
 import io.fluxkeeper.core.value.BlobCondition;
@@ -165,6 +165,7 @@ public final class BlobRepair implements ReplicaProcessor {
         Set<BlobRef> names = new TreeSet<>(damaged);
         lost.addAll(names);
         damaged.clear();
-        effects.accept(new ReplicaEffect.DeclareBlobsLost(names, ZnodeDataSource.describe(context.state.tree(), names)));
+        effects.accept(
+                new ReplicaEffect.DeclareBlobsLost(names, ZnodeDataSource.describe(context.state.tree(), names)));
     }
 }

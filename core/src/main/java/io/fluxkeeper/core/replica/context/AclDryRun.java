@@ -1,9 +1,9 @@
 package io.fluxkeeper.core.replica.context;
 
-import io.fluxkeeper.core.replica.write.WriteChecks;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ClientRequest.ReadRequest;
 import io.fluxkeeper.core.protocol.LogSanitizer;
+import io.fluxkeeper.core.replica.write.WriteChecks;
 import io.fluxkeeper.core.tree.EffectiveIdentities;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;

@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.replica.context;
 
-import io.fluxkeeper.core.replica.maintenance.QuotaMonitor;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.AtomicBroadcast;
 import io.fluxkeeper.core.consensus.Effect;
@@ -8,6 +7,7 @@ import io.fluxkeeper.core.consensus.Effects;
 import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage;
+import io.fluxkeeper.core.replica.maintenance.QuotaMonitor;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.state.Transaction;
 
@@ -85,7 +85,8 @@ public final class ReplicaContext {
 
     /** Whether local reads are allowed: while serving, and for a grace period afterwards. */
     public boolean mayRead() {
-        return status.serving() || everServed && !shouldRedirectClients() && tick - notServingSinceTick <= leaderWaitTicks();
+        return status.serving()
+                || everServed && !shouldRedirectClients() && tick - notServingSinceTick <= leaderWaitTicks();
     }
 
     /** The origin for transactions that this peer proposes itself, with no client waiting. */

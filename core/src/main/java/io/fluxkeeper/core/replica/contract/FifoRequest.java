@@ -249,7 +249,8 @@ public sealed interface FifoRequest {
      * @param subjects the kinds of watch to match
      * @param ends whether to remove the matching watches
      */
-    record FindWatches(Set<ZooKeeperWatches.WatchKind> subjects, String path, boolean ends) implements SmallLocalRequest {
+    record FindWatches(Set<ZooKeeperWatches.WatchKind> subjects, String path, boolean ends)
+            implements SmallLocalRequest {
         @Override
         public <C> ServerReply answeredBy(Answerer<C> answerer, C client) {
             return answerer.findWatches(client, this);

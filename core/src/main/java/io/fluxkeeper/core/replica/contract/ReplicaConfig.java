@@ -38,7 +38,12 @@ public record ReplicaConfig(
     }
 
     public ReplicaConfig(
-            Ensemble ensemble, long incarnation, int tickMillis, Bounds bounds, String version, boolean upgradesNewEnsemble) {
+            Ensemble ensemble,
+            long incarnation,
+            int tickMillis,
+            Bounds bounds,
+            String version,
+            boolean upgradesNewEnsemble) {
         this(ensemble, incarnation, tickMillis, bounds, version, upgradesNewEnsemble, CheckpointBounds.DEFAULT);
     }
 

@@ -1,18 +1,18 @@
 package io.fluxkeeper.core.replica.fifo;
 
-import io.fluxkeeper.core.replica.context.ReplicaProcessor;
-import io.fluxkeeper.core.replica.context.ReplicaContext;
-import io.fluxkeeper.core.replica.RequestDispatcher;
-import io.fluxkeeper.core.replica.read.ResponseBudget;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
-import io.fluxkeeper.core.replica.fifo.FifoQueue.QueuedRequest;
+import io.fluxkeeper.core.replica.RequestDispatcher;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.replica.fifo.FifoQueue.QueuedRequest;
+import io.fluxkeeper.core.replica.read.ResponseBudget;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.Applied;
 import io.fluxkeeper.core.tree.Change;
@@ -42,7 +42,8 @@ import java.util.function.Predicate;
  * every tick, in order and with the same cxid. A connection that can no longer be served is closed, and its client
  * moves to another peer.
  */
-public final class FifoProcessor implements ReplicaProcessor, FifoRequest.Handler<QueuedRequest>, FifoRequest.Submitter<QueuedRequest> {
+public final class FifoProcessor
+        implements ReplicaProcessor, FifoRequest.Handler<QueuedRequest>, FifoRequest.Submitter<QueuedRequest> {
     private final ReplicaContext context;
     private final RequestDispatcher dispatcher;
     private final ResponseBudget responseBudget;
@@ -77,7 +78,8 @@ public final class FifoProcessor implements ReplicaProcessor, FifoRequest.Handle
     // Incoming requests.
 
     public void requested(ReplicaInput.FifoRequested input) {
-        FifoQueue queue = queues.computeIfAbsent(input.connection(), connection -> new FifoQueue(connection, this::answered));
+        FifoQueue queue =
+                queues.computeIfAbsent(input.connection(), connection -> new FifoQueue(connection, this::answered));
         if (!queue.isEnded()) {
             queue.identities = input.identities();
             FifoRequest request = input.request().knownTo(context.state.semanticsVersion());
@@ -199,7 +201,8 @@ public final class FifoProcessor implements ReplicaProcessor, FifoRequest.Handle
                 settings.zooKeeperTimeoutMillisMin(),
                 Math.min(settings.zooKeeperTimeoutMillisMax(), connect.timeoutMillis()));
         byte[] password = session == null ? null : connect.password();
-        dispatcher.open(pending, new ClientRequest.OpenSession(timeoutMillis, session, password, null), connect.password());
+        dispatcher.open(
+                pending, new ClientRequest.OpenSession(timeoutMillis, session, password, null), connect.password());
     }
 
     @Override
@@ -284,7 +287,8 @@ public final class FifoProcessor implements ReplicaProcessor, FifoRequest.Handle
         FifoQueue queue = head.queue;
         if (!context.mayRead()) {
             end(queue, "this peer is not part of a quorum");
-        } else if (!responseBudget.hasRoomFor(queue.connection) && request.mayBeLarge(read -> responseBudget.mustWait(queue.connection, read))) {
+        } else if (!responseBudget.hasRoomFor(queue.connection)
+                && request.mayBeLarge(read -> responseBudget.mustWait(queue.connection, read))) {
             awaitBudget(queue);
         } else {
             head.answer = request.answeredBy(answers, queue);

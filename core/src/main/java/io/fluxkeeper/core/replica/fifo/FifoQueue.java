@@ -1,11 +1,11 @@
 package io.fluxkeeper.core.replica.fifo;
 
-import io.fluxkeeper.core.replica.context.InternalReplyHandle;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.replica.context.InternalReplyHandle;
 import io.fluxkeeper.core.replica.contract.Caller;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
@@ -106,7 +106,8 @@ public final class FifoQueue {
             acked = lastCxid; // replies to an earlier connection are never requested again
         }
         if (head.cxid != 0) {
-            Invariant.check(head.cxid == acked + 1, "reply %s is out of order: the previous one was %s", head.cxid, acked);
+            Invariant.check(
+                    head.cxid == acked + 1, "reply %s is out of order: the previous one was %s", head.cxid, acked);
             acked = head.cxid;
         }
         closed |= answer instanceof ServerReply.SessionClosed;

@@ -1,14 +1,14 @@
 package io.fluxkeeper.core.replica.fifo;
 
-import io.fluxkeeper.core.replica.read.ZooKeeperQueries;
-import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
+import io.fluxkeeper.core.replica.read.ZooKeeperQueries;
 import io.fluxkeeper.core.state.ReadAllowance;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.watch.ZooKeeperWatches;
@@ -100,7 +100,8 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
                 : registrations.has(queue.connection, request.subjects(), request.path());
         Znode znode = context.state.tree().get(request.path());
         boolean hidden = znode == null
-                ? Users.isWithin(request.path()) && !AccessRules.isSuper(queue.identities) // also hide which users do not exist
+                ? Users.isWithin(request.path())
+                        && !AccessRules.isSuper(queue.identities) // also hide which users do not exist
                 : !context.state.mayRead(znode, queue.identities);
         return new ServerReply.WatchesFound(context.state.applied(), found || hidden);
     }

@@ -1,9 +1,9 @@
 package io.fluxkeeper.core.replica.maintenance;
 
-import io.fluxkeeper.core.replica.context.ReplicaProcessor;
-import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.DigestMismatch;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.DigestReport;
@@ -61,7 +61,8 @@ public final class ConsistencyChecker implements ReplicaProcessor {
 
     /** On the leader: handles a follower's digest. */
     public void onDigestReport(PeerId from, long link, DigestReport report) {
-        others.computeIfAbsent(report.zxid(), zxid -> new TreeMap<>()).put(from, new ReportedDigest(link, report.digest()));
+        others.computeIfAbsent(report.zxid(), zxid -> new TreeMap<>())
+                .put(from, new ReportedDigest(link, report.digest()));
         keepNewest(others);
         compare(report.zxid());
     }

@@ -1,7 +1,7 @@
 package io.fluxkeeper.core.replica.maintenance;
 
-import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.write.LeaderSequencer;
 import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.StateMachine;
@@ -76,6 +76,7 @@ public final class ContainerReaper implements ReplicaProcessor {
         }
         Transaction.Origin origin = context.ownOrigin();
         Transaction.Body body = new Transaction.DeleteContainer(new ZnodePath(path), container.pzxid());
-        return sequencer.propose(EncodedTransaction.of(origin, body), context.nowMillis, state, context.effects) != null;
+        return sequencer.propose(EncodedTransaction.of(origin, body), context.nowMillis, state, context.effects)
+                != null;
     }
 }

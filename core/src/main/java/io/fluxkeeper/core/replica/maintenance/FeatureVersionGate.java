@@ -1,8 +1,5 @@
 package io.fluxkeeper.core.replica.maintenance;
 
-import io.fluxkeeper.core.replica.context.ReplicaContext;
-import io.fluxkeeper.core.replica.DurabilityGate;
-import io.fluxkeeper.core.replica.write.LeaderSequencer;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.Zxid;
@@ -10,7 +7,10 @@ import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.replica.DurabilityGate;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
+import io.fluxkeeper.core.replica.write.LeaderSequencer;
 import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.Transaction;
@@ -91,10 +91,13 @@ public final class FeatureVersionGate {
             Transaction.Origin origin = context.ownOrigin();
             SortedMap<String, Long> changes = new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) newest));
             if (newest >= SemanticsVersion.ACCESS_CONTROL) {
-                changes.put(SettingDefinition.ENFORCE_ACLS, 1L); // no client of a new ensemble relies on unenforced ACLs
+                changes.put(
+                        SettingDefinition.ENFORCE_ACLS, 1L); // no client of a new ensemble relies on unenforced ACLs
             }
             Transaction.Body raise = new Transaction.ChangeSettings(changes);
-            bootstrapping = sequencer.propose(EncodedTransaction.of(origin, raise), context.nowMillis, context.state, context.effects) == null;
+            bootstrapping = sequencer.propose(
+                            EncodedTransaction.of(origin, raise), context.nowMillis, context.state, context.effects)
+                    == null;
         }
     }
 
@@ -160,7 +163,9 @@ public final class FeatureVersionGate {
             if (body instanceof Transaction.When) {
                 return null; // the origin has checked that every peer supports it
             }
-            why = body instanceof Transaction.ChangeSettings change ? checkSettingsChange(change) : "this kind of transaction cannot be submitted to the leader";
+            why = body instanceof Transaction.ChangeSettings change
+                    ? checkSettingsChange(change)
+                    : "this kind of transaction cannot be submitted to the leader";
         } catch (MalformedBytesException unknown) {
             why = "the leader, peer " + self() + ", cannot decode the request (" + unknown.getMessage()
                     + "): start a newer version there";
@@ -194,7 +199,8 @@ public final class FeatureVersionGate {
     }
 
     private @Nullable String checkUpgrade(int version) {
-        String conflictingPath = ReservedPaths.findConflict(context.state.tree(), context.state.semanticsVersion(), version);
+        String conflictingPath =
+                ReservedPaths.findConflict(context.state.tree(), context.state.semanticsVersion(), version);
         if (conflictingPath != null) {
             return ReservedPaths.conflictMessage(conflictingPath);
         }
@@ -222,7 +228,8 @@ public final class FeatureVersionGate {
         for (PeerId peer : context.config.ensemble().peers()) {
             Linked of = linked.get(peer);
             Integer others = of == null ? null : of.knows;
-            peers.add(new PeerSupport(peer, peer.equals(self()) ? Integer.valueOf(context.state.supportedVersion()) : others));
+            peers.add(new PeerSupport(
+                    peer, peer.equals(self()) ? Integer.valueOf(context.state.supportedVersion()) : others));
         }
         return peers;
     }

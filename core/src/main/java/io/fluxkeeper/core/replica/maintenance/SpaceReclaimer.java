@@ -1,9 +1,9 @@
 package io.fluxkeeper.core.replica.maintenance;
 
-import io.fluxkeeper.core.replica.context.ReplicaProcessor;
-import io.fluxkeeper.core.replica.context.ReplicaContext;
-import io.fluxkeeper.core.replica.write.LeaderSequencer;
 import io.fluxkeeper.core.SemanticsVersion;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.context.ReplicaProcessor;
+import io.fluxkeeper.core.replica.write.LeaderSequencer;
 import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.Transaction;
 

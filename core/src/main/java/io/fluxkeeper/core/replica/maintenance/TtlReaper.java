@@ -1,7 +1,7 @@
 package io.fluxkeeper.core.replica.maintenance;
 
-import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.write.LeaderSequencer;
 import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.Transaction;
@@ -55,6 +55,7 @@ public final class TtlReaper implements ReplicaProcessor {
     private boolean propose(Expiry expiry) {
         Transaction.Origin origin = context.ownOrigin();
         Transaction.Body body = new Transaction.DeleteExpired(new ZnodePath(expiry.path()), expiry.atMillis());
-        return sequencer.propose(EncodedTransaction.of(origin, body), context.nowMillis, context.state, context.effects) != null;
+        return sequencer.propose(EncodedTransaction.of(origin, body), context.nowMillis, context.state, context.effects)
+                != null;
     }
 }

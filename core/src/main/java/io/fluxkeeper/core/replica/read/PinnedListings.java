@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.replica.read;
 
-import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.memory.FairShare;
 import io.fluxkeeper.core.memory.MemoryBudgets;
@@ -8,6 +7,7 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.contract.Caller;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.ChangeType;
@@ -164,8 +164,7 @@ public final class PinnedListings {
         if (pin == null || pin.connection != from.connection() || !pin.path.equals(request.path())) {
             return ended(request);
         }
-        ServerReply denied =
-                context.state.checkRead(pin.path, Acl.READ, from.identities()); // the ACL may have changed
+        ServerReply denied = context.state.checkRead(pin.path, Acl.READ, from.identities()); // the ACL may have changed
         if (denied != null) {
             end(pin);
             return denied;

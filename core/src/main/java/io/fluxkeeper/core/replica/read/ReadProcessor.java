@@ -1,8 +1,5 @@
 package io.fluxkeeper.core.replica.read;
 
-import io.fluxkeeper.core.replica.context.ReplicaProcessor;
-import io.fluxkeeper.core.replica.context.ReplicaContext;
-import io.fluxkeeper.core.replica.context.InternalReplyHandle;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
@@ -13,12 +10,15 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
-import io.fluxkeeper.core.replica.read.WaitingReads.WaitingRead;
+import io.fluxkeeper.core.replica.context.InternalReplyHandle;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.contract.Caller;
 import io.fluxkeeper.core.replica.contract.ReplicaInput.Requested;
-import io.fluxkeeper.core.replica.contract.ReplicaMessage.ReadIndexResponse;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.ReadIndexRequest;
+import io.fluxkeeper.core.replica.contract.ReplicaMessage.ReadIndexResponse;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
+import io.fluxkeeper.core.replica.read.WaitingReads.WaitingRead;
 import io.fluxkeeper.core.znode.Identity;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -98,7 +98,8 @@ public final class ReadProcessor implements ReplicaProcessor {
 
     /** Gets the latest committed zxid, as a client's sync does. Passes null on failure or timeout. */
     public void whenSynced(Consumer<@Nullable Zxid> then) {
-        ReplyHandle own = new InternalRead(reply -> then.accept(reply instanceof ServerReply.Synced ? reply.zxid() : null));
+        ReplyHandle own =
+                new InternalRead(reply -> then.accept(reply instanceof ServerReply.Synced ? reply.zxid() : null));
         ClientRequest.Sync sync = new ClientRequest.Sync(ReadStamp.NONE);
         readLinearizable(new Requested(0, own, sync, NO_PASSWORD, List.of(Identity.SUPER)), sync);
     }
@@ -156,7 +157,8 @@ public final class ReadProcessor implements ReplicaProcessor {
         pins.tick();
         waiting.expire(context.tick, read -> rejectTimedOut(read.from.handle()));
         while (!asked.isEmpty()) {
-            Map.Entry<Long, AwaitingReadIndex> oldest = asked.entrySet().iterator().next();
+            Map.Entry<Long, AwaitingReadIndex> oldest =
+                    asked.entrySet().iterator().next();
             if (oldest.getValue().deadlineTick() > context.tick) {
                 break;
             }
@@ -209,7 +211,9 @@ public final class ReadProcessor implements ReplicaProcessor {
             onReadIndex(requester.token(), zxid);
         } else {
             context.output.send(
-                    requester.from(), requester.link(), new ReadIndexResponse(context.status.epoch(), requester.token(), zxid));
+                    requester.from(),
+                    requester.link(),
+                    new ReadIndexResponse(context.status.epoch(), requester.token(), zxid));
         }
     }
 
@@ -250,7 +254,9 @@ public final class ReadProcessor implements ReplicaProcessor {
 
     /** Whether the connection may have another waiting read. */
     private boolean mayWait(long connection) {
-        int held = waiting.sizeOf(connection) + askedByConnection.getOrDefault(connection, 0) + responseBudget.sizeOf(connection);
+        int held = waiting.sizeOf(connection)
+                + askedByConnection.getOrDefault(connection, 0)
+                + responseBudget.sizeOf(connection);
         return FairShare.admits(context.config.bounds().waitingReadsMax(), size(), held, 1);
     }
 
@@ -328,10 +334,7 @@ public final class ReadProcessor implements ReplicaProcessor {
     }
 
     private void tooBusy(ReplyHandle handle) {
-        refuse(
-                handle,
-                ErrorCode.TOO_BUSY,
-                "too many reads are waiting on this peer (" + size() + "); try again later");
+        refuse(handle, ErrorCode.TOO_BUSY, "too many reads are waiting on this peer (" + size() + "); try again later");
     }
 
     private void refuse(ReplyHandle handle, ErrorCode code, String message) {

@@ -1,11 +1,11 @@
 package io.fluxkeeper.core.replica.read;
 
-import io.fluxkeeper.core.replica.context.ReplicaProcessor;
-import io.fluxkeeper.core.replica.blob.BlobLoader;
-import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.memory.FairShare;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.replica.blob.BlobLoader;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.contract.ResponseSize;
 import java.util.ArrayDeque;
 import java.util.Comparator;

@@ -1,9 +1,9 @@
 package io.fluxkeeper.core.replica.read;
 
-import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ReadResult;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.tree.Znode;
 import java.util.LinkedHashMap;
 import java.util.List;

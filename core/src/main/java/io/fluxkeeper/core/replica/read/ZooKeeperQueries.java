@@ -1,11 +1,11 @@
 package io.fluxkeeper.core.replica.read;
 
-import io.fluxkeeper.core.replica.fifo.FifoQueue;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
+import io.fluxkeeper.core.replica.fifo.FifoQueue;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.znode.Acl;
@@ -72,7 +72,11 @@ public final class ZooKeeperQueries {
         }
         return aclEntries(keep.acl()).equals(aclEntries(znode.acl()))
                 ? new ServerReply.Existence(state.applied(), znode.stat())
-                : refused(state, ErrorCode.UNIMPLEMENTED, path, "has a different ACL, and this semantics version cannot change ACLs");
+                : refused(
+                        state,
+                        ErrorCode.UNIMPLEMENTED,
+                        path,
+                        "has a different ACL, and this semantics version cannot change ACLs");
     }
 
     private static Set<Acl> aclEntries(@Nullable List<Acl> acl) {

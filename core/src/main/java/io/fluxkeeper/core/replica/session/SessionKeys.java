@@ -47,7 +47,9 @@ public final class SessionKeys {
      */
     private static Stream<Identity> owners(List<Identity> identities, int semanticsVersion) {
         Stream<Identity> users = withScheme(identities, Users.SCHEME);
-        return semanticsVersion < SemanticsVersion.USERS ? users : Stream.concat(users, withScheme(identities, CERTIFICATE));
+        return semanticsVersion < SemanticsVersion.USERS
+                ? users
+                : Stream.concat(users, withScheme(identities, CERTIFICATE));
     }
 
     private static Stream<Identity> withScheme(List<Identity> identities, String scheme) {

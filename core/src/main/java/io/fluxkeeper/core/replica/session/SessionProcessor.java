@@ -1,20 +1,20 @@
 package io.fluxkeeper.core.replica.session;
 
-import io.fluxkeeper.core.replica.context.ReplicaProcessor;
-import io.fluxkeeper.core.replica.context.ReplicaContext;
-import io.fluxkeeper.core.replica.RequestDispatcher;
-import io.fluxkeeper.core.replica.read.ReadProcessor;
-import io.fluxkeeper.core.replica.write.LeaderSequencer;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
-import io.fluxkeeper.core.replica.session.Attachments.Attachment;
+import io.fluxkeeper.core.replica.RequestDispatcher;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.Touches;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.TouchesCounted;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
+import io.fluxkeeper.core.replica.read.ReadProcessor;
+import io.fluxkeeper.core.replica.session.Attachments.Attachment;
+import io.fluxkeeper.core.replica.write.LeaderSequencer;
 import io.fluxkeeper.core.state.Applied;
 import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.StateMachine;
@@ -63,7 +63,8 @@ public final class SessionProcessor implements ReplicaProcessor {
 
     private long expired;
 
-    public SessionProcessor(ReplicaContext context, Attachments attachments, LeaderSequencer sequencer, ReadProcessor reads) {
+    public SessionProcessor(
+            ReplicaContext context, Attachments attachments, LeaderSequencer sequencer, ReadProcessor reads) {
         this.context = context;
         this.attachments = attachments;
         this.sequencer = sequencer;
@@ -271,7 +272,8 @@ public final class SessionProcessor implements ReplicaProcessor {
 
     private @Nullable Zxid proposeExpiry(StateMachine.SessionView session) {
         Transaction.Origin origin = context.ownOrigin();
-        EncodedTransaction end = EncodedTransaction.of(origin, new Transaction.ExpireSession(session.id(), session.generation()));
+        EncodedTransaction end =
+                EncodedTransaction.of(origin, new Transaction.ExpireSession(session.id(), session.generation()));
         return sequencer.propose(end, context.nowMillis, context.state, context.effects);
     }
 

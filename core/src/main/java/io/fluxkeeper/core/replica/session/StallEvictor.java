@@ -1,7 +1,7 @@
 package io.fluxkeeper.core.replica.session;
 
-import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.watch.Watches;
 import java.util.TreeSet;
 

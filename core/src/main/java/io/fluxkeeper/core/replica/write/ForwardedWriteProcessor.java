@@ -1,10 +1,10 @@
 package io.fluxkeeper.core.replica.write;
 
-import io.fluxkeeper.core.replica.context.ReplicaProcessor;
-import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.AtomicBroadcast.Availability;
 import io.fluxkeeper.core.protocol.ErrorCode;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.ForwardedRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.RequestRefused;
 import io.fluxkeeper.core.state.EncodedTransaction;
@@ -24,7 +24,9 @@ public final class ForwardedWriteProcessor implements ReplicaProcessor {
             "too many writes are waiting for the new leader; nothing was applied, try again later");
 
     private static final LeaderSequencer.ProposalRejection NOT_LEADER = new LeaderSequencer.ProposalRejection(
-            ErrorCode.NOT_SERVING, 0, "this peer is transferring leadership or is no longer the leader; nothing was applied");
+            ErrorCode.NOT_SERVING,
+            0,
+            "this peer is transferring leadership or is no longer the leader; nothing was applied");
 
     private final ReplicaContext context;
     private final LeaderSequencer sequencer;
@@ -78,7 +80,8 @@ public final class ForwardedWriteProcessor implements ReplicaProcessor {
         }
     }
 
-    private void sendRejection(PeerId to, long link, ForwardedRequest request, LeaderSequencer.ProposalRejection refusal) {
+    private void sendRejection(
+            PeerId to, long link, ForwardedRequest request, LeaderSequencer.ProposalRejection refusal) {
         context.output.send(
                 to,
                 link,

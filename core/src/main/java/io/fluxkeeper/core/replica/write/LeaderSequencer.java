@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.replica.write;
 
-import io.fluxkeeper.core.replica.maintenance.FeatureVersionGate;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.admission.TreeSizeLimit;
@@ -8,6 +7,7 @@ import io.fluxkeeper.core.consensus.AtomicBroadcast;
 import io.fluxkeeper.core.consensus.Effects;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.replica.maintenance.FeatureVersionGate;
 import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.LogTime;
 import io.fluxkeeper.core.state.StateMachine;
@@ -39,13 +39,12 @@ public final class LeaderSequencer {
      */
     private record InFlightWrites(long generation, long cxid, Zxid since) {}
 
-    private static final ProposalRejection TOO_BUSY =
-            new ProposalRejection(ErrorCode.TOO_BUSY, 0, "too many writes are in flight; nothing was applied, try again later");
+    private static final ProposalRejection TOO_BUSY = new ProposalRejection(
+            ErrorCode.TOO_BUSY, 0, "too many writes are in flight; nothing was applied, try again later");
     private static final ProposalRejection TRANSFER = new ProposalRejection(
             ErrorCode.TOO_BUSY,
             0,
-            "writes are throttled while a peer receives a snapshot; nothing was applied, try again"
-                    + " later");
+            "writes are throttled while a peer receives a snapshot; nothing was applied, try again" + " later");
     private static final ProposalRejection DISK_FULL = new ProposalRejection(
             ErrorCode.DISK_FULL,
             0,
@@ -145,7 +144,8 @@ public final class LeaderSequencer {
             applied = view.lastCxid();
             long last = same == null ? applied : Math.max(applied, same.cxid);
             if (cxid > last + 1) {
-                return new ProposalRejection(ErrorCode.GAP, last + 1, "cxid " + cxid + " came before cxid " + (last + 1));
+                return new ProposalRejection(
+                        ErrorCode.GAP, last + 1, "cxid " + cxid + " came before cxid " + (last + 1));
             }
         }
         String treeFull = treeLimit.violation(encoded, state);

@@ -1,9 +1,9 @@
 package io.fluxkeeper.core.replica.write;
 
-import io.fluxkeeper.core.replica.context.ReplicaContext;
-import io.fluxkeeper.core.replica.session.Attachments;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.admission.WriteAdmission;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.session.Attachments;
 import io.fluxkeeper.core.state.StateMachine;
 import java.util.HashMap;
 import java.util.List;

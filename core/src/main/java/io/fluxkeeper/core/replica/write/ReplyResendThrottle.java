@@ -1,10 +1,10 @@
 package io.fluxkeeper.core.replica.write;
 
-import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.memory.FairShare;
 import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.Previous;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.contract.ResponseSize;
 import java.util.HashMap;
 import java.util.HashSet;

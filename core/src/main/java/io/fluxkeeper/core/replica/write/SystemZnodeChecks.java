@@ -1,12 +1,12 @@
 package io.fluxkeeper.core.replica.write;
 
-import io.fluxkeeper.core.replica.context.OperatorPolicy;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.replica.context.OperatorPolicy;
 import io.fluxkeeper.core.replica.context.OperatorPolicy.Action;
 import io.fluxkeeper.core.state.StateMachine;
-import io.fluxkeeper.core.tree.WriteAuthorizer;
 import io.fluxkeeper.core.tree.EffectiveIdentities;
+import io.fluxkeeper.core.tree.WriteAuthorizer;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.znode.AccessRules;

@@ -1,11 +1,11 @@
 package io.fluxkeeper.core.replica.write;
 
-import io.fluxkeeper.core.replica.context.OperatorPolicy;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.replica.context.OperatorPolicy;
 import io.fluxkeeper.core.replica.context.OperatorPolicy.Action;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.znode.Acl;

@@ -1,12 +1,5 @@
 package io.fluxkeeper.core.replica.write;
 
-import io.fluxkeeper.core.replica.context.ReplicaProcessor;
-import io.fluxkeeper.core.replica.context.ReplicaContext;
-import io.fluxkeeper.core.replica.session.Attachments;
-import io.fluxkeeper.core.replica.session.SessionKeys;
-import io.fluxkeeper.core.replica.RequestDispatcher;
-import io.fluxkeeper.core.replica.session.StallEvictor;
-import io.fluxkeeper.core.replica.maintenance.FeatureVersionGate;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.admission.Verdict;
 import io.fluxkeeper.core.admission.WriteAdmission;
@@ -18,11 +11,18 @@ import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
 import io.fluxkeeper.core.protocol.WriteStamp;
-import io.fluxkeeper.core.replica.session.Attachments.Attachment;
+import io.fluxkeeper.core.replica.RequestDispatcher;
+import io.fluxkeeper.core.replica.context.ReplicaContext;
+import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.contract.Caller;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.ForwardedRequest;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
+import io.fluxkeeper.core.replica.maintenance.FeatureVersionGate;
+import io.fluxkeeper.core.replica.session.Attachments;
+import io.fluxkeeper.core.replica.session.Attachments.Attachment;
+import io.fluxkeeper.core.replica.session.SessionKeys;
+import io.fluxkeeper.core.replica.session.StallEvictor;
 import io.fluxkeeper.core.state.Applied;
 import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.Transaction;
@@ -62,7 +62,8 @@ public final class WriteProcessor implements ReplicaProcessor {
     /** Whether the leader is transferring leadership or has stepped down. New writes then wait for the next leader. */
     private boolean leaderSteppingDown;
 
-    public WriteProcessor(ReplicaContext context, Attachments attachments, LeaderSequencer sequencer, FeatureVersionGate versions) {
+    public WriteProcessor(
+            ReplicaContext context, Attachments attachments, LeaderSequencer sequencer, FeatureVersionGate versions) {
         this.context = context;
         this.attachments = attachments;
         this.sequencer = sequencer;

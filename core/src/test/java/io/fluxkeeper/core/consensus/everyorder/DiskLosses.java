@@ -45,7 +45,8 @@ final class DiskLosses {
                 World taken = following.hold(joined.world(), leader, learner, length);
                 World ready = following.remember(taken, leader, learner);
                 steps.add(
-                        ready.leadBy(leader, FollowerSteps.leadership(ready, leader).confirmedBy(leader, learner)),
+                        ready.leadBy(
+                                leader, FollowerSteps.leadership(ready, leader).confirmedBy(leader, learner)),
                         () -> joined.words().get() + name(learner) + " takes everything from " + name(leader));
             }
         } else {

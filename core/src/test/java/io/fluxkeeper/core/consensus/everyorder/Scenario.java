@@ -16,7 +16,8 @@ record Scenario(Algorithm algorithm, List<Integer> sets, int learners, Bounds bo
      * @param learners may be empty
      */
     static Scenario of(Algorithm algorithm, Bounds bounds, String learners, String... sets) {
-        return new Scenario(algorithm, Stream.of(sets).map(PeerNames::peers).toList(), PeerNames.peers(learners), bounds);
+        return new Scenario(
+                algorithm, Stream.of(sets).map(PeerNames::peers).toList(), PeerNames.peers(learners), bounds);
     }
 
     int peers() {

@@ -119,7 +119,8 @@ class InMemoryLogTest {
             assertThat(cutOne.last()).isEqualTo(position);
             assertThat(OptionalLong.of(cutOne.lastChain())).isEqualTo(chain);
             assertThat(cutOne.bytesAfter(position)).isZero();
-            ReplicatedEntry next = cutOne.append(position.equals(Zxid.ZERO) ? Zxid.of(1, 1) : position.next(), new byte[1]);
+            ReplicatedEntry next =
+                    cutOne.append(position.equals(Zxid.ZERO) ? Zxid.of(1, 1) : position.next(), new byte[1]);
             assertThat(cutOne.after(position, 1)).containsExactly(next);
         }
     }

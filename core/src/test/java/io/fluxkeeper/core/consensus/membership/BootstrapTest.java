@@ -1,10 +1,10 @@
 package io.fluxkeeper.core.consensus.membership;
 
-import io.fluxkeeper.core.consensus.Membership;
-import io.fluxkeeper.core.consensus.log.DurableRecord;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

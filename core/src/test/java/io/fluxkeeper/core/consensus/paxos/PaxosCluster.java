@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.log.AcceptedTail;
 import io.fluxkeeper.core.consensus.BroadcastCluster;
 import io.fluxkeeper.core.consensus.BroadcastDisk;
 import io.fluxkeeper.core.consensus.BroadcastHost;
-import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.PeerMessage;
+import io.fluxkeeper.core.consensus.log.AcceptedTail;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
 import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.BroadcastCluster;
-import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
-import io.fluxkeeper.core.consensus.health.HealthReport;
-import io.fluxkeeper.core.consensus.membership.MembershipStatus;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.PeerMessageCodecContract;
+import io.fluxkeeper.core.consensus.health.HealthReport;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.membership.MembershipStatus;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -35,7 +35,8 @@ class PaxosCodecTest extends PeerMessageCodecContract {
     @Override
     protected Stream<PeerMessage> messages() {
         ReplicatedEntry first = ReplicatedEntry.after(SLOT, 17, SLOT.next(), BroadcastCluster.bytes("one"));
-        ReplicatedEntry second = ReplicatedEntry.after(first.zxid(), first.chain(), first.zxid().next(), new byte[0]);
+        ReplicatedEntry second =
+                ReplicatedEntry.after(first.zxid(), first.chain(), first.zxid().next(), new byte[0]);
         return Stream.of(
                 new MembershipStatus(Membership.FOUNDING, 99),
                 new PaxosMessage.Probe(4, SLOT),

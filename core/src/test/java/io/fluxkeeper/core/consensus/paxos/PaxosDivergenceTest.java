@@ -72,7 +72,9 @@ class PaxosDivergenceTest {
         Ballot ballot = leader.last(PaxosMessage.Prepare.class).ballot();
         leader.host.trace.clear();
 
-        leader.receive(TWO, new PaxosMessage.Join(new PaxosFollowerSession(ballot, 1), PaxosScript.ENSEMBLE, slot(9), 5, true));
+        leader.receive(
+                TWO,
+                new PaxosMessage.Join(new PaxosFollowerSession(ballot, 1), PaxosScript.ENSEMBLE, slot(9), 5, true));
 
         assertThat(leader.host.traced(Effect.PinSnapshot.class)).hasSize(1);
         assertThat(leader.host.traced(Effect.Disconnect.class)).isEmpty();

@@ -12,14 +12,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.log.AcceptedTail;
 import io.fluxkeeper.core.consensus.BroadcastCluster;
-import io.fluxkeeper.core.consensus.log.DurableRecord.Accepted;
-import io.fluxkeeper.core.consensus.log.DurableRecord.Promised;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.Role;
+import io.fluxkeeper.core.consensus.log.AcceptedTail;
+import io.fluxkeeper.core.consensus.log.DurableRecord.Accepted;
+import io.fluxkeeper.core.consensus.log.DurableRecord.Promised;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -306,7 +306,8 @@ class PaxosRulesTest {
         peer.host.handle(new Input.Checkpointed(slot(2)));
         peer.receive(TWO, new PaxosMessage.Fetch(B2, Zxid.ZERO));
         long transfer = peer.host.traced(Effect.PinSnapshot.class).get(0).transfer();
-        peer.host.handle(new Input.SnapshotPinned(transfer, slot(2), decided.get(1).chain(), 0));
+        peer.host.handle(
+                new Input.SnapshotPinned(transfer, slot(2), decided.get(1).chain(), 0));
 
         Zxid learnt = slot(2);
         while (learnt.compareTo(slot(6)) < 0) {

@@ -4,14 +4,14 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.BroadcastCluster;
 import io.fluxkeeper.core.consensus.BroadcastHost;
-import io.fluxkeeper.core.consensus.log.DurableRecord.Accepted;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.membership.MembershipStatus;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.Role;
+import io.fluxkeeper.core.consensus.log.DurableRecord.Accepted;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.membership.MembershipStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -36,7 +36,8 @@ final class PaxosScript {
         return peer(self, PaxosCluster.LIMITS, promised, decided, votes);
     }
 
-    static PaxosScript peer(int self, PaxosLimits limits, Ballot promised, List<ReplicatedEntry> decided, Accepted... votes) {
+    static PaxosScript peer(
+            int self, PaxosLimits limits, Ballot promised, List<ReplicatedEntry> decided, Accepted... votes) {
         PaxosScript script = new PaxosScript(self, limits);
         script.host.disk().hold(promised.number(), decided, List.of(votes));
         script.start();
@@ -148,7 +149,8 @@ final class PaxosScript {
         Zxid previous = Zxid.ZERO;
         long chain = 0;
         for (String value : values) {
-            ReplicatedEntry entry = ReplicatedEntry.after(previous, chain, previous.next(), BroadcastCluster.bytes(value));
+            ReplicatedEntry entry =
+                    ReplicatedEntry.after(previous, chain, previous.next(), BroadcastCluster.bytes(value));
             entries.add(entry);
             previous = entry.zxid();
             chain = entry.chain();

@@ -8,10 +8,10 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.BroadcastDisk;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.membership.Lineage;
 import io.fluxkeeper.core.consensus.Role;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.membership.Lineage;
 import org.junit.jupiter.api.Test;
 
 /** A peer never overwrites or truncates entries that it knows are committed, whatever a leader sends. */

@@ -11,11 +11,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AtomicBroadcast.Availability;
 import io.fluxkeeper.core.consensus.BroadcastHost;
-import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Effect.When;
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Role;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

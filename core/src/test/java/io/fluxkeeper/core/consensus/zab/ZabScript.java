@@ -4,12 +4,12 @@ import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.BroadcastHost;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Input;
-import io.fluxkeeper.core.consensus.membership.MembershipStatus;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.Role;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
+import io.fluxkeeper.core.consensus.membership.MembershipStatus;
 import java.util.List;
 
 /** One peer of a bootstrapped ensemble of three. The test plays the disk and the other peers, message by message. */
@@ -34,7 +34,8 @@ final class ZabScript {
         return peer(self, ZabCluster.LIMITS, acceptedEpoch, currentEpoch, entries);
     }
 
-    static ZabScript peer(int self, ZabLimits limits, long acceptedEpoch, long currentEpoch, ReplicatedEntry... entries) {
+    static ZabScript peer(
+            int self, ZabLimits limits, long acceptedEpoch, long currentEpoch, ReplicatedEntry... entries) {
         ZabScript script = new ZabScript(self, ZabCluster.TIMING, limits);
         script.host.disk().hold(acceptedEpoch, currentEpoch, entries);
         script.host.start();

@@ -9,10 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AtomicBroadcast.Availability;
 import io.fluxkeeper.core.consensus.BroadcastHost;
-import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 class ZabSynchronizationTest {
     private static final ZabLimits NOTHING_KEPT =
             new ZabLimits(300, 300, 2_000, 0, 0, 2_000, 1_000, 100_000, Zxid.COUNTER_MAX);
-    private static final ReplicatedEntry[] LEADERS = history(Zxid.of(1, 1), Zxid.of(1, 2), Zxid.of(1, 3), Zxid.of(3, 1));
+    private static final ReplicatedEntry[] LEADERS =
+            history(Zxid.of(1, 1), Zxid.of(1, 2), Zxid.of(1, 3), Zxid.of(3, 1));
 
     /**
      * Creates a leader of epoch 4 or later with {@link #LEADERS}, and has it answer a follower whose log ends there.

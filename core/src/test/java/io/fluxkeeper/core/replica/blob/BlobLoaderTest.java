@@ -1,7 +1,5 @@
 package io.fluxkeeper.core.replica.blob;
 
-import io.fluxkeeper.core.replica.ReplicaHarness;
-import io.fluxkeeper.core.replica.SinglePeerOnDisk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.SemanticsVersion;
@@ -12,6 +10,8 @@ import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
+import io.fluxkeeper.core.replica.ReplicaHarness;
+import io.fluxkeeper.core.replica.SinglePeerOnDisk;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -62,19 +62,17 @@ class BlobLoaderTest {
     void aClientOfZooKeeperDoesNotSeeTheWriteThatItSentBehindItsRead() throws IOException {
         inLine(new FifoRequest.Connect(Zxid.ZERO, 10_000, null, new byte[16]));
         peer.told.clear();
-        inLine(new FifoRequest.Read("/large", SinglePeerOnDisk.getData("/large"), ZooKeeperWatches.WatchKind.DATA, false));
+        inLine(new FifoRequest.Read(
+                "/large", SinglePeerOnDisk.getData("/large"), ZooKeeperWatches.WatchKind.DATA, false));
         inLine(new FifoRequest.Write(List.of(new Operation.SetData(ZnodePath.of("/large"), new byte[1], 0)), false));
         peer.readValues();
 
         peer.told.removeIf(ReplicaEffect.AppliedUpTo.class::isInstance);
         assertThat(peer.told)
                 .hasExactlyElementsOfTypes(
-                        ReplicaEffect.FifoReply.class,
-                        ReplicaEffect.SendEvents.class,
-                        ReplicaEffect.FifoReply.class);
-        assertThat(((ServerReply.Data) peer.told(ReplicaEffect.FifoReply.class)
-                                .get(0)
-                                .reply())
+                        ReplicaEffect.FifoReply.class, ReplicaEffect.SendEvents.class, ReplicaEffect.FifoReply.class);
+        assertThat(((ServerReply.Data)
+                                peer.told(ReplicaEffect.FifoReply.class).get(0).reply())
                         .data())
                 .isEqualTo(FIRST);
     }

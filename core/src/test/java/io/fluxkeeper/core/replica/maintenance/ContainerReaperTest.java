@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.replica.maintenance;
 
-import io.fluxkeeper.core.replica.ReplicaHarness;
 import static io.fluxkeeper.core.replica.ReplicaHarness.asks;
 import static io.fluxkeeper.core.replica.ReplicaHarness.create;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +9,7 @@ import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.replica.ReplicaHarness;
 import io.fluxkeeper.core.state.StateHarness;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.znode.CreateMode;

@@ -1,8 +1,5 @@
 package io.fluxkeeper.core.replica.maintenance;
 
-import io.fluxkeeper.core.replica.ReplicaHarness;
-import io.fluxkeeper.core.replica.Replica;
-import io.fluxkeeper.core.replica.FakeBroadcast;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.PeerId;
@@ -12,6 +9,9 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
+import io.fluxkeeper.core.replica.FakeBroadcast;
+import io.fluxkeeper.core.replica.Replica;
+import io.fluxkeeper.core.replica.ReplicaHarness;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect.PeersWanted;

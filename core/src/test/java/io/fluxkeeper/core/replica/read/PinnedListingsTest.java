@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.replica.read;
 
-import io.fluxkeeper.core.replica.ReplicaHarness;
 import static io.fluxkeeper.core.protocol.ClientRequest.Children.NEW_PIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +10,7 @@ import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.ServerReply.ChildNames;
 import io.fluxkeeper.core.protocol.ServerReply.Refused;
+import io.fluxkeeper.core.replica.ReplicaHarness;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodePath;

@@ -1,14 +1,14 @@
 package io.fluxkeeper.core.replica.read;
 
-import io.fluxkeeper.core.replica.ReplicaHarness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ReadStamp;
-import io.fluxkeeper.core.replica.read.WaitingReads.WaitingRead;
+import io.fluxkeeper.core.replica.ReplicaHarness;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.replica.read.WaitingReads.WaitingRead;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.state.TransactionCodec;

@@ -1,12 +1,12 @@
 package io.fluxkeeper.core.replica.read;
 
-import io.fluxkeeper.core.replica.fifo.FifoQueue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
+import io.fluxkeeper.core.replica.fifo.FifoQueue;
 import io.fluxkeeper.core.state.StateHarness;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;

@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.replica.write;
 
-import io.fluxkeeper.core.replica.ReplicaHarness;
 import static io.fluxkeeper.core.replica.ReplicaHarness.asks;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +11,7 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.replica.ReplicaHarness;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.state.Transaction;

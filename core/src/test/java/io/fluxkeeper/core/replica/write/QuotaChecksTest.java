@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.replica.write;
 
-import io.fluxkeeper.core.replica.ReplicaHarness;
 import static io.fluxkeeper.core.replica.ReplicaHarness.asks;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +10,7 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.replica.ReplicaHarness;
 import io.fluxkeeper.core.state.StateHarness;
 import io.fluxkeeper.core.state.Transaction;
 import io.fluxkeeper.core.znode.CreateMode;

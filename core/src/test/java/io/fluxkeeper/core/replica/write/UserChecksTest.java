@@ -1,11 +1,11 @@
 package io.fluxkeeper.core.replica.write;
 
-import io.fluxkeeper.core.replica.context.OperatorPolicy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.replica.context.OperatorPolicy;
 import io.fluxkeeper.core.replica.contract.PeerAccess;
 import io.fluxkeeper.core.state.StateHarness;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -31,7 +31,8 @@ class UserChecksTest {
         StateHarness harness = new StateHarness();
         WriteChecksTest.raise(harness, semanticsVersion);
         OperatorPolicy policy = new OperatorPolicy(PeerAccess.DEFAULT, () -> harness.state, () -> true);
-        WriteChecks.WriteRejection why = new WriteChecks(harness.state, policy, operator ? List.of(Identity.SUPER) : List.of())
+        WriteChecks.WriteRejection why = new WriteChecks(
+                        harness.state, policy, operator ? List.of(Identity.SUPER) : List.of())
                 .check(List.of(operation));
         return why == null ? null : why.code();
     }

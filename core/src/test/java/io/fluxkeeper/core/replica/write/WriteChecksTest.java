@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.replica.write;
 
-import io.fluxkeeper.core.replica.context.OperatorPolicy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.SemanticsVersion;
@@ -8,6 +7,7 @@ import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.replica.context.OperatorPolicy;
 import io.fluxkeeper.core.replica.contract.PeerAccess;
 import io.fluxkeeper.core.state.StateHarness;
 import io.fluxkeeper.core.state.Transaction;

@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.replica.write;
 
-import io.fluxkeeper.core.replica.ReplicaHarness;
 import static io.fluxkeeper.core.replica.ReplicaHarness.EPOCH;
 import static io.fluxkeeper.core.replica.ReplicaHarness.OTHER;
 import static io.fluxkeeper.core.replica.ReplicaHarness.asks;
@@ -15,6 +14,7 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.replica.ReplicaHarness;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplicaMessage.ForwardedRequest;
@@ -215,8 +215,9 @@ class WriteProcessorTest {
         assertThat(peer.reply("a")).isInstanceOfSatisfying(ServerReply.Refused.class, refused -> {
             assertThat(refused.code()).isEqualTo(ErrorCode.TOO_BUSY);
             assertThat(refused.message())
-                    .isEqualTo("the leader has no capacity now, and an earlier attempt may have been applied; retry, and"
-                            + " for a write use the same cxid");
+                    .isEqualTo(
+                            "the leader has no capacity now, and an earlier attempt may have been applied; retry, and"
+                                    + " for a write use the same cxid");
         });
         assertThat(peer.replica.view().pendingWrites()).isZero();
     }

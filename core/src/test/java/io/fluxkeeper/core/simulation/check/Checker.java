@@ -2,12 +2,12 @@ package io.fluxkeeper.core.simulation.check;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.Effect;
+import io.fluxkeeper.core.consensus.PeerMessage;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
+import io.fluxkeeper.core.consensus.log.RecoveredLog;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
-import io.fluxkeeper.core.consensus.PeerMessage;
-import io.fluxkeeper.core.consensus.log.RecoveredLog;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.core.replica.contract.ReplicaView;
 

@@ -2,13 +2,13 @@ package io.fluxkeeper.core.simulation.check;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.Effect;
+import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.Role;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
+import io.fluxkeeper.core.consensus.log.RecoveredLog;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
-import io.fluxkeeper.core.consensus.Membership;
-import io.fluxkeeper.core.consensus.log.RecoveredLog;
-import io.fluxkeeper.core.consensus.Role;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

@@ -2,10 +2,10 @@ package io.fluxkeeper.core.simulation.check;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.log.ChainHash;
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.log.ChainHash;
 import io.fluxkeeper.core.consensus.log.RecoveredLog;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;

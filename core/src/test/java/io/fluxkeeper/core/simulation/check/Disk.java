@@ -1,9 +1,9 @@
 package io.fluxkeeper.core.simulation.check;
 
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
-import io.fluxkeeper.core.consensus.Membership;
 import java.util.Collection;
 
 /** The durable contents of a peer's disk: what would survive a power failure now. */

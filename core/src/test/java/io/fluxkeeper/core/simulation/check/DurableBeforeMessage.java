@@ -2,8 +2,8 @@ package io.fluxkeeper.core.simulation.check;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.log.AcceptedTail;
 import io.fluxkeeper.core.consensus.PeerMessage;
+import io.fluxkeeper.core.consensus.log.AcceptedTail;
 import io.fluxkeeper.core.consensus.paxos.PaxosFollowerSession;
 import io.fluxkeeper.core.consensus.paxos.PaxosMessage;
 import io.fluxkeeper.core.consensus.zab.ZabMessage;
@@ -38,7 +38,8 @@ public final class DurableBeforeMessage implements Checker {
         if (message instanceof ZabMessage.Ack ack) {
             return disk.reaches(ack.last());
         } else if (message instanceof ZabMessage.AckNewLeader ack) {
-            return disk.reaches(ack.last()) && disk.currentEpoch() >= ack.session().epoch();
+            return disk.reaches(ack.last())
+                    && disk.currentEpoch() >= ack.session().epoch();
         } else if (message instanceof ZabMessage.AckEpoch ack) {
             return disk.acceptedEpoch() >= ack.session().epoch();
         } else if (message instanceof ZabMessage.LeaderInfo info) {

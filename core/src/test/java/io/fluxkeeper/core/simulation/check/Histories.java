@@ -2,8 +2,8 @@ package io.fluxkeeper.core.simulation.check;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.log.RecoveredLog;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

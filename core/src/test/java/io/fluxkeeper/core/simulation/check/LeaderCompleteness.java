@@ -3,8 +3,8 @@ package io.fluxkeeper.core.simulation.check;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.Role;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import java.util.TreeMap;
 
 /** I3: every entry that any peer has applied is in the initial log of every later leader. */

@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.simulation.check;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.consensus.membership.VoterSet;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -49,7 +49,8 @@ public final class Majorities {
     /** Whether {@code now} preserves everything in {@code before} that affects quorums. */
     public static boolean isKept(JointConfig before, JointConfig now) {
         return !isNewer(before.committed(), now.committed())
-                && before.proposed().stream().allMatch(set -> now.proposed().contains(set) || !isNewer(set, now.committed()));
+                && before.proposed().stream()
+                        .allMatch(set -> now.proposed().contains(set) || !isNewer(set, now.committed()));
     }
 
     /** Whether these peers are a majority of each set; false if there are no sets. */

@@ -275,7 +275,8 @@ public final class Model {
         return new Executed(entry, transaction, session, took, null, false, took, changes);
     }
 
-    private Executed written(ReplicatedEntry entry, Transaction transaction, Transaction.Body write, List<Operation> operations) {
+    private Executed written(
+            ReplicatedEntry entry, Transaction transaction, Transaction.Body write, List<Operation> operations) {
         WriteStamp stamp = write.stamp();
         SessionId session = stamp == null ? SessionId.NONE : stamp.session();
         boolean took = stamp == null || sessions.take(stamp, write.generation());

@@ -2,10 +2,10 @@ package io.fluxkeeper.core.simulation.check;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.EventType;
-import io.fluxkeeper.core.watch.ZooKeeperWatches.WatchKind;
-import io.fluxkeeper.core.watch.ZooKeeperWatches.RestoredWatches;
 import io.fluxkeeper.core.watch.WatchedEvent;
 import io.fluxkeeper.core.watch.WatchedEvent.Kind;
+import io.fluxkeeper.core.watch.ZooKeeperWatches.RestoredWatches;
+import io.fluxkeeper.core.watch.ZooKeeperWatches.WatchKind;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -164,7 +164,9 @@ public final class OneShotWatches {
     /** Returns null if the znode does not exist. */
     private @Nullable Object look(Key key, Zxid zxid) {
         Model.Node node = model.node(key.path, zxid);
-        return node == null ? null : key.subject == WatchKind.DATA ? node.stat().mzxid() : model.children(key.path, zxid);
+        return node == null
+                ? null
+                : key.subject == WatchKind.DATA ? node.stat().mzxid() : model.children(key.path, zxid);
     }
 
     /** Whether every change has been reported. */

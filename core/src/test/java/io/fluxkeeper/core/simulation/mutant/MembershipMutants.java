@@ -29,7 +29,10 @@ final class MembershipMutants {
                             "consensus/lead/JointConsensus",
                             "                && leading.hasAcked(voter, from);",
                             "                ;")
-                    .and("consensus/lead/JointConsensus", "                && known.proposed().contains(proposed)\n", "")
+                    .and(
+                            "consensus/lead/JointConsensus",
+                            "                && known.proposed().contains(proposed)\n",
+                            "")
                     .overMistakes(100),
             Mutant.of(
                             "a peer that was set back votes, and others count it",

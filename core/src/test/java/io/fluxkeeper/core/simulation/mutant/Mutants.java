@@ -363,7 +363,10 @@ public final class Mutants {
                             LINE,
                             "            this.input = input;\n",
                             "            this.input = input;\n            this.xid = ++queue.lastXid;\n")
-                    .and(LINE, "    private boolean ended;\n", "    private boolean ended;\n    private long lastXid;\n")
+                    .and(
+                            LINE,
+                            "    private boolean ended;\n",
+                            "    private boolean ended;\n    private long lastXid;\n")
                     .and(LINE, "pending.cxid = ++lastCxid;", "pending.cxid = pending.xid;"),
             Mutant.of(
                             "replies that are under way count as received, and a connection without watches outlives a transfer",
@@ -436,9 +439,18 @@ public final class Mutants {
                             "replica/maintenance/FeatureVersionGate",
                             "            if (peer.knows == null) {",
                             "            if (false) {")
-                    .and("replica/maintenance/FeatureVersionGate", "            if (peer.knows < version) {", "            if (false) {")
-                    .and("replica/maintenance/FeatureVersionGate", "        if (knows < needed) {", "        if (false) {")
-                    .and("replica/maintenance/FeatureVersionGate", "            if (of.knows < version) {", "            if (false) {")
+                    .and(
+                            "replica/maintenance/FeatureVersionGate",
+                            "            if (peer.knows < version) {",
+                            "            if (false) {")
+                    .and(
+                            "replica/maintenance/FeatureVersionGate",
+                            "        if (knows < needed) {",
+                            "        if (false) {")
+                    .and(
+                            "replica/maintenance/FeatureVersionGate",
+                            "            if (of.knows < version) {",
+                            "            if (false) {")
                     .overAnUpgrade(),
             Mutant.of(
                             "who has the new version in its log is linked with a peer that does not know it",

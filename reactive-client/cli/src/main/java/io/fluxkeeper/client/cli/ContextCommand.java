@@ -77,7 +77,8 @@ final class ContextCommand implements Callable<Integer> {
                 case "set" -> set(file, needed(name, action), given);
                 case "use" -> file.use(name);
                 case "delete" -> file.delete(needed(name, action));
-                default -> throw new ContextException("the action must be show, set, use or delete, not '" + action + "'");
+                default ->
+                    throw new ContextException("the action must be show, set, use or delete, not '" + action + "'");
             }
             if (!List.of("list", "show").contains(action)) {
                 file.save();
@@ -126,8 +127,9 @@ final class ContextCommand implements Callable<Integer> {
         if (root().json()) {
             root().console()
                     .out()
-                    .printlnVerbatim(
-                            json(context).put("used", name.equals(file.current())).toString());
+                    .printlnVerbatim(json(context)
+                            .put("used", name.equals(file.current()))
+                            .toString());
             return;
         }
         print("[" + name + "]");

@@ -198,7 +198,8 @@ final class ContextFile {
      */
     void set(String name, Map<String, String> changes) {
         if (!NAME.matcher(name).matches()) {
-            throw new ContextException("a name must have at most 64 letters, digits, '.', '_' and '-', not '" + name + "'");
+            throw new ContextException(
+                    "a name must have at most 64 letters, digits, '.', '_' and '-', not '" + name + "'");
         }
         if (!names().contains(name)) {
             if (!lines.isEmpty()) {

@@ -60,7 +60,10 @@ final class ContextOptions {
             if (used == null || elsewhere) {
                 return;
             }
-            applyMatching(file.get(used), options, key -> !given.containsKey(key) && (name != null || !isSet(environment, key)));
+            applyMatching(
+                    file.get(used),
+                    options,
+                    key -> !given.containsKey(key) && (name != null || !isSet(environment, key)));
         } catch (ContextException wrong) {
             throw new CommandLine.ParameterException(
                     Objects.requireNonNull(command).commandLine(), String.valueOf(wrong.getMessage()), wrong);

@@ -1,7 +1,7 @@
 package io.fluxkeeper.client.cli;
 
-import io.fluxkeeper.client.inspect.TopN;
 import io.fluxkeeper.client.cli.SubtreeWalker.Branch;
+import io.fluxkeeper.client.inspect.TopN;
 import io.fluxkeeper.core.znode.Stat;
 import java.util.ArrayList;
 import java.util.Comparator;

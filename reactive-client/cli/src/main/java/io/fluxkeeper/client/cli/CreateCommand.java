@@ -51,10 +51,7 @@ final class CreateCommand extends ServiceCommand {
             description = "Create a container, which is deleted some time after its last child is.")
     private boolean container;
 
-    @Option(
-            names = "--or-get",
-            order = 7,
-            description = "If it already exists, leave it unchanged and print its path.")
+    @Option(names = "--or-get", order = 7, description = "If it already exists, leave it unchanged and print its path.")
     private boolean orGet;
 
     @Option(
@@ -68,8 +65,7 @@ final class CreateCommand extends ServiceCommand {
             order = 6,
             paramLabel = "TIME",
             converter = Arguments.TimeConverter.class,
-            description =
-                    "Delete it once it has no children and has not been modified for this long: 30s, 10m.")
+            description = "Delete it once it has no children and has not been modified for this long: 30s, 10m.")
     private @Nullable Duration timeToLive;
 
     @Option(

@@ -79,7 +79,8 @@ final class DataOptions {
         if (typed.startsWith(AT + AT)) {
             console.printError("'" + shortened(typed) + "' is stored as typed, including both @");
         } else if (typed.startsWith(AT) && isFile(typed.substring(1))) {
-            console.printError("'" + typed + "' is stored as typed; --file " + typed.substring(1) + " stores that file");
+            console.printError(
+                    "'" + typed + "' is stored as typed; --file " + typed.substring(1) + " stores that file");
         }
     }
 

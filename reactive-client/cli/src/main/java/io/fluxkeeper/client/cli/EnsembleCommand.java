@@ -38,9 +38,8 @@ final class EnsembleCommand extends ServiceCommand {
             arity = "0..*",
             paramLabel = "ID=MEMBER",
             hideParamSyntax = true,
-            description =
-                    "The peer's address, HOST:PEERPORT:CLIENTPORT, or none to remove it. A member keeps its"
-                            + " role, and a new one votes, unless you append :observer or :voter.")
+            description = "The peer's address, HOST:PEERPORT:CLIENTPORT, or none to remove it. A member keeps its"
+                    + " role, and a new one votes, unless you append :observer or :voter.")
     private List<String> wanted = new ArrayList<>();
 
     @Option(names = "--all", description = "Remove all members that are not listed.")
@@ -135,7 +134,8 @@ final class EnsembleCommand extends ServiceCommand {
     }
 
     /** Returns the current role of each member, indexed by client address. */
-    private static Map<String, String> roles(BlockingClient service, ServerReply.Members present) throws InterruptedException {
+    private static Map<String, String> roles(BlockingClient service, ServerReply.Members present)
+            throws InterruptedException {
         List<String> places = new ArrayList<>();
         present.members().forEach(member -> {
             String place = clientAddress(member);

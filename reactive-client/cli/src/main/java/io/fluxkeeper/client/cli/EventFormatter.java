@@ -1,7 +1,7 @@
 package io.fluxkeeper.client.cli;
 
-import io.fluxkeeper.client.inspect.Text;
 import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.client.inspect.Text;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.znode.Stat;
 import org.jspecify.annotations.Nullable;

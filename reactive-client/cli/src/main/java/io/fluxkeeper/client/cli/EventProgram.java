@@ -49,7 +49,8 @@ final class EventProgram {
             feed(process, withData && event instanceof TreeEvent.OfZnode told ? told.data() : null);
             int code = process.waitFor();
             if (code != 0) {
-                console.printError(command.get(0) + " exited with code " + code + " for " + new EventFormatter(false).text(event));
+                console.printError(
+                        command.get(0) + " exited with code " + code + " for " + new EventFormatter(false).text(event));
             }
             return code == 0;
         } finally {

@@ -79,8 +79,8 @@ final class HandoverCommand extends ServiceCommand {
 
     private static String leaderHint(List<PeerStatus> peers) {
         return find(peers, status -> status.serving() && status.leader() != null)
-                .map(peer ->
-                        "peer " + Objects.requireNonNull(peer.status()).leader() + " is the leader; add it to --connect")
+                .map(peer -> "peer " + Objects.requireNonNull(peer.status()).leader()
+                        + " is the leader; add it to --connect")
                 .orElse("no peer named by --connect knows the leader");
     }
 

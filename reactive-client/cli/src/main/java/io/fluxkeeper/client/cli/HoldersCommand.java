@@ -1,12 +1,12 @@
 package io.fluxkeeper.client.cli;
 
-import io.fluxkeeper.client.inspect.LockQueueView;
 import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NoNodeException;
-import io.fluxkeeper.client.inspect.LockQueueView.Participant;
 import io.fluxkeeper.client.cli.BlockingClient.PeerResponse;
+import io.fluxkeeper.client.inspect.LockQueueView;
+import io.fluxkeeper.client.inspect.LockQueueView.Participant;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -97,10 +97,13 @@ final class HoldersCommand extends ServiceCommand {
         LockQueueView line = line(service, client, path);
         LockQueueView leases = line.size() > 0 ? line : line(service, client, path.child(LockQueueView.LEASES));
         size = line.size();
-        return line.size() > 0 ? line.participants() : leases.leases(line(service, client, path.child(LockQueueView.LOCKS)));
+        return line.size() > 0
+                ? line.participants()
+                : leases.leases(line(service, client, path.child(LockQueueView.LOCKS)));
     }
 
-    private LockQueueView line(BlockingClient service, FluxkeeperClient client, ZnodePath parent) throws InterruptedException {
+    private LockQueueView line(BlockingClient service, FluxkeeperClient client, ZnodePath parent)
+            throws InterruptedException {
         LockQueueView line = new LockQueueView(top);
         service.awaitEnd(client.list(ChildrenSpec.of(parent.value()), true)
                 .doOnNext(line::add)

@@ -74,7 +74,9 @@ abstract class HoldingCommand extends ServiceCommand {
             if (code != null) {
                 return code;
             }
-            environment().console().printError("lost the lock " + path.value() + ": " + command.get(0) + " was stopped");
+            environment()
+                    .console()
+                    .printError("lost the lock " + path.value() + ": " + command.get(0) + " was stopped");
             lease.release().subscribe();
             if (!restartsAfterLoss()) {
                 return Cli.REFUSED;

@@ -193,7 +193,8 @@ final class ImportCommand extends ServiceCommand {
     private ImportedLine parse(JsonNode json) {
         JsonNode path = json.path("path");
         if (!path.isTextual()) {
-            throw new IllegalArgumentException("a line must look like {\"path\":\"/a\",\"data\":\"text\"}, or use dataBase64");
+            throw new IllegalArgumentException(
+                    "a line must look like {\"path\":\"/a\",\"data\":\"text\"}, or use dataBase64");
         }
         requireKnownFields(json);
         JsonNode text = json.path("data");

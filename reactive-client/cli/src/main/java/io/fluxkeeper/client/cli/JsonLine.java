@@ -1,7 +1,7 @@
 package io.fluxkeeper.client.cli;
 
-import io.fluxkeeper.client.inspect.Text;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import io.fluxkeeper.client.inspect.Text;
 import io.fluxkeeper.core.protocol.Previous;
 import io.fluxkeeper.core.znode.Stat;
 import java.util.List;

@@ -181,7 +181,10 @@ final class LsCommand extends ServiceCommand {
                 description = "List the znode and everything below it, as paths.")
         private boolean recursive;
 
-        @Option(names = "--pinned", order = 3, description = "List a consistent snapshot of the children; must finish within 60 s.")
+        @Option(
+                names = "--pinned",
+                order = 3,
+                description = "List a consistent snapshot of the children; must finish within 60 s.")
         private boolean pinned;
     }
 

@@ -2,8 +2,8 @@ package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.PeerStatus;
-import io.fluxkeeper.client.cli.PeerLatency.Measure;
 import io.fluxkeeper.client.cli.BlockingClient.PeerResponse;
+import io.fluxkeeper.client.cli.PeerLatency.Measure;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ServerReply;
 import java.time.Duration;

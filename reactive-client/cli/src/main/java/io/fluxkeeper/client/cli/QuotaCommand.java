@@ -15,10 +15,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "quota",
         sortOptions = false,
-        description = {
-            "Prints the quota of a subtree and its usage, or changes the quota.",
-            ""
-        },
+        description = {"Prints the quota of a subtree and its usage, or changes the quota.", ""},
         footer = {
             "",
             "The service rejects writes that exceed --znodes and --bytes.",
@@ -87,7 +84,10 @@ final class QuotaCommand extends ServiceCommand {
     @ArgGroup
     private Change change = new Change();
 
-    @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The root of the subtree.")
+    @Parameters(
+            paramLabel = "PATH",
+            converter = Arguments.PathConverter.class,
+            description = "The root of the subtree.")
     private ZnodePath path = ZnodePath.ROOT;
 
     @Override

@@ -95,8 +95,7 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
             order = 12,
             paramLabel = "[user:]NAME:PASSWORD",
             defaultValue = "${env:FLUXKEEPER_AUTH}",
-            description =
-                    "Digest credentials for ACLs. With user:, authenticate as one of the ensemble's users, by"
+            description = "Digest credentials for ACLs. With user:, authenticate as one of the ensemble's users, by"
                     + " password or token. Prefer the variable FLUXKEEPER_AUTH: other local users can see options.")
     private @Nullable String auth;
 
@@ -105,9 +104,8 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
             scope = ScopeType.INHERIT,
             order = 14,
             paramLabel = "FILE",
-            description =
-                    "Authenticate as an operator, who bypasses all ACLs. Use operator.token in the peer's data"
-                            + " directory.")
+            description = "Authenticate as an operator, who bypasses all ACLs. Use operator.token in the peer's data"
+                    + " directory.")
     private @Nullable Path tokenFile;
 
     @Mixin
@@ -220,7 +218,8 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
         if (auth != null && !auth.isEmpty()) { // an empty environment variable counts as unset
             if (auth.indexOf(':') < 1) {
                 throw new ParameterException(
-                        Objects.requireNonNull(spec).commandLine(), "--auth (or FLUXKEEPER_AUTH) must be NAME:PASSWORD");
+                        Objects.requireNonNull(spec).commandLine(),
+                        "--auth (or FLUXKEEPER_AUTH) must be NAME:PASSWORD");
             }
             boolean user = auth.startsWith(USER) && auth.indexOf(':', USER.length()) > 0;
             credentials.put(user ? "user" : "digest", user ? auth.substring(USER.length()) : auth);

@@ -1,7 +1,7 @@
 package io.fluxkeeper.client.cli;
 
-import io.fluxkeeper.client.inspect.Text;
 import io.fluxkeeper.client.SessionExpiredException;
+import io.fluxkeeper.client.inspect.Text;
 import io.fluxkeeper.core.TerminalOutput;
 import java.util.List;
 import java.util.concurrent.Callable;

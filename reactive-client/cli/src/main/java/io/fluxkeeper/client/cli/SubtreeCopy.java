@@ -84,7 +84,11 @@ final class SubtreeCopy {
     private long ephemerals;
 
     SubtreeCopy(
-            Plan plan, FluxkeeperClient source, BlockingClient sourceService, FluxkeeperClient target, BlockingClient targetService) {
+            Plan plan,
+            FluxkeeperClient source,
+            BlockingClient sourceService,
+            FluxkeeperClient target,
+            BlockingClient targetService) {
         this.plan = plan;
         this.source = source;
         this.sourceService = sourceService;
@@ -129,7 +133,10 @@ final class SubtreeCopy {
     /** Handles a reset: the first event, or a reconnect after the change log has dropped the missed changes. */
     private void startOver() throws InterruptedException {
         if (++starts > STARTS_MAX) {
-            throw refused(ErrorCode.TOO_BUSY, plan.from, "reading the source restarted " + STARTS_MAX + " times; try again later");
+            throw refused(
+                    ErrorCode.TOO_BUSY,
+                    plan.from,
+                    "reading the source restarted " + STARTS_MAX + " times; try again later");
         }
         batch.clear();
         sources.clear();
@@ -300,10 +307,7 @@ final class SubtreeCopy {
     private static AclText whole(ZnodePath znode, @Nullable List<Acl> acl) {
         List<Acl> known = acl == null ? List.of(Acl.OPEN) : acl;
         if (known.stream().anyMatch(entry -> entry.identity().id().endsWith(HIDDEN))) {
-            throw refused(
-                    ErrorCode.NO_AUTH,
-                    znode,
-                    "copying the ACL of " + znode + " requires the ADMIN permission");
+            throw refused(ErrorCode.NO_AUTH, znode, "copying the ACL of " + znode + " requires the ADMIN permission");
         }
         return new AclText(known);
     }

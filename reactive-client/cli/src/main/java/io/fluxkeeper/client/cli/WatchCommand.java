@@ -48,8 +48,7 @@ final class WatchCommand extends StreamCommand {
             order = 3,
             paramLabel = "POSITION",
             converter = Arguments.PositionConverter.class,
-            description =
-                    "Start after this position, as printed: 4:17@9f3c01ab. A bare zxid works too, but"
+            description = "Start after this position, as printed: 4:17@9f3c01ab. A bare zxid works too, but"
                     + " cannot detect that the ensemble was wiped or restored. Default: now.")
     private @Nullable ChangePosition from;
 
@@ -77,13 +76,13 @@ final class WatchCommand extends StreamCommand {
 
     /** If a slow program makes the server drop the subscription, resubscribes after the last event. */
     private int runForEach(FluxkeeperClient client, WatchSpec spec) throws InterruptedException {
-        EventProgram program =
-                new EventProgram(command, withData, environment().console());
+        EventProgram program = new EventProgram(command, withData, environment().console());
         boolean succeeded = true;
         long left = count == null ? Long.MAX_VALUE : count;
         WatchSpec next = spec;
         while (left > 0) {
-            try (BlockingFluxIterator<TreeEvent> events = new BlockingFluxIterator<>(client.watch(next), EventProgram.AHEAD)) {
+            try (BlockingFluxIterator<TreeEvent> events =
+                    new BlockingFluxIterator<>(client.watch(next), EventProgram.AHEAD)) {
                 while (left > 0 && events.hasNext()) {
                     succeeded &= program.run(events.next());
                     left--;

@@ -36,7 +36,8 @@ final class WhoAmICommand extends ServiceCommand {
     }
 
     /** Returns a warning if ACLs are not enforced or the root is open to everyone; otherwise null. */
-    private static @Nullable String openAccessWarning(FluxkeeperClient client, BlockingClient service) throws InterruptedException {
+    private static @Nullable String openAccessWarning(FluxkeeperClient client, BlockingClient service)
+            throws InterruptedException {
         boolean enforced = service.await(client.settings()).settings().stream()
                 .anyMatch(setting -> setting.name().equals(ENFORCE_ACLS) && setting.value() == 1);
         if (!enforced) {

@@ -12,8 +12,8 @@ import reactor.core.publisher.Flux;
 class BlockingFluxIteratorTest {
     @Test
     void aFailureDoesNotOvertakeWhatWasFetchedAhead() {
-        BlockingFluxIterator<String> pulled =
-                new BlockingFluxIterator<>(Flux.just("a", "b").concatWith(Flux.error(new IllegalStateException("late"))), 64);
+        BlockingFluxIterator<String> pulled = new BlockingFluxIterator<>(
+                Flux.just("a", "b").concatWith(Flux.error(new IllegalStateException("late"))), 64);
         List<String> seen = new ArrayList<>();
 
         assertThatThrownBy(() -> pulled.forEachRemaining(seen::add)).hasMessage("late");

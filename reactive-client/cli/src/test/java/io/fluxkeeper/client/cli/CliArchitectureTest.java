@@ -1,21 +1,15 @@
 package io.fluxkeeper.client.cli;
 
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static org.assertj.core.api.Assertions.assertThat;
-import com.tngtech.archunit.core.domain.JavaClasses;
+
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.io.PrintStream;
 import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
-import java.util.Random;
-import java.util.UUID;
-import reactor.util.retry.Retry;
 
 /** The import rules of the command line. */
 @AnalyzeClasses(packages = "io.fluxkeeper.client.cli", importOptions = ImportOption.DoNotIncludeTests.class)

@@ -74,7 +74,8 @@ class CommandTimeoutIT {
     void afterSomeSilenceItSaysWhatItWaitsFor() {
         peer.silentTo(ClientRequest.EnsembleStatus.class);
 
-        CliResult run = CliResult.of(Duration.ofMillis(50), "", "--json", "--timeout", "1500ms", "-c", peer.address(), "get", "/a");
+        CliResult run = CliResult.of(
+                Duration.ofMillis(50), "", "--json", "--timeout", "1500ms", "-c", peer.address(), "get", "/a");
 
         assertThat(run.out()).isEmpty();
         assertThat(run.err().lines())

@@ -722,7 +722,8 @@ class CommandsIT {
                 ClientRequest.Delete.class,
                 request -> ServerReply.Refused.at(AT, ErrorCode.NOT_EMPTY, "/a", "it has children"));
 
-        CliResult run = CliResult.withInput("create /a \"x y\"\n\nget /a\nget --bad /a\nset \"/a\ndelete /a\n", atPeer("shell"));
+        CliResult run = CliResult.withInput(
+                "create /a \"x y\"\n\nget /a\nget --bad /a\nset \"/a\ndelete /a\n", atPeer("shell"));
 
         assertThat(run.out()).contains("/a\n").contains("x y\n");
         assertThat(run.err().lines())
@@ -764,7 +765,8 @@ class CommandsIT {
     void anEphemeralZnodeOfTheShellLivesUntilTheShellEnds() {
         createAnswers("/me");
 
-        assertThat(CliResult.withInput("create -e /me\nexit\n", atPeer("shell"))).isEqualTo(new CliResult(0, "/me\n", ""));
+        assertThat(CliResult.withInput("create -e /me\nexit\n", atPeer("shell")))
+                .isEqualTo(new CliResult(0, "/me\n", ""));
         assertThat(peer.received(ClientRequest.CloseSession.class)).hasSize(1);
     }
 
@@ -885,7 +887,8 @@ class CommandsIT {
                 new WatchItem.Changed(Zxid.of(4, 7), 0, true, EventType.DELETED, ZnodePath.of("/a"), null, null));
 
         assertThat(run("observe", "--data", "--depth", "1", "--count", "4", "/a"))
-                .isEqualTo(new CliResult(0, "4:5 RESET\n4:5 PRESENT /a version 3 \"x\"\n4:6 EXACT\n4:7 DELETED /a\n", ""));
+                .isEqualTo(
+                        new CliResult(0, "4:5 RESET\n4:5 PRESENT /a version 3 \"x\"\n4:6 EXACT\n4:7 DELETED /a\n", ""));
         List<String> lines =
                 run("--json", "observe", "--data", "--count", "3", "/a").lines();
         assertThat(json(lines.get(1)).get("data").asText()).isEqualTo("x");
@@ -901,7 +904,8 @@ class CommandsIT {
                 AT, ErrorCode.SUBSCRIBER_STALLED, null, "took nothing", null, null, null, ChangePosition.after(AT)));
 
         assertThat(run("watch", "--from", "4:1", "/a"))
-                .isEqualTo(new CliResult(1, "", "fluxkeeper: SUBSCRIBER_STALLED: took nothing; resume with --from 4:1\n"));
+                .isEqualTo(
+                        new CliResult(1, "", "fluxkeeper: SUBSCRIBER_STALLED: took nothing; resume with --from 4:1\n"));
     }
 
     @Test
@@ -971,7 +975,8 @@ class CommandsIT {
 
     @Test
     void exitEndsTheShell() {
-        assertThat(CliResult.withInput("exit\nget /a\n", atPeer("shell")).code()).isZero();
+        assertThat(CliResult.withInput("exit\nget /a\n", atPeer("shell")).code())
+                .isZero();
         assertThat(peer.received(ClientRequest.GetData.class)).isEmpty();
     }
 

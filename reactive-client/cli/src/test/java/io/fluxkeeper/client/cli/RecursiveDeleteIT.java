@@ -91,7 +91,8 @@ class RecursiveDeleteIT {
                 new ServerReply.SubtreeDeleted(AT, 1, false)));
         peer.on(ClientRequest.DeleteSubtree.class, request -> answers.remove(0));
 
-        assertThat(delete("/a")).isEqualTo(new CliResult(0, "2000 znodes deleted\n", "")); // other clients deleted the rest
+        assertThat(delete("/a"))
+                .isEqualTo(new CliResult(0, "2000 znodes deleted\n", "")); // other clients deleted the rest
         assertThat(delete("--json", "/a").out()).isEqualTo("{\"path\":\"/a\",\"zxid\":\"4:17\",\"deleted\":1}\n");
         assertThat(peer.received(ClientRequest.Multi.class)).isEmpty();
     }

@@ -74,7 +74,8 @@ class UsersCommandIT {
 
     private CliResult run(String input, String... args) {
         Stream<String> surroundings = Stream.of("--timeout", "20s", "-c", peer.address(), "users");
-        return CliResult.withInput(input, Stream.concat(surroundings, Stream.of(args)).toArray(String[]::new));
+        return CliResult.withInput(
+                input, Stream.concat(surroundings, Stream.of(args)).toArray(String[]::new));
     }
 
     @Test

@@ -15,7 +15,8 @@ import reactor.core.scheduler.Schedulers;
  *
  * @param serverName the name to verify in the server's certificate; null for the host being connected to
  */
-public record ClientTls(ReloadingTlsContext current, @Nullable String serverName) {
+public record ClientTls(
+        ReloadingTlsContext current, @Nullable String serverName) {
     /** @throws TlsFileException if a file cannot be used */
     public static ClientTls of(TlsFiles files, @Nullable String serverName) {
         return new ClientTls(new ReloadingTlsContext(files, files::forClient), serverName);

@@ -97,7 +97,8 @@ final class Pem {
                 first = first == null ? another : first;
             }
         }
-        throw new TlsFileException(file, "has a private key that cannot be read; it must be an RSA, EC or EdDSA key", first);
+        throw new TlsFileException(
+                file, "has a private key that cannot be read; it must be an RSA, EC or EdDSA key", first);
     }
 
     private static List<Block> blocks(Path file) {

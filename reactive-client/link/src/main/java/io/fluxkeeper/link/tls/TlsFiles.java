@@ -100,7 +100,8 @@ public record TlsFiles(
         try {
             return builder.build();
         } catch (SSLException refused) {
-            throw new IllegalArgumentException("cannot create a TLS context from these files: " + refused.getMessage(), refused);
+            throw new IllegalArgumentException(
+                    "cannot create a TLS context from these files: " + refused.getMessage(), refused);
         }
     }
 

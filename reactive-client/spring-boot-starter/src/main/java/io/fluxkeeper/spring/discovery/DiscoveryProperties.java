@@ -39,7 +39,8 @@ public record DiscoveryProperties(
     public DiscoveryProperties {
         path = ZnodePath.of(path).value();
         Assert.isTrue(
-                timeout.compareTo(Duration.ZERO) > 0, "fluxkeeper.discovery.timeout must be more than 0, not " + timeout);
+                timeout.compareTo(Duration.ZERO) > 0,
+                "fluxkeeper.discovery.timeout must be more than 0, not " + timeout);
         Assert.isTrue(
                 instancePort == null || instancePort > 0 && instancePort <= PORT_MAX,
                 "fluxkeeper.discovery.instance-port must be 1 to " + PORT_MAX + ", not " + instancePort);

@@ -71,7 +71,8 @@ final class Candidacy {
                 .flatMap(LeaderTask::returned)
                 .timeout(
                         timeout,
-                        Mono.fromRunnable(() -> LOG.warn("Giving up leadership of {} although the interrupted work is still running", path)))
+                        Mono.fromRunnable(() -> LOG.warn(
+                                "Giving up leadership of {} although the interrupted work is still running", path)))
                 .doOnTerminate(candidacy::dispose);
     }
 }

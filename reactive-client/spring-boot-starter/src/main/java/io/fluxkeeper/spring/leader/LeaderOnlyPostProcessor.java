@@ -70,7 +70,8 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
         }
         if (!RETURN_TYPES.contains(method.getReturnType())) {
             throw new SetupException(
-                    what + ", because a skipped call would have no return value", "Return void, Mono, Flux or Publisher.");
+                    what + ", because a skipped call would have no return value",
+                    "Return void, Mono, Flux or Publisher.");
         }
         leadership.get().ifPresent(all -> all.standFor(officeOf(method)));
     }

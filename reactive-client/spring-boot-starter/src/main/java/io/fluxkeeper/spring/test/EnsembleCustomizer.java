@@ -30,7 +30,8 @@ record EnsembleCustomizer(int peers, List<String> znodes, boolean slice) impleme
         Assert.isTrue(peers > 0, "an ensemble must have 1 peer or more, not " + peers);
         for (String znode : znodes) {
             Assert.isTrue(
-                    znode.startsWith("/") && znode.contains("="), "a znode must be given as /PATH=TEXT, not as " + znode);
+                    znode.startsWith("/") && znode.contains("="),
+                    "a znode must be given as /PATH=TEXT, not as " + znode);
         }
     }
 

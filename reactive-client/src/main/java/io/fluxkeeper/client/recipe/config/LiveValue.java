@@ -16,8 +16,7 @@ public final class LiveValue<T> implements Supplier<T>, AutoCloseable {
     LiveValue(T initial, Flux<T> values) {
         this.value = initial;
         this.following = values.subscribe(
-                next -> value = next,
-                failed -> LOG.warn("stopped watching a setting; keeping its last value", failed));
+                next -> value = next, failed -> LOG.warn("stopped watching a setting; keeping its last value", failed));
     }
 
     /** Returns the latest value without blocking. */

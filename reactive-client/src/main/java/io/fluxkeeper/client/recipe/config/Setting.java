@@ -6,8 +6,8 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.ObserveSpec;
-import io.fluxkeeper.client.recipe.support.RandomSource;
 import io.fluxkeeper.client.recipe.support.Directories;
+import io.fluxkeeper.client.recipe.support.RandomSource;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
@@ -99,7 +99,8 @@ public final class Setting<T> {
      *
      * @param last the last value emitted; reset to null by invalid data
      */
-    private @Nullable T readIfChanged(SortedMap<ZnodePath, byte[]> znodes, boolean tree, AtomicReference<@Nullable T> last) {
+    private @Nullable T readIfChanged(
+            SortedMap<ZnodePath, byte[]> znodes, boolean tree, AtomicReference<@Nullable T> last) {
         if (znodes.isEmpty()) {
             return null;
         }

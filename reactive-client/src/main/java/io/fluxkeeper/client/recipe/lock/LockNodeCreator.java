@@ -36,7 +36,8 @@ final class LockNodeCreator {
 
     private final byte[] data;
 
-    private LockNodeCreator(FluxkeeperClient session, LockSpec spec, List<Zxid> directories, Set<ZnodePath> withCurator) {
+    private LockNodeCreator(
+            FluxkeeperClient session, LockSpec spec, List<Zxid> directories, Set<ZnodePath> withCurator) {
         this.session = session;
         this.spec = spec;
         this.directories = directories;
@@ -79,8 +80,8 @@ final class LockNodeCreator {
         LockSpec.Part part = spec.parts().get(index);
         Zxid directory = directories.get(index);
         boolean twins = withCurator.contains(part.path());
-        List<String> names =
-                new ArrayList<>(Collections.nCopies(part.permits(), LockNodeName.prefix(directory, part.kind(), twins)));
+        List<String> names = new ArrayList<>(
+                Collections.nCopies(part.permits(), LockNodeName.prefix(directory, part.kind(), twins)));
         if (twins) {
             names.addAll(CuratorNames.twins(directory, part.kind()));
         }
@@ -105,7 +106,8 @@ final class LockNodeCreator {
             for (int permit = 0; permit < part.permits(); permit++) {
                 LockNodeName ticket = LockNodeName.of(paths.get(next++).name());
                 if (ticket == null) {
-                    throw new IllegalStateException("the service returned a lock node without a sequence number: " + paths);
+                    throw new IllegalStateException(
+                            "the service returned a lock node without a sequence number: " + paths);
                 }
                 tickets.add(ticket);
             }

@@ -37,7 +37,11 @@ final class LockNodeMonitor {
     /** Completes when any of the lock nodes is gone. Uses one watch per lock path. */
     static Mono<Void> awaitDeletion(FluxkeeperClient session, List<WaitQueue> lines) {
         return Flux.fromIterable(lines)
-                .flatMap(line -> new LockNodeMonitor(session, line).awaitDeletion().thenReturn(true), LockSpec.NODES_MAX)
+                .flatMap(
+                        line -> new LockNodeMonitor(session, line)
+                                .awaitDeletion()
+                                .thenReturn(true),
+                        LockSpec.NODES_MAX)
                 .next()
                 .then();
     }
@@ -45,7 +49,8 @@ final class LockNodeMonitor {
     private Mono<Void> awaitDeletion() {
         return Mono.defer(this::awaitPossibleDeletion)
                 .then(Mono.defer(this::allExist))
-                .retryWhen(RetryPolicy.of("checking the lock nodes of " + place.part().path()))
+                .retryWhen(RetryPolicy.of(
+                        "checking the lock nodes of " + place.part().path()))
                 .repeat()
                 .takeWhile(all -> all)
                 .then();

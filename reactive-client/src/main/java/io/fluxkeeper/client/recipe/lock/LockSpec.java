@@ -24,8 +24,7 @@ public final class LockSpec {
     private final @Nullable Duration notice;
     private final @Nullable String holder;
 
-    private LockSpec(
-            List<Part> parts, @Nullable Duration timeout, @Nullable Duration notice, @Nullable String holder) {
+    private LockSpec(List<Part> parts, @Nullable Duration timeout, @Nullable Duration notice, @Nullable String holder) {
         this.parts = parts;
         this.timeout = timeout;
         this.notice = notice;
@@ -63,7 +62,8 @@ public final class LockSpec {
             throw new IllegalArgumentException("permits must be 1.." + NODES_MAX + ", not " + permits);
         }
         if (permits > permitsMax) {
-            throw new IllegalArgumentException(permits + " permits were requested, but the semaphore has only " + permitsMax);
+            throw new IllegalArgumentException(
+                    permits + " permits were requested, but the semaphore has only " + permitsMax);
         }
         return of(new Part(ZnodePath.of(path), Kind.PERMIT, permits, permitsMax));
     }

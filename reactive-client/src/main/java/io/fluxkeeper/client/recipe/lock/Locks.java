@@ -64,8 +64,8 @@ public final class Locks {
     public <T> Flux<T> using(LockSpec spec, Function<Fence, ? extends Publisher<? extends T>> work) {
         return Flux.usingWhen(
                 acquire(spec),
-                lease ->
-                        whileHeld(lease, spec, OverrunDetector.monitor("the lock of " + spec, () -> work.apply(lease.fence()))),
+                lease -> whileHeld(
+                        lease, spec, OverrunDetector.monitor("the lock of " + spec, () -> work.apply(lease.fence()))),
                 Lease::release,
                 (lease, failure) -> {
                     Mono<Void> release = lease.release();

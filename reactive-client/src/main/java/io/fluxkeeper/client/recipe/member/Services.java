@@ -87,8 +87,8 @@ public final class Services {
         }
         JsonNode written = payload.path(CLASS);
         if (!payload.isObject() || !written.isMissingNode() && !written.asText().equals(payloadClass)) {
-            throw new IllegalArgumentException("the payload of " + instance.id() + " must be an object of " + payloadClass
-                    + ", or null, not " + payload);
+            throw new IllegalArgumentException("the payload of " + instance.id() + " must be an object of "
+                    + payloadClass + ", or null, not " + payload);
         }
         ObjectNode ofClass = JSON.createObjectNode().put(CLASS, payloadClass);
         ofClass.setAll((ObjectNode) payload);

@@ -47,7 +47,8 @@ final class Balance {
 
     private Map<String, Integer> quotas() {
         Map<String, Integer> quotas = new HashMap<>();
-        long weights = workers.values().stream().mapToLong(WorkerAssignment::weight).sum();
+        long weights =
+                workers.values().stream().mapToLong(WorkerAssignment::weight).sum();
         if (weights == 0) {
             return quotas;
         }

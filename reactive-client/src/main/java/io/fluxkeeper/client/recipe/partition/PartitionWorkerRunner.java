@@ -83,7 +83,10 @@ final class PartitionWorkerRunner {
                         () -> executor.execute(this::onClientTerminated)));
         following.add(Flux.from(worker.drain())
                 .take(1)
-                .subscribe(signal -> {}, failure -> executor.execute(() -> finish(failure)), () -> executor.execute(this::drain)));
+                .subscribe(
+                        signal -> {},
+                        failure -> executor.execute(() -> finish(failure)),
+                        () -> executor.execute(this::drain)));
     }
 
     private void onSessionEvent(SessionEvent event) {

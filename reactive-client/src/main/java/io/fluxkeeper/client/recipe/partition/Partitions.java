@@ -7,11 +7,11 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.recipe.leader.Elections;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
-import io.fluxkeeper.client.recipe.support.RandomSource;
 import io.fluxkeeper.client.recipe.support.Children;
 import io.fluxkeeper.client.recipe.support.Directories;
-import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.recipe.support.OverrunDetector;
+import io.fluxkeeper.client.recipe.support.RandomSource;
+import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -128,7 +128,8 @@ public final class Partitions {
         }
         Mono<Void> directory = prepare(client);
         return directory.retryWhen(RetryPolicy.of(this)).thenMany(Flux.create(sink -> {
-            PartitionWorkerRunner enrolment = new PartitionWorkerRunner(client, workers, directory, count, worker, sink);
+            PartitionWorkerRunner enrolment =
+                    new PartitionWorkerRunner(client, workers, directory, count, worker, sink);
             Disposable candidacy = candidacy(client, worker).subscribe();
             sink.onDispose(candidacy);
             sink.onCancel(enrolment::cancel);

@@ -79,8 +79,8 @@ final class Registration {
         this.executor = executor;
         this.onChange = onChange;
         this.onFailure = onFailure;
-        this.path =
-                directory.child("worker-" + Long.toHexString(RandomSource.current().nextLong()));
+        this.path = directory.child(
+                "worker-" + Long.toHexString(RandomSource.current().nextLong()));
     }
 
     /** Creates the znode and observes it. */

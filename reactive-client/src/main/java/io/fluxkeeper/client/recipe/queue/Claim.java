@@ -22,7 +22,8 @@ import reactor.core.publisher.Mono;
  * @param session the client, bound to the session that owns the claim
  * @param created the czxid of the element's znode
  */
-record Claim(QueueLayout layout, String name, FluxkeeperClient session, SessionId id, Zxid created, byte @Nullable [] data) {
+record Claim(
+        QueueLayout layout, String name, FluxkeeperClient session, SessionId id, Zxid created, byte @Nullable [] data) {
     private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
     private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
     private static final int REASON_CHARACTERS_MAX = 1_000;
@@ -39,7 +40,8 @@ record Claim(QueueLayout layout, String name, FluxkeeperClient session, SessionI
 
     /** Removes the element together with the claim. */
     Mono<Void> done() {
-        return deleteClaimAndElement().commit()
+        return deleteClaimAndElement()
+                .commit()
                 .then()
                 .onErrorResume(NoNodeException.class, gone -> removeUnclaimed())
                 .retryWhen(RetryPolicy.of(this)
@@ -71,9 +73,12 @@ record Claim(QueueLayout layout, String name, FluxkeeperClient session, SessionI
     }
 
     private Mono<Void> scheduleRetry(String next, Duration pause) {
-        String place =
-                layout.delayedPath(QueueLayout.nowMillis() + pause.toMillis(), next).value();
-        return deleteClaimAndElement().create(place, data, CreateMode.PERSISTENT).commit().then();
+        String place = layout.delayedPath(QueueLayout.nowMillis() + pause.toMillis(), next)
+                .value();
+        return deleteClaimAndElement()
+                .create(place, data, CreateMode.PERSISTENT)
+                .commit()
+                .then();
     }
 
     private static Duration pause(int failures) {
@@ -86,7 +91,8 @@ record Claim(QueueLayout layout, String name, FluxkeeperClient session, SessionI
         String reason = why.toString();
         String told = reason.length() <= REASON_CHARACTERS_MAX ? reason : reason.substring(0, REASON_CHARACTERS_MAX);
         return Directories.ensure(session, layout.failed())
-                .then(Mono.defer(() -> deleteClaimAndElement().create(place.value(), data, CreateMode.PERSISTENT)
+                .then(Mono.defer(() -> deleteClaimAndElement()
+                        .create(place.value(), data, CreateMode.PERSISTENT)
                         .create(QueueLayout.reason(place).value(), told.getBytes(UTF_8), CreateMode.PERSISTENT)
                         .commit()))
                 .then();

@@ -7,9 +7,9 @@ import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.WatchSpec;
-import io.fluxkeeper.client.recipe.support.RetryPolicy;
-import io.fluxkeeper.client.recipe.support.OverrunDetector;
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
+import io.fluxkeeper.client.recipe.support.OverrunDetector;
+import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -116,7 +116,8 @@ final class QueueConsumer {
                 .next()
                 .defaultIfEmpty("")
                 .flatMap(later -> {
-                    long wait = later.isEmpty() ? Long.MAX_VALUE : QueueLayout.dueMillis(later) - QueueLayout.nowMillis();
+                    long wait =
+                            later.isEmpty() ? Long.MAX_VALUE : QueueLayout.dueMillis(later) - QueueLayout.nowMillis();
                     if (wait <= 0) {
                         return makeReady(session, later).then(Mono.defer(() -> tryClaimFirst(session, id)));
                     }

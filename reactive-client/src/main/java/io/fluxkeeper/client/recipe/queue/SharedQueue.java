@@ -96,7 +96,8 @@ public final class SharedQueue<T> {
      */
     public Mono<Void> put(FluxkeeperClient client, T value, int priority, Duration delay) {
         if (priority < 0 || priority > PRIORITY_MAX) {
-            return Mono.error(new IllegalArgumentException("priority must be 0.." + PRIORITY_MAX + ", not " + priority));
+            return Mono.error(
+                    new IllegalArgumentException("priority must be 0.." + PRIORITY_MAX + ", not " + priority));
         }
         return Mono.defer(() -> {
             byte[] data = elements.write(value);
@@ -187,7 +188,9 @@ public final class SharedQueue<T> {
                     .retryWhen(RetryPolicy.of(consumer))
                     .thenMany(Flux.range(0, concurrency))
                     .flatMap(
-                            each -> consumer.<T, R>consumeOne(elements::read, work).repeat(), concurrency)
+                            each -> consumer.<T, R>consumeOne(elements::read, work)
+                                    .repeat(),
+                            concurrency)
                     .doFinally(end -> consumer.releaseAllClaims());
         });
     }

@@ -86,8 +86,7 @@ final class TaskPageRunner<I, R> {
     }
 
     private Mono<Void> runTasks() {
-        holding.leaving()
-                .subscribe(null, null, () -> leaving = true); // always completes, at the latest on release
+        holding.leaving().subscribe(null, null, () -> leaving = true); // always completes, at the latest on release
         return record(state, multi -> multi)
                 .then(Mono.defer(this::attempt).repeat(() -> current != null).then());
     }

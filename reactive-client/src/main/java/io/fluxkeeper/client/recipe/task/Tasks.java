@@ -13,9 +13,9 @@ import io.fluxkeeper.client.recipe.partition.Holding;
 import io.fluxkeeper.client.recipe.partition.Partitions;
 import io.fluxkeeper.client.recipe.partition.Share;
 import io.fluxkeeper.client.recipe.partition.Worker;
-import io.fluxkeeper.client.recipe.support.RandomSource;
 import io.fluxkeeper.client.recipe.support.Children;
 import io.fluxkeeper.client.recipe.support.Directories;
+import io.fluxkeeper.client.recipe.support.RandomSource;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.core.znode.Json;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -95,8 +95,8 @@ public final class Tasks<I, R> {
     public Mono<Void> submit(FluxkeeperClient client, List<I> tasks) {
         return Mono.defer(() -> {
             if (tasks.isEmpty() || tasks.size() > TASKS_MAX) {
-                return Mono.error(
-                        new IllegalArgumentException("a run must have 1.." + TASKS_MAX + " tasks, not " + tasks.size()));
+                return Mono.error(new IllegalArgumentException(
+                        "a run must have 1.." + TASKS_MAX + " tasks, not " + tasks.size()));
             }
             String submission = Long.toHexString(RandomSource.current().nextLong());
             Plan plan = new Plan(tasks.size(), Math.min(tasks.size(), PAGES_MAX), attempts, submission);

@@ -75,7 +75,8 @@ class BalanceTest {
      * independently of the algorithm under test.
      */
     private int mustMove() {
-        long weights = workers.values().stream().mapToLong(WorkerAssignment::weight).sum();
+        long weights =
+                workers.values().stream().mapToLong(WorkerAssignment::weight).sum();
         int spare = PARTITIONS;
         int kept = 0;
         int couldKeepOneMore = 0;
@@ -121,7 +122,8 @@ class BalanceTest {
     }
 
     private void assertBalanced() {
-        long weights = workers.values().stream().mapToLong(WorkerAssignment::weight).sum();
+        long weights =
+                workers.values().stream().mapToLong(WorkerAssignment::weight).sum();
         for (Map.Entry<String, WorkerAssignment> worker : workers.entrySet()) {
             double part = (double) PARTITIONS * worker.getValue().weight() / weights;
             assertThat((double) worker.getValue().has().cardinality()).isBetween(Math.floor(part), Math.ceil(part));

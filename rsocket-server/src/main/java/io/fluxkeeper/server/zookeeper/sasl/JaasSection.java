@@ -48,8 +48,8 @@ final class JaasSection {
             });
         }
         if (passwords.isEmpty()) {
-            throw configError("the section " + NAME + " of " + settings.jaas() + " has neither users, as in " + USER_PREFIX
-                    + "anna=\"PASSWORD\", nor the module " + KERBEROS);
+            throw configError("the section " + NAME + " of " + settings.jaas() + " has neither users, as in "
+                    + USER_PREFIX + "anna=\"PASSWORD\", nor the module " + KERBEROS);
         }
         return new DigestUsers(passwords);
     }
@@ -88,8 +88,8 @@ final class JaasSection {
                 ? KeyTab.getInstance(principal)
                 : KeyTab.getInstance(principal, new File(withoutPrefix(file.toString())));
         if (keys.getKeys(principal).length == 0) {
-            throw configError((file == null ? "the default keytab" : "the keytab " + file) + " has no key for " + principal
-                    + ", or this peer cannot read it");
+            throw configError((file == null ? "the default keytab" : "the keytab " + file) + " has no key for "
+                    + principal + ", or this peer cannot read it");
         }
         KerberosNames names = new KerberosNames(
                 defaultRealm(principal), settings.removeHostFromPrincipal(), settings.removeRealmFromPrincipal());

@@ -67,7 +67,9 @@ public final class SaslExchange {
             SaslServer saslServer = server == null ? mechanism.begin(this::handleCallbacks) : server;
             server = saslServer;
             byte[] answer = saslServer.evaluateResponse(token);
-            return saslServer.isComplete() ? succeed(saslServer.getAuthorizationID(), answer) : new SaslStep(false, answer, null);
+            return saslServer.isComplete()
+                    ? succeed(saslServer.getAuthorizationID(), answer)
+                    : new SaslStep(false, answer, null);
         } catch (SaslException wrong) {
             return reject(mechanism.describeFailure(wrong));
         } catch (RuntimeException malformed) { // the JDK's mechanisms do not validate their input
@@ -84,7 +86,11 @@ public final class SaslExchange {
     private SaslStep reject(String why) {
         end();
         String name = claimed.isEmpty() ? "" : " as sasl:" + LogSanitizer.sanitize(claimed, LOGGED_CHARS_MAX);
-        LOG.warn("the client at {} failed SASL authentication{}: {}", client, name, LogSanitizer.sanitize(why, LOGGED_CHARS_MAX));
+        LOG.warn(
+                "the client at {} failed SASL authentication{}: {}",
+                client,
+                name,
+                LogSanitizer.sanitize(why, LOGGED_CHARS_MAX));
         return SaslStep.REFUSED;
     }
 

@@ -313,7 +313,8 @@ class ClientListenerTest {
     void aFullMailboxIsTooBusyAndNothingIsTaken() {
         RSocket client = server.connect();
         server.mailbox.full(true);
-        ServerReply.Refused busy = refused(ErrorCode.TOO_BUSY, "the request queue of this peer is full; try again later");
+        ServerReply.Refused busy =
+                refused(ErrorCode.TOO_BUSY, "the request queue of this peer is full; try again later");
         assertThat(refusal(client.requestResponse(request("znode.sync", "{}")))).isEqualTo(busy);
         assertThat(refusal(client.requestStream(request("watch", "{\"path\":\"/a\"}"))
                         .next()))

@@ -93,8 +93,7 @@ class HostileClientTest {
     @Test
     void garbageClosesItsOwnConnectionAndNoOther() throws Exception {
         server.close();
-        server = serve(
-                limits(3, 2, 2, Duration.ofSeconds(2), 8 << 20)); // some garbage looks like an incomplete frame
+        server = serve(limits(3, 2, 2, Duration.ofSeconds(2), 8 << 20)); // some garbage looks like an incomplete frame
         RSocket neighbour = server.connect();
         Random random = new Random(11);
         byte[] noise = new byte[200];
@@ -143,8 +142,10 @@ class HostileClientTest {
     /** Otherwise RSocket would log an ERROR for each such request. */
     @Test
     void aRequestWithTheStreamIdOfAServerClosesItsConnectionInWords() throws Exception {
-        assertClosedWith(frame(0, 0, 0, 2, 0x10, 0), "a client's REQUEST_RESPONSE must have a positive odd stream id, not 2");
-        assertClosedWith(frame(0, 0, 0, 0, 0x10, 0), "a client's REQUEST_RESPONSE must have a positive odd stream id, not 0");
+        assertClosedWith(
+                frame(0, 0, 0, 2, 0x10, 0), "a client's REQUEST_RESPONSE must have a positive odd stream id, not 2");
+        assertClosedWith(
+                frame(0, 0, 0, 0, 0x10, 0), "a client's REQUEST_RESPONSE must have a positive odd stream id, not 0");
         assertClosedWith(
                 frame(0xff, 0xff, 0xff, 0xff, 0x18, 0, 0, 0, 0, 1),
                 "a client's REQUEST_STREAM must have a positive odd stream id, not -1");

@@ -178,8 +178,7 @@ class PipelineResponderTest {
             ServerReply.Refused refused = pipeline.awaitRefusal();
             assertThat(refused.code()).isEqualTo(ErrorCode.MALFORMED);
             assertThat(refused.message())
-                    .isEqualTo(
-                            "a pipeline payload must be a list of entries: length (3 bytes), number (4), tag, data");
+                    .isEqualTo("a pipeline payload must be a list of entries: length (3 bytes), number (4), tag, data");
         }
         assertThat(server.mailbox.told(ReplicaInput.Requested.class)).isEmpty();
         assertThat(ask(client, "znode.sync", "{}")).contains("zxid");
@@ -294,8 +293,9 @@ class PipelineResponderTest {
                 refusal(client.requestChannel(one).limitRate(4).next());
         assertThat(refused.code()).isEqualTo(ErrorCode.MALFORMED);
         assertThat(refused.message())
-                .isEqualTo("a request-channel has no flow control for responses: its initial request n must be 2147483647,"
-                        + " not 4");
+                .isEqualTo(
+                        "a request-channel has no flow control for responses: its initial request n must be 2147483647,"
+                                + " not 4");
     }
 
     @Test

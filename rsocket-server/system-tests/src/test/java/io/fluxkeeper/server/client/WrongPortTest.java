@@ -51,6 +51,8 @@ class WrongPortTest {
 
     @Test
     void thePortForBrowsers() {
-        expect(peer.webSocketAddress().orElseThrow(), "the server speaks another protocol; check that this is the client port");
+        expect(
+                peer.webSocketAddress().orElseThrow(),
+                "the server speaks another protocol; check that this is the client port");
     }
 }

@@ -155,7 +155,8 @@ final class AcknowledgedWrites {
                 refused.addAll(DiskTrace.kept(machine.data(), NAMES));
             }
             if (!serving.has(machine)) {
-                (StartupDiagnosis.of(machine).isClear() ? refused : silent).addAll(DiskTrace.inUse(machine.data(), NAMES));
+                (StartupDiagnosis.of(machine).isClear() ? refused : silent)
+                        .addAll(DiskTrace.inUse(machine.data(), NAMES));
             }
         }
         missing.removeAll(refused);

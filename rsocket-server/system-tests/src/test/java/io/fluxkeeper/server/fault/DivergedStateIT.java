@@ -46,9 +46,8 @@ class DivergedStateIT {
             wrong.start();
             ensemble.awaitServing(wrong);
             assertThat(wrong.outputSinceStart())
-                    .contains(
-                            "The state was found to differ from the quorum's: this peer does not vote until it has"
-                                    + " recovered its data from the others.")
+                    .contains("The state was found to differ from the quorum's: this peer does not vote until it has"
+                            + " recovered its data from the others.")
                     .contains("synchronised with leader");
             write(ensemble, "after");
             FluxkeeperClient healed = ensemble.connectTo(wrong);

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Algorithm;
-import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.log.RecoveredLog;
+import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.journal.DiskFiles;
 import io.fluxkeeper.core.journal.JournalSettings;
 import io.fluxkeeper.core.session.EnsembleSettings;
@@ -71,7 +71,8 @@ final class HistoryCheck {
                 RecoveredLog log = recovered.log();
                 assertThat(log.note()).as("the disk of peer %s", peer).isEmpty();
                 for (ReplicatedEntry entry : log.entries()) {
-                    ReplicatedEntry known = entry.zxid().isAfter(log.committed()) ? entry : all.putIfAbsent(entry.zxid(), entry);
+                    ReplicatedEntry known =
+                            entry.zxid().isAfter(log.committed()) ? entry : all.putIfAbsent(entry.zxid(), entry);
                     assertThat(known == null ? entry.chain() : known.chain()).isEqualTo(entry.chain());
                 }
             }

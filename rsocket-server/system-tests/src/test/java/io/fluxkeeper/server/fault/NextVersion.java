@@ -1,7 +1,6 @@
 package io.fluxkeeper.server.fault;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -13,7 +12,6 @@ final class NextVersion {
     static final String NOTE = "note:";
     static final String SETTING = "notesMax";
 
-
     private final PatchedServer program;
 
     /** Compiles the patched classes into the directory. */
@@ -23,8 +21,8 @@ final class NextVersion {
         program.edit(
                 "session/SettingDefinition",
                 "fixed(\"endedSessionsMax\", FIRST, 64),",
-                "fixed(\"endedSessionsMax\", FIRST, 64),\nnew SettingDefinition(\"" + SETTING + "\", " + semanticsVersion
-                        + ", 5, 0, 9),");
+                "fixed(\"endedSessionsMax\", FIRST, 64),\nnew SettingDefinition(\"" + SETTING + "\", "
+                        + semanticsVersion + ", 5, 0, 9),");
         program.edit(
                 "tree/Znode",
                 "        out.writeByte(isContainer() ? CONTAINER_FORMAT : ephemeralOwner < 0 ? TTL_FORMAT : FORMAT);",

@@ -77,7 +77,8 @@ class OverfilledDirectoryIT {
         program.edit("admission/PathLimits", "path.length() <= 2 * QUOTA_LEVELS_MAX", "true");
         program.edit("admission/UnevictedReplies", "used + bytes <= bytesMax", "true");
         // A larger heap enlarges the store's queue, which would leave a longer journal tail than the release can.
-        program.edit("memory/MemoryBudgets",
+        program.edit(
+                "memory/MemoryBudgets",
                 "storeQueue() {\n        return Math.max(8 * MIB, heap / 32);",
                 "storeQueue() {\nreturn 8 * MIB;");
         program.compile();

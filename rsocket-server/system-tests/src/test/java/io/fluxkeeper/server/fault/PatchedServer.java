@@ -13,7 +13,8 @@ import javax.tools.ToolProvider;
 
 /** The packaged server with some classes recompiled from sources that a test has patched. */
 final class PatchedServer {
-    static final List<Path> SOURCE_ROOTS = List.of(Path.of("src/main/java"), Path.of("../core/src/main/java"), Path.of("../core/api/src/main/java"));
+    static final List<Path> SOURCE_ROOTS =
+            List.of(Path.of("src/main/java"), Path.of("../core/src/main/java"), Path.of("../core/api/src/main/java"));
 
     private final Path classes;
     private final Path sources;

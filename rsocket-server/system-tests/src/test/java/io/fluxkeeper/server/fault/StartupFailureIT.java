@@ -72,9 +72,10 @@ class StartupFailureIT {
     @Test
     void aHostThatNobodyKnowsIsCodeOne() throws Exception {
         assertThat(run("--data", data(), "--client", "nobody.invalid:7400"))
-                .isEqualTo(new Ended(
-                        1,
-                        "fluxkeeper: cannot listen for clients at nobody.invalid:7400: the host name cannot be resolved\n"));
+                .isEqualTo(
+                        new Ended(
+                                1,
+                                "fluxkeeper: cannot listen for clients at nobody.invalid:7400: the host name cannot be resolved\n"));
     }
 
     @Test
@@ -125,7 +126,8 @@ class StartupFailureIT {
         assertThat(run("--data", data(), "--client", ANYWHERE, "--consensus", "multi-paxos"))
                 .isEqualTo(new Ended(
                         1,
-                        "fluxkeeper: The data directory " + data() + " was written with zab, but this peer is configured for"
+                        "fluxkeeper: The data directory " + data()
+                                + " was written with zab, but this peer is configured for"
                                 + " multi-paxos: start it with --consensus=zab, or give it a new data directory.\n"));
 
         raiseFormat(directory.resolve("data").resolve("journal.state"));

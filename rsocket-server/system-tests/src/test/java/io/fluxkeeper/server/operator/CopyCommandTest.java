@@ -218,7 +218,9 @@ class CopyCommandTest {
                 .block(SOON);
         assertThat(here.run("cp", "-R", "/shared", "/lacks"))
                 .isEqualTo(new Run(
-                        1, "", "fluxkeeper: NO_AUTH: you may not read /shared/secret, so the copy would be incomplete\n"));
+                        1,
+                        "",
+                        "fluxkeeper: NO_AUTH: you may not read /shared/secret, so the copy would be incomplete\n"));
         await().atMost(SOON)
                 .until(() -> client.exists("/lacks").blockOptional(SOON).isEmpty());
     }

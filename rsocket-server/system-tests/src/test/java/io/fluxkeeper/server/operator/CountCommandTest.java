@@ -95,10 +95,11 @@ class CountCommandTest {
                         List.of(new Acl(Acl.ALL, new Identity("ip", "10.0.0.1"))))
                 .block(SOON);
         assertThat(commands.run("count", "/shut"))
-                .isEqualTo(new Run(
-                        1,
-                        "ZNODES  BYTES  PATH\n2       0      /shut\n1       0      /shut/in\n",
-                        "fluxkeeper: NO_AUTH: 1 znode could not be read; the result omits their data and descendants\n"));
+                .isEqualTo(
+                        new Run(
+                                1,
+                                "ZNODES  BYTES  PATH\n2       0      /shut\n1       0      /shut/in\n",
+                                "fluxkeeper: NO_AUTH: 1 znode could not be read; the result omits their data and descendants\n"));
     }
 
     @Test

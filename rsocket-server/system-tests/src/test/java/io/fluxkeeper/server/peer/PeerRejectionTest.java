@@ -68,9 +68,11 @@ class PeerRejectionTest {
     @Test
     void whoIsNotInTheEnsembleIsRefused() {
         assertRefused(
-                new PeerHandshake(9, 2, 7, "zab", 1), "peer 9 is not a member of the ensemble [1, 2, 3] known to peer 2");
+                new PeerHandshake(9, 2, 7, "zab", 1),
+                "peer 9 is not a member of the ensemble [1, 2, 3] known to peer 2");
         assertRefused(
-                new PeerHandshake(0, 2, 7, "zab", 1), "peer 0 is not a member of the ensemble [1, 2, 3] known to peer 2");
+                new PeerHandshake(0, 2, 7, "zab", 1),
+                "peer 0 is not a member of the ensemble [1, 2, 3] known to peer 2");
     }
 
     @Test
@@ -106,7 +108,8 @@ class PeerRejectionTest {
     @Test
     void anUnknownCallerWithoutAnEnsembleClaimsNothing() {
         assertRefused(
-                new PeerHandshake(9, 2, 0, "zab", 1), "peer 9 is not a member of the ensemble [1, 2, 3] known to peer 2");
+                new PeerHandshake(9, 2, 0, "zab", 1),
+                "peer 9 is not a member of the ensemble [1, 2, 3] known to peer 2");
     }
 
     @Test
@@ -114,8 +117,7 @@ class PeerRejectionTest {
         byte[] other = new PeerHandshake(3, 2, 7, "zab", 1).toBytes();
         other[7] = 9;
         assertRefused(other, "the peer speaks version 9 of the peer protocol, this one version 1");
-        assertRefused(
-                "hello".getBytes(StandardCharsets.UTF_8), "this is the peer port, but the caller is not a peer");
+        assertRefused("hello".getBytes(StandardCharsets.UTF_8), "this is the peer port, but the caller is not a peer");
         assertRefused(new byte[1_000], "the peer handshake is longer than 256 bytes");
     }
 

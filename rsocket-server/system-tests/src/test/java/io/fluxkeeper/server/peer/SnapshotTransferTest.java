@@ -125,7 +125,8 @@ class SnapshotTransferTest {
                 .isEqualTo(new Input.SnapshotFetched(5, fetched.input().file(), APPLIED, meta.chain(), meta.digest()));
         assertThat(fetched.state()).isNotNull();
         assertThat(taker.stores.files.get(fetched.input().file())).hasSize(20_000);
-        await().until(() -> giver.mailbox.of(Input.SnapshotReleased.class).equals(List.of(new Input.SnapshotReleased(5))));
+        await().until(() ->
+                giver.mailbox.of(Input.SnapshotReleased.class).equals(List.of(new Input.SnapshotReleased(5))));
 
         taker.transfer(new Effect.InstallSnapshot(5, fetched.input().file(), APPLIED, meta.digest(), false));
         await().until(() ->
@@ -152,7 +153,8 @@ class SnapshotTransferTest {
         one.transfer(new Effect.ReleaseSnapshot(5));
         held.countDown();
         await().until(() -> two.mailbox.of(Input.SnapshotFetchFailed.class).size() == 1);
-        assertThat(two.mailbox.of(Input.SnapshotFetchFailed.class).get(0).reason()).contains("was cancelled");
+        assertThat(two.mailbox.of(Input.SnapshotFetchFailed.class).get(0).reason())
+                .contains("was cancelled");
         assertThat(one.mailbox.of(Input.SnapshotReleased.class)).hasSize(1);
         assertThat(two.stores.files).isEmpty();
     }
@@ -228,7 +230,8 @@ class SnapshotTransferTest {
         two.stores.diskFull = true;
         fetch(two, one, 5, meta);
         await().until(() -> two.mailbox.of(Input.SnapshotFetchFailed.class).size() == 1);
-        assertThat(two.mailbox.of(Input.SnapshotFetchFailed.class).get(0).reason()).contains("no space left");
+        assertThat(two.mailbox.of(Input.SnapshotFetchFailed.class).get(0).reason())
+                .contains("no space left");
     }
 
     @Test
@@ -238,7 +241,8 @@ class SnapshotTransferTest {
         one.stores.files.get("in-use").put("/row/0000000", new byte[1]);
         fetch(two, one, 5, meta);
         await().until(() -> two.mailbox.of(Input.SnapshotFetchFailed.class).size() == 1);
-        assertThat(two.mailbox.of(Input.SnapshotFetchFailed.class).get(0).reason()).contains("digest");
+        assertThat(two.mailbox.of(Input.SnapshotFetchFailed.class).get(0).reason())
+                .contains("digest");
         assertThat(two.stores.files).isEmpty();
     }
 

@@ -64,7 +64,8 @@ class FluxkeeperExtensionTest {
     void saysWhatIsWrong() {
         assertThatThrownBy(() -> fluxkeeper.removePeer(new PeerId(9)))
                 .hasMessageStartingWith("there is no peer 9, only [");
-        assertThatThrownBy(() -> FluxkeeperExtension.peers(0)).hasMessage("an ensemble must have 1 peer or more, not 0");
+        assertThatThrownBy(() -> FluxkeeperExtension.peers(0))
+                .hasMessage("an ensemble must have 1 peer or more, not 0");
         FluxkeeperClient client = fluxkeeper.client();
         fluxkeeper.close(client);
         assertThatThrownBy(() -> fluxkeeper.cutOff(client))

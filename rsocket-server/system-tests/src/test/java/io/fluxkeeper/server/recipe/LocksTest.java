@@ -240,7 +240,8 @@ class LocksTest {
                 .hasMessageContaining("no-slash");
         assertThatThrownBy(() -> LockSpec.exclusive("/a").and(LockSpec.shared("/a")))
                 .hasMessage("/a cannot be locked twice at once");
-        assertThatThrownBy(() -> LockSpec.permits("/a", 3, 2)).hasMessage("3 permits were requested, but the semaphore has only 2");
+        assertThatThrownBy(() -> LockSpec.permits("/a", 3, 2))
+                .hasMessage("3 permits were requested, but the semaphore has only 2");
         assertThatThrownBy(() -> locks.acquire(LockSpec.exclusive("/a").notice(Duration.ofSeconds(6)))
                         .block(SOON))
                 .hasMessage("notice must be at most half of the session timeout, which is 10000 ms, not 6000 ms");

@@ -19,7 +19,15 @@ class PublishedPomsIT {
 
     /** An exclusion also applies to the application's own use of that library, if Maven picks our occurrence of it. */
     @ParameterizedTest
-    @ValueSource(strings = {"core/api", "core", "reactive-client/link", "reactive-client", "reactive-client/spring-boot-starter", "rsocket-server"})
+    @ValueSource(
+            strings = {
+                "core/api",
+                "core",
+                "reactive-client/link",
+                "reactive-client",
+                "reactive-client/spring-boot-starter",
+                "rsocket-server"
+            })
     void applicationsInheritOnlyExclusionsThatAreKnownToBeNeeded(String module) throws Exception {
         Path pom = Path.of("../..", module, "target/published-pom.xml");
         XPath xpath = XPathFactory.newInstance().newXPath();
@@ -32,7 +40,6 @@ class PublishedPomsIT {
                     nodes.item(i)));
         }
 
-        assertThat(exclusions)
-                .isSubsetOf("reactor-netty-http from rsocket-transport-netty");
+        assertThat(exclusions).isSubsetOf("reactor-netty-http from rsocket-transport-netty");
     }
 }

@@ -121,7 +121,9 @@ public final class Benchmark {
         znodes.connect(addresses);
         znodes.fill();
         Trial trial = new Trial(
-                znodes.load(), () -> ResourceUsage.cpuMicros(servers), () -> ResourceUsage.cpuMicros(List.of(ProcessHandle.current())));
+                znodes.load(),
+                () -> ResourceUsage.cpuMicros(servers),
+                () -> ResourceUsage.cpuMicros(List.of(ProcessHandle.current())));
         out.println("Warming up ...");
         trial.warmUp(options.warmupSeconds);
         Measurement echo = options.noEcho ? rounds(trial) : roundsInTurn(trial);

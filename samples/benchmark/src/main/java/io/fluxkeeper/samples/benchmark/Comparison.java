@@ -1,7 +1,7 @@
 package io.fluxkeeper.samples.benchmark;
 
-import io.fluxkeeper.samples.benchmark.RunningService.Launch;
 import io.fluxkeeper.samples.benchmark.LoadProcess.Client;
+import io.fluxkeeper.samples.benchmark.RunningService.Launch;
 import io.fluxkeeper.samples.processes.JavaProgram;
 import java.io.File;
 import java.io.IOException;
@@ -99,8 +99,8 @@ final class Comparison {
         String own = Build.ownJar().toString();
         String zooKeeper = JavaProgram.jarsOf(jars);
         String zooKeeperClient = zooKeeper + File.pathSeparator + own;
-        EnsembleLauncher fluxkeeper =
-                new EnsembleLauncher(own, false, true, Encryption.NONE, Build.own().jvmOptions());
+        EnsembleLauncher fluxkeeper = new EnsembleLauncher(
+                own, false, true, Encryption.NONE, Build.own().jvmOptions());
         return List.of(
                 new ServiceSpec(
                         "ZooKeeper",
@@ -119,7 +119,10 @@ final class Comparison {
     private static ServiceSpec with(String name, Encryption encryption) throws IOException {
         String own = Build.ownJar().toString();
         return new ServiceSpec(
-                name, new EnsembleLauncher(own, false, false, encryption, Build.own().jvmOptions()), Client.FLUXKEEPER, own);
+                name,
+                new EnsembleLauncher(own, false, false, encryption, Build.own().jvmOptions()),
+                Client.FLUXKEEPER,
+                own);
     }
 
     /**

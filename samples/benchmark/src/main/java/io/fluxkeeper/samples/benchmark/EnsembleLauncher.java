@@ -69,8 +69,10 @@ record EnsembleLauncher(
         double startSeconds = -1;
         if (servesZooKeeper) {
             ServerModes.awaitServing(zooKeeperAddresses, READY_TIME);
-            startSeconds =
-                    ResourceUsage.cpuMicros(peers.stream().map(ChildProcess::handle).toList()) / 1e6 / PEERS;
+            startSeconds = ResourceUsage.cpuMicros(
+                            peers.stream().map(ChildProcess::handle).toList())
+                    / 1e6
+                    / PEERS;
         }
         return new Running(peers, pauses, addresses, zooKeeperAddresses, certificate, startSeconds);
     }

@@ -3,8 +3,8 @@ package io.fluxkeeper.samples.benchmark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.fluxkeeper.samples.benchmark.RunningService.Launch;
 import io.fluxkeeper.samples.benchmark.LoadProcess.Answer;
+import io.fluxkeeper.samples.benchmark.RunningService.Launch;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

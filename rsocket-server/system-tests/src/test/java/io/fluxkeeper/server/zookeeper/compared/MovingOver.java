@@ -1,8 +1,8 @@
 package io.fluxkeeper.server.zookeeper.compared;
 
-import static io.fluxkeeper.server.zookeeper.compared.TreePopulator.OPEN;
 import static io.fluxkeeper.server.zookeeper.compared.ImportTest.connect;
 import static io.fluxkeeper.server.zookeeper.compared.ImportTest.importing;
+import static io.fluxkeeper.server.zookeeper.compared.TreePopulator.OPEN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -225,7 +225,8 @@ final class ScenarioClient implements AutoCloseable {
     void events() throws Exception {
         CountDownLatch behind = new CountDownLatch(1);
         zooKeeper().sync("/", (code, path, context) -> behind.countDown(), null);
-        assertThat(behind.await(ScenarioContext.SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(behind.await(ScenarioContext.SOON.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
         List<Told> all = new ArrayList<>();
         told.drainTo(all);
         sortWatchersOfOneEvent(all);

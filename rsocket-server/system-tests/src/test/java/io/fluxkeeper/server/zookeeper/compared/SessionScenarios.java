@@ -66,7 +66,10 @@ final class SessionScenarios {
                             "/pipeline",
                             i % 7 == 0,
                             (code, path, context, data, stat) -> {
-                                a.history().add("get " + step, ScenarioClient.fields("code", code, "data", data, "", stat));
+                                a.history()
+                                        .add(
+                                                "get " + step,
+                                                ScenarioClient.fields("code", code, "data", data, "", stat));
                                 answered.countDown();
                             },
                             null);
@@ -99,7 +102,8 @@ final class SessionScenarios {
                             },
                             null);
         }
-        assertThat(answered.await(ScenarioContext.SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(answered.await(ScenarioContext.SOON.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
         a.events();
     }
 
@@ -153,7 +157,8 @@ final class SessionScenarios {
         b.zooKeeper().exists("/expires", event -> gone.countDown());
         a.cut();
         a.sees();
-        assertThat(gone.await(ScenarioContext.SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(gone.await(ScenarioContext.SOON.toSeconds(), TimeUnit.SECONDS))
+                .isTrue();
         b.exists("/expires", null);
         a.heal();
         a.sees();
