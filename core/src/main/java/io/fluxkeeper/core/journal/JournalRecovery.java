@@ -259,6 +259,18 @@ public final class JournalRecovery {
         }
     }
 
+    /** The chain hash at that zxid; null if the journal does not contain it. */
+    public @Nullable Long chainAt(Zxid zxid) {
+        if (zxid.equals(base())) {
+            return baseChain();
+        }
+        return entries().stream()
+                .filter(entry -> entry.zxid().equals(zxid))
+                .map(ReplicatedEntry::chain)
+                .findFirst()
+                .orElse(null);
+    }
+
     public Zxid last() {
         return state.last();
     }

@@ -1,5 +1,7 @@
 package io.fluxkeeper.core.repair;
 
+import io.fluxkeeper.core.consensus.log.ChainHash;
+import java.util.Objects;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Algorithm;
@@ -97,8 +99,27 @@ public final class RepairResult {
                 && found.membership() == Membership.LEARNER
                 && (!complete
                         || found.ensembleId() == acknowledged.ensembleId()
-                                && found.currentEpoch() <= acknowledged.currentEpoch())
+                                && found.currentEpoch() <= acknowledged.currentEpoch() && votesAgreeWith(found))
                 && !found.last().isAfter(end());
+    }
+
+    /**
+     * Multi-Paxos: the peer may have learned decisions since it lost its vote. The journal keeps their commit position,
+     * so a restored vote for another value in one of those slots would be taken for the decision.
+     */
+    private boolean votesAgreeWith(JournalRecovery found) {
+        long chain = state.chain();
+        for (DurableRecord record : log) {
+            if (record instanceof DurableRecord.Append append) {
+                chain = append.entry().chain();
+            } else if (record instanceof DurableRecord.Accepted vote) {
+                chain = ChainHash.extend(chain, vote.slot(), vote.payload());
+                if (vote.slot().equals(found.last())) {
+                    return Objects.equals(found.chainAt(vote.slot()), chain);
+                }
+            }
+        }
+        return true;
     }
 
     private Zxid end() {

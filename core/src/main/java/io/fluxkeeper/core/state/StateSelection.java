@@ -173,7 +173,7 @@ final class StateSelection {
             return resetHistory(
                     "The journal begins at " + journal.base() + ", after the state at " + meta.applied(), true);
         }
-        Long chain = chainAt(meta.applied());
+        Long chain = journal.chainAt(meta.applied());
         if (chain == null || chain != meta.chain()) {
             repairable &= journal.damageFound() != null;
             return resetHistory("The journal and the state file have different histories at " + meta.applied());
@@ -219,18 +219,6 @@ final class StateSelection {
         } else {
             check.requestRepair();
         }
-    }
-
-    /** The chain hash at that zxid; null if the journal has no such entry. */
-    private @Nullable Long chainAt(Zxid zxid) {
-        if (zxid.equals(journal.base())) {
-            return journal.baseChain();
-        }
-        return journal.entries().stream()
-                .filter(entry -> entry.zxid().equals(zxid))
-                .map(ReplicatedEntry::chain)
-                .findFirst()
-                .orElse(null);
     }
 
     /** Rebuilds the state from the journal if that is complete; otherwise leaves it to the other peers. */

@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.state;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.PeerId;
@@ -52,6 +53,7 @@ class DamagedDirectoryTest {
         final VersionedStateFiles states = new VersionedStateFiles();
         final PeerId id;
         List<PeerId> members = MEMBERS;
+        Algorithm algorithm = Algorithm.ZAB;
 
         Directory(int id) {
             this.id = new PeerId(id);
@@ -63,8 +65,8 @@ class DamagedDirectoryTest {
                     states,
                     new PeerRecovery.Options(
                             id,
-                            Algorithm.ZAB,
-                            EnsembleSettings.DEFAULT,
+ algorithm,
+ EnsembleSettings.DEFAULT,
                             new TreeSet<>(members),
                             acceptLoss,
                             TestJournal.SMALL,
@@ -80,13 +82,9 @@ class DamagedDirectoryTest {
         void fill(Zxid checkpoint) throws IOException {
             try (StartedPeer peer = start(false)) {
                 peer.found();
-                peer.append(new DurableRecord.Epochs(1, 1));
-                peer.openSessions(60);
-                for (String path : List.of("/a", "/a/child", "/b", "/c", "/d", "/c/late")) {
-                    peer.log(new Transaction.Write(
-                            null, 0, false, List.of(StateHarness.create(path)), List.of(Identity.ANYONE)));
-                }
-                peer.commitState(checkpoint);
+                peer.append(algorithm == Algorithm.ZAB ? new DurableRecord.Epochs(1, 1) : new DurableRecord.Promised(1));
+logHistory(peer);
+peer.commitState(checkpoint);
                 peer.recovered.journal().trim(checkpoint);
             }
         }
@@ -122,7 +120,27 @@ class DamagedDirectoryTest {
         assertNotInstalledAfter(memory -> memory.with(memory.boots().withNewVote(0)));
     }
 
-    @Test
+    @ParameterizedTest
+@CsvSource({"/voted, true", "/other, false"})
+void anOldVoteIsRestoredOnlyIfThePeerHasNotLearnedAnotherDecision(String decided, boolean installed) throws IOException {
+ damaged.algorithm = Algorithm.MULTI_PAXOS;
+ intact.algorithm = Algorithm.MULTI_PAXOS;
+ damaged.fill();
+ intact.fill();
+ try (StartedPeer peer = damaged.start(false)) {
+  byte[] vote = TransactionCodec.encode(StateHarness.transaction(1_000, create("/voted")));
+  peer.append(new DurableRecord.Accepted(1, LAST.next(), vote));
+ }
+
+ RepairResult repaired = Objects.requireNonNull(damagedAndRepairedWhile(peer -> {
+  logHistory(peer);
+  peer.log(create(decided));
+ }));
+
+ assertThat(repaired.install(TestJournal.SMALL)).isEqualTo(installed);
+}
+
+@Test
     void norIsOneThatHasAdoptedOtherMembers() throws IOException {
         assertNotInstalledAfter(memory -> memory.with(JointConfig.initial(List.of(intact.id))));
     }
@@ -162,7 +180,8 @@ class DamagedDirectoryTest {
 
     @Test
     void aPeerThatAcceptsTheLossAmongOthersLosesOnlyWhatIsDamagedEverywhere() throws IOException {
-        damaged.fill();
+damaged.fill();
+try (StartedPeer peer = damaged.start(false)) { peer.recovered.journal().idle(LAST); }
         intact.fill();
         damaged.damage(StateTable.ZNODES, "/b");
         damaged.damage(StateTable.ZNODES, "/c");
@@ -210,7 +229,16 @@ class DamagedDirectoryTest {
                 .endsWith("Lost: no rows of the state");
     }
 
-    private static void assertHasAllButB(StartedPeer peer) {
+    private static void logHistory(StartedPeer peer) throws IOException {
+ peer.openSessions(60);
+ for (String path : List.of("/a", "/a/child", "/b", "/c", "/d", "/c/late")) { peer.log(create(path)); }
+}
+
+private static Transaction.Write create(String path) {
+ return new Transaction.Write(null, 0, false, List.of(StateHarness.create(path)), List.of(Identity.ANYONE));
+}
+
+private static void assertHasAllButB(StartedPeer peer) {
         StateMachine state = peer.recovered.state();
         state.audit();
         assertThat(peer.log().last()).isEqualTo(LAST);
@@ -241,12 +269,10 @@ class DamagedDirectoryTest {
 
     /** @param meanwhile what the peer does between the repair and its installation */
     private @Nullable RepairResult repairedWhile(Step meanwhile) throws IOException {
-        damaged.fill();
-        intact.fill();
-        damaged.damage(StateTable.ZNODES, "/b");
-        try (StartedPeer peer = damaged.start(false);
-                StartedPeer other = intact.start(false)) {
-            assertThat(peer.log().membership()).isEqualTo(Membership.LEARNER);
+        damaged.fill(); intact.fill(); return damagedAndRepairedWhile(meanwhile); }
+
+private @Nullable RepairResult damagedAndRepairedWhile(Step meanwhile) throws IOException {
+damaged.damage(StateTable.ZNODES, "/b"); try (StartedPeer peer = damaged.start(false); StartedPeer other = intact.start(false)) { assertThat(peer.log().membership()).isEqualTo(Membership.LEARNER);
             RepairResult repaired =
                     Objects.requireNonNull(repair()).attempt(List.of(damaged.source(peer), intact.source(other)));
             meanwhile.run(peer);
@@ -255,6 +281,6 @@ class DamagedDirectoryTest {
     }
 
     private @Nullable DirectoryRepair repair() throws IOException {
-        return DirectoryRepair.of(damaged.files, damaged.states, damaged.id, Algorithm.ZAB);
+        return DirectoryRepair.of(damaged.files, damaged.states, damaged.id, damaged.algorithm);
     }
 }
