@@ -70,7 +70,7 @@
   </build>
 
   <profiles>
-    <!-- core/docs/testing.md: many seeds, one seed with its trace, or the mutants; no other test. -->
+    <!-- core/docs/internals/testing.md: many seeds, one seed with its trace, or the mutants; no other test. -->
     <profile>
       <id>simulate</id>
       <build>

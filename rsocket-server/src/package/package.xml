@@ -79,4 +79,22 @@
       <outputDirectory>lib</outputDirectory>
     </file>
   </files>
+  <fileSets>
+    <!-- The manual and the examples that it links to, laid out as in the repository so that relative links work. -->
+    <fileSet>
+      <directory>${project.basedir}/..</directory>
+      <outputDirectory>manual</outputDirectory>
+      <includes>
+        <include>README.md</include>
+        <include>.github/CONTRIBUTING.md</include>
+        <include>core/docs/**</include>
+        <include>reactive-client/docs/**</include>
+        <include>rsocket-server/docs/**</include>
+        <include>rsocket-server/src/test/java/example/*.java</include>
+        <include>samples/*/README.md</include>
+        <include>samples/kotlin/src/test/kotlin/CoroutinesTest.kt</include>
+        <include>samples/spring-boot/src/main/java/example/Greeter.java</include>
+      </includes>
+    </fileSet>
+  </fileSets>
 </assembly>

@@ -32,7 +32,7 @@ class ReadmeIT {
     @ValueSource(strings = {"Configuration.java", "Member.java"})
     void showsTheSampleAsItIsCompiledHere(String file) throws IOException {
         String sample = Files.readString(MODULE.resolve("src/test/java/example").resolve(file));
-        assertThat(Files.readString(MODULE.resolve("README.md"))).contains("```java\n" + sample + "```\n");
+        assertThat(Files.readString(MODULE.resolve("docs/client.md"))).contains("```java\n" + sample + "```\n");
     }
 
     @Test

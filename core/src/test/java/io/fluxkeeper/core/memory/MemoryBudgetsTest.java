@@ -23,7 +23,7 @@ class MemoryBudgetsTest {
 
     @Test
     void theManualListsEveryBudgetWithItsSize() throws IOException {
-        String manual = Files.readString(Path.of("../rsocket-server/docs/memory.md"));
+        String manual = Files.readString(Path.of("../rsocket-server/docs/sizing.md"));
         Map<String, Long> large = new MemoryBudgets(2L << 30).all();
         new MemoryBudgets(MemoryBudgets.HEAP_MIN)
                 .all()

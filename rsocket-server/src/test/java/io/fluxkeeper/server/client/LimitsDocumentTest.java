@@ -23,7 +23,7 @@ class LimitsDocumentTest {
     @Test
     void theTableHasEveryLimitWithItsDefaultAndNoOther() throws Exception {
         Map<String, String> documented = new LinkedHashMap<>();
-        for (String line : Files.readAllLines(Path.of("docs/limits.md"))) {
+        for (String line : Files.readAllLines(Path.of("docs/reference/limits.md"))) {
             Matcher row = ROW.matcher(line);
             if (row.matches()) {
                 documented.put(row.group(1), row.group(2));

@@ -179,7 +179,7 @@ class ServerConfigTest {
     /** The manual has one row per key, with its default, in declaration order. */
     @Test
     void isDocumentedKeyByKey() throws IOException {
-        String document = Files.readString(Path.of("docs/configuration.md"));
+        String document = Files.readString(Path.of("docs/reference/configuration.md"));
         int from = 0;
         for (ConfigKey<?> key : ConfigKey.all()) {
             String shown = key.defaultText().isEmpty() ? "" : "`" + key.defaultText() + "`";

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(90)
 class PackageIT {
     private static final String READY = ": clients at ";
+    private static final Pattern RELATIVE_LINK = Pattern.compile("]\\(([^)\\s#:]+)[#)]");
 
     @TempDir
     private Path temporary;
@@ -96,6 +98,23 @@ class PackageIT {
                         .as(name)
                         .isEqualTo("ALL-UNNAMED");
             }
+        }
+    }
+
+    @Test
+    void theManualComesWithEverythingThatItLinksTo() throws IOException {
+        List<Path> pages;
+        try (Stream<Path> files = Files.walk(unpacked.resolve("manual"))) {
+            pages = files.filter(file -> file.toString().endsWith(".md")).toList();
+        }
+        assertThat(pages).contains(unpacked.resolve("manual").resolve("README.md"));
+        for (Path page : pages) {
+            RELATIVE_LINK
+                    .matcher(Files.readString(page))
+                    .results()
+                    .forEach(link -> assertThat(page.resolveSibling(link.group(1)))
+                            .as("link in %s", page)
+                            .exists());
         }
     }
 

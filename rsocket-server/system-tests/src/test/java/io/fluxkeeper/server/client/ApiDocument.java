@@ -39,7 +39,8 @@ final class ApiDocument {
     private ApiDocument() {}
 
     static List<Example> examples() throws IOException {
-        return examples(Files.readString(Path.of("docs/api.md")) + Files.readString(Path.of("docs/pipeline.md")));
+        return examples(Files.readString(Path.of("docs/reference/rsocket.md"))
+                + Files.readString(Path.of("docs/reference/pipeline.md")));
     }
 
     static List<Example> examples(String document) {

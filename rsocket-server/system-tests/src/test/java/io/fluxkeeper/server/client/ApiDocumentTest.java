@@ -64,7 +64,7 @@ class ApiDocumentTest {
 
     @Test
     void everyErrorCodeIsInTheTableWithItsNumber() throws Exception {
-        String document = Files.readString(Path.of("docs/api.md"));
+        String document = Files.readString(Path.of("docs/reference/rsocket.md"));
         for (ErrorCode code : ErrorCode.values()) {
             assertThat(document).contains("| `" + code + "` | 0x" + Integer.toHexString(code.wireCode()) + " |");
         }

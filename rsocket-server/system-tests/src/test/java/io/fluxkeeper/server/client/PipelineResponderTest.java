@@ -216,7 +216,7 @@ class PipelineResponderTest {
                 .hasSize(1);
     }
 
-    /** The example of {@code docs/pipeline.md}, byte by byte. */
+    /** The example of {@code docs/reference/pipeline.md}, byte by byte. */
     @Test
     void theCompactFormIsAsDocumented() throws Exception {
         server.mailbox.answer(requested -> new ServerReply.Existence(ZXID, null));
@@ -234,7 +234,7 @@ class PipelineResponderTest {
     }
 
     private static byte[] documented(String block) throws IOException {
-        String document = Files.readString(Path.of("docs/pipeline.md"));
+        String document = Files.readString(Path.of("docs/reference/pipeline.md"));
         String from = document.substring(document.indexOf("```hex " + block + "\n"));
         String lines = from.substring(from.indexOf('\n'), from.indexOf("\n```"));
         return HexFormat.of().parseHex(lines.replaceAll("#.*", "").replaceAll("\\s", ""));

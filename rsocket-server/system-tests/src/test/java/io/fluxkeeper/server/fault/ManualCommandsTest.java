@@ -11,7 +11,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the manual shows exactly the commands that {@link OperatorWays} runs. */
 class ManualCommandsTest {
-    private static final Path PAGE = Path.of("docs/operations.md");
+    private static final Path MEMBERS = Path.of("docs/members.md");
+    private static final Path BACKUP = Path.of("docs/backup.md");
 
     @ParameterizedTest
     @ValueSource(
@@ -25,8 +26,8 @@ class ManualCommandsTest {
                 ManualCommands.BACK_UP,
                 ManualCommands.RESTORE
             })
-    void thePageHasThemAsABlock(String commands) throws IOException {
-        assertThat(Files.readString(PAGE)).contains("```\n" + commands.strip() + "\n```\n");
+    void thePagesHaveThemAsABlock(String commands) throws IOException {
+        assertThat(Files.readString(MEMBERS) + Files.readString(BACKUP)).contains("```\n" + commands.strip() + "\n```\n");
     }
 
     /** With a dynamic user, systemd makes the directory a symlink, and copying a symlink would back up nothing. */
