@@ -85,7 +85,7 @@ class ClientTest {
     void editorsAndTheManualKnowEveryProperty() throws IOException {
         JsonNode metadata = new ObjectMapper()
                 .readTree(Files.readString(Path.of("target/classes/META-INF/spring-configuration-metadata.json")));
-        String manual = Files.readString(Path.of("../docs/spring-boot.md"));
+        String manual = Files.readString(Path.of("..", "docs/spring-boot.md"));
 
         assertThat(metadata.get("properties").findValuesAsText("name"))
                 .contains("fluxkeeper.addresses", "fluxkeeper.tls.ca");

@@ -27,7 +27,8 @@ class ManualCommandsTest {
                 ManualCommands.RESTORE
             })
     void thePagesHaveThemAsABlock(String commands) throws IOException {
-        assertThat(Files.readString(MEMBERS) + Files.readString(BACKUP)).contains("```\n" + commands.strip() + "\n```\n");
+        assertThat(Files.readString(MEMBERS) + Files.readString(BACKUP))
+                .contains("```\n" + commands.strip() + "\n```\n");
     }
 
     /** With a dynamic user, systemd makes the directory a symlink, and copying a symlink would back up nothing. */

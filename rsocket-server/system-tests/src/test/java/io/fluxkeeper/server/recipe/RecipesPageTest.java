@@ -20,6 +20,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -47,13 +49,14 @@ class RecipesPageTest {
         scene.close();
     }
 
-    @Test
-    void showsExamplesAsTheyAreCompiled() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"reactive-client/docs/recipes.md", "reactive-client/docs/testing.md"})
+    void showsExamplesAsTheyAreCompiled(String page) throws IOException {
         String compiled;
         try (Stream<Path> examples = Files.list(ROOT.resolve("rsocket-server/system-tests/src/test/java/example"))) {
             compiled = examples.map(RecipesPageTest::unindented).collect(Collectors.joining("\n", "", "\n"));
         }
-        List<String> shown = JAVA.matcher(unindented(ROOT.resolve("reactive-client/docs/recipes.md")))
+        List<String> shown = JAVA.matcher(unindented(ROOT.resolve(page)))
                 .results()
                 .map(block -> block.group(1))
                 .toList();

@@ -55,7 +55,7 @@ class SimulationTest {
         String examples = "rsocket-server/system-tests/src/test/java/example/";
         String compiled = words(examples + "Invoices.java") + words(examples + "SimulatedOutageTest.java");
         assertThat(Pattern.compile("```java(.*?)```")
-                        .matcher(words("reactive-client/docs/testing.md"))
+                        .matcher(words("reactive-client/docs/simulation.md"))
                         .results())
                 .isNotEmpty()
                 .allSatisfy(shown -> assertThat(compiled).contains(shown.group(1)));
