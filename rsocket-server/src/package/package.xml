@@ -7,26 +7,6 @@
     <format>zip</format>
   </formats>
   <baseDirectory>fluxkeeper-${project.version}</baseDirectory>
-  <fileSets>
-    <fileSet>
-      <directory>${project.build.directory}/licenses</directory>
-      <outputDirectory>licenses/server</outputDirectory>
-      <includes>
-        <include>**/*LICENSE*</include>
-        <include>**/NOTICE*</include>
-        <include>THIRD-PARTY.txt</include>
-      </includes>
-    </fileSet>
-    <fileSet>
-      <directory>../reactive-client/cli/target/licenses</directory>
-      <outputDirectory>licenses/cli</outputDirectory>
-      <includes>
-        <include>**/*LICENSE*</include>
-        <include>**/NOTICE*</include>
-        <include>THIRD-PARTY.txt</include>
-      </includes>
-    </fileSet>
-  </fileSets>
   <files>
     <file>
       <source>src/package/README.md</source>
@@ -90,10 +70,28 @@
         <include>core/docs/**</include>
         <include>reactive-client/docs/**</include>
         <include>rsocket-server/docs/**</include>
-        <include>rsocket-server/src/test/java/example/*.java</include>
+        <include>rsocket-server/system-tests/src/test/java/example/*.java</include>
         <include>samples/*/README.md</include>
         <include>samples/kotlin/src/test/kotlin/CoroutinesTest.kt</include>
         <include>samples/spring-boot/src/main/java/example/Greeter.java</include>
+      </includes>
+    </fileSet>
+    <fileSet>
+      <directory>${project.build.directory}/licenses</directory>
+      <outputDirectory>licenses/server</outputDirectory>
+      <includes>
+        <include>**/*LICENSE*</include>
+        <include>**/NOTICE*</include>
+        <include>THIRD-PARTY.txt</include>
+      </includes>
+    </fileSet>
+    <fileSet>
+      <directory>../reactive-client/cli/target/licenses</directory>
+      <outputDirectory>licenses/cli</outputDirectory>
+      <includes>
+        <include>**/*LICENSE*</include>
+        <include>**/NOTICE*</include>
+        <include>THIRD-PARTY.txt</include>
       </includes>
     </fileSet>
   </fileSets>

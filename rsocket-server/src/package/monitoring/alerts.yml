@@ -1,4 +1,5 @@
-# Alert rules for Prometheus; "Alerts" in docs/operations.md says what to do about each. They expect one target
+# Alert rules for Prometheus; "Alerts" in manual/rsocket-server/docs/monitoring.md says what to do about each.
+# They expect one target
 # per peer, scraped at least every 30 s, and one job per ensemble. Test: promtool test rules alerts-test.yml
 groups:
   - name: fluxkeeper

@@ -126,7 +126,7 @@ class ArchitectureTest {
                 .check(CORE);
     }
 
-    /** The order is the one listed in core/README.md. */
+    /** The order is the one listed in core/docs/internals/architecture.md. */
     @Test
     void eachPackageStandsOnThoseBeforeIt() {
         List<String> order = List.of(

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that the module's README is accurate. */
+/** Checks that {@code docs/client.md} shows its samples as they are compiled, and that they work. */
 class ReadmeIT {
     private static final Path MODULE =
             Files.exists(Path.of("reactive-client")) ? Path.of("reactive-client") : Path.of("");

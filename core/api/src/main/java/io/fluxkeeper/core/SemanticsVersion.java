@@ -3,7 +3,7 @@ package io.fluxkeeper.core;
 /**
  * Versions of the rules for executing transactions, and of the log and storage formats. The active version is part of
  * the replicated state and is raised only by a transaction. Until then, a newer release writes only what an older one
- * can read ({@code core/docs/formats.md}).
+ * can read ({@code core/docs/internals/formats.md}).
  */
 public final class SemanticsVersion {
     /** The version that every new ensemble starts with, whichever release bootstraps it. */

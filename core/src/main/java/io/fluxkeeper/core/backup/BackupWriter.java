@@ -8,7 +8,7 @@ import java.util.zip.CRC32C;
 
 /**
  * Encodes a backup piece by piece: a header, the state in length-prefixed chunks, and a trailer.
- * {@code docs/formats.md} describes the format.
+ * {@code docs/internals/formats.md} describes the format.
  */
 public final class BackupWriter {
     static final int MAGIC = 0x464b424b;

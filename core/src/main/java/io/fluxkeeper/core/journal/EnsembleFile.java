@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes {@code peer.ensemble}, the text file with a peer's {@link PersistedMembership}. The file is replaced
- * atomically. Early releases ignore it. {@code core/docs/storage.md} describes the format.
+ * atomically. Early releases ignore it. {@code core/docs/internals/formats.md} describes the format.
  */
 public final class EnsembleFile {
     static final String NAME = "peer.ensemble";

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The journal, stored in segment files. {@code core/docs/storage.md} describes the formats and the write order. */
+/** The journal, stored in segment files. {@code core/docs/internals/storage.md} describes the formats and the write order. */
 public final class FileJournal implements Journal {
     private final FileSystemPort files;
     private final JournalSettings settings;

@@ -5,7 +5,7 @@ import java.util.Map;
 
 /**
  * The default size of each memory budget of a peer, in bytes. For a heap of at least {@link #HEAP_MIN}, they add up to
- * less than the heap. {@code rsocket-server/docs/memory.md} explains them.
+ * less than the heap. {@code rsocket-server/docs/sizing.md} explains them.
  *
  * @param heap the maximum heap
  */

@@ -1,11 +1,10 @@
 package io.fluxkeeper.core.repair;
 
-import io.fluxkeeper.core.consensus.log.ChainHash;
-import java.util.Objects;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.log.ChainHash;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.journal.AcknowledgedLog;
 import io.fluxkeeper.core.journal.BlobFiles;
@@ -22,6 +21,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /** The result of a repair: a new state file and the log after it. Neither takes effect until it is installed. */
 public final class RepairResult {
@@ -99,7 +99,8 @@ public final class RepairResult {
                 && found.membership() == Membership.LEARNER
                 && (!complete
                         || found.ensembleId() == acknowledged.ensembleId()
-                                && found.currentEpoch() <= acknowledged.currentEpoch() && votesAgreeWith(found))
+                                && found.currentEpoch() <= acknowledged.currentEpoch()
+                                && votesAgreeWith(found))
                 && !found.last().isAfter(end());
     }
 

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Recovers a peer from its data directory at startup: locks the directory, reads the journal, loads the checkpoint,
  * reconciles the two, and replays the entries known to be committed. The steps are numbered in
- * {@code core/docs/storage.md}.
+ * {@code core/docs/internals/storage.md}.
  */
 public final class PeerRecovery {
     public static final String LOCK_FILE = "peer.lock";

@@ -27,7 +27,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Step 5 of startup in {@code core/docs/storage.md}: chooses and loads the state file. On damage or a mismatch with the
+ * Step 5 of startup in {@code core/docs/internals/storage.md}: chooses and loads the state file. On damage or a mismatch with the
  * journal, decides what history remains and whether the peer loses its vote.
  */
 final class StateSelection {

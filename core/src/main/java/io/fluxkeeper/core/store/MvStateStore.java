@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A state store in one MVStore file. This class works around three properties of MVStore: page contents have no
  * checksum, auto-commit has to be disabled by two settings, and {@code sync} does not report a closed file
- * ({@code core/docs/storage.md} has the format).
+ * ({@code core/docs/internals/formats.md} has the format).
  */
 final class MvStateStore implements StateStore {
     /**

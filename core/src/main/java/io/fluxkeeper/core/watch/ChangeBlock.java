@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One row of the change log, holding consecutive complete transactions. A block is append-only until it is sealed, so
- * bytes handed out earlier stay valid. {@code core/docs/storage.md} has its format.
+ * bytes handed out earlier stay valid. {@code core/docs/internals/formats.md} has its format.
  */
 public final class ChangeBlock {
     /** The size of the block header, which holds the zxid of the preceding transaction. */

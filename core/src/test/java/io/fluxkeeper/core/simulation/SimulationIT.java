@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs whole ensembles under network, disk and process faults, and checks every reply to a client; see
- * {@code core/docs/testing.md}.
+ * {@code core/docs/internals/testing.md}.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class SimulationIT {

@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.state;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.PeerId;
@@ -32,6 +31,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -65,8 +65,8 @@ class DamagedDirectoryTest {
                     states,
                     new PeerRecovery.Options(
                             id,
- algorithm,
- EnsembleSettings.DEFAULT,
+                            algorithm,
+                            EnsembleSettings.DEFAULT,
                             new TreeSet<>(members),
                             acceptLoss,
                             TestJournal.SMALL,
@@ -82,9 +82,10 @@ class DamagedDirectoryTest {
         void fill(Zxid checkpoint) throws IOException {
             try (StartedPeer peer = start(false)) {
                 peer.found();
-                peer.append(algorithm == Algorithm.ZAB ? new DurableRecord.Epochs(1, 1) : new DurableRecord.Promised(1));
-logHistory(peer);
-peer.commitState(checkpoint);
+                peer.append(
+                        algorithm == Algorithm.ZAB ? new DurableRecord.Epochs(1, 1) : new DurableRecord.Promised(1));
+                logHistory(peer);
+                peer.commitState(checkpoint);
                 peer.recovered.journal().trim(checkpoint);
             }
         }
@@ -121,26 +122,27 @@ peer.commitState(checkpoint);
     }
 
     @ParameterizedTest
-@CsvSource({"/voted, true", "/other, false"})
-void anOldVoteIsRestoredOnlyIfThePeerHasNotLearnedAnotherDecision(String decided, boolean installed) throws IOException {
- damaged.algorithm = Algorithm.MULTI_PAXOS;
- intact.algorithm = Algorithm.MULTI_PAXOS;
- damaged.fill();
- intact.fill();
- try (StartedPeer peer = damaged.start(false)) {
-  byte[] vote = TransactionCodec.encode(StateHarness.transaction(1_000, create("/voted")));
-  peer.append(new DurableRecord.Accepted(1, LAST.next(), vote));
- }
+    @CsvSource({"/voted, true", "/other, false"})
+    void anOldVoteIsRestoredOnlyIfThePeerHasNotLearnedAnotherDecision(String decided, boolean installed)
+            throws IOException {
+        damaged.algorithm = Algorithm.MULTI_PAXOS;
+        intact.algorithm = Algorithm.MULTI_PAXOS;
+        damaged.fill();
+        intact.fill();
+        try (StartedPeer peer = damaged.start(false)) {
+            byte[] vote = TransactionCodec.encode(StateHarness.transaction(1_000, create("/voted")));
+            peer.append(new DurableRecord.Accepted(1, LAST.next(), vote));
+        }
 
- RepairResult repaired = Objects.requireNonNull(damagedAndRepairedWhile(peer -> {
-  logHistory(peer);
-  peer.log(create(decided));
- }));
+        RepairResult repaired = Objects.requireNonNull(damagedAndRepairedWhile(peer -> {
+            logHistory(peer);
+            peer.log(create(decided));
+        }));
 
- assertThat(repaired.install(TestJournal.SMALL)).isEqualTo(installed);
-}
+        assertThat(repaired.install(TestJournal.SMALL)).isEqualTo(installed);
+    }
 
-@Test
+    @Test
     void norIsOneThatHasAdoptedOtherMembers() throws IOException {
         assertNotInstalledAfter(memory -> memory.with(JointConfig.initial(List.of(intact.id))));
     }
@@ -180,8 +182,10 @@ void anOldVoteIsRestoredOnlyIfThePeerHasNotLearnedAnotherDecision(String decided
 
     @Test
     void aPeerThatAcceptsTheLossAmongOthersLosesOnlyWhatIsDamagedEverywhere() throws IOException {
-damaged.fill();
-try (StartedPeer peer = damaged.start(false)) { peer.recovered.journal().idle(LAST); }
+        damaged.fill();
+        try (StartedPeer peer = damaged.start(false)) {
+            peer.recovered.journal().idle(LAST);
+        }
         intact.fill();
         damaged.damage(StateTable.ZNODES, "/b");
         damaged.damage(StateTable.ZNODES, "/c");
@@ -230,15 +234,17 @@ try (StartedPeer peer = damaged.start(false)) { peer.recovered.journal().idle(LA
     }
 
     private static void logHistory(StartedPeer peer) throws IOException {
- peer.openSessions(60);
- for (String path : List.of("/a", "/a/child", "/b", "/c", "/d", "/c/late")) { peer.log(create(path)); }
-}
+        peer.openSessions(60);
+        for (String path : List.of("/a", "/a/child", "/b", "/c", "/d", "/c/late")) {
+            peer.log(create(path));
+        }
+    }
 
-private static Transaction.Write create(String path) {
- return new Transaction.Write(null, 0, false, List.of(StateHarness.create(path)), List.of(Identity.ANYONE));
-}
+    private static Transaction.Write create(String path) {
+        return new Transaction.Write(null, 0, false, List.of(StateHarness.create(path)), List.of(Identity.ANYONE));
+    }
 
-private static void assertHasAllButB(StartedPeer peer) {
+    private static void assertHasAllButB(StartedPeer peer) {
         StateMachine state = peer.recovered.state();
         state.audit();
         assertThat(peer.log().last()).isEqualTo(LAST);
@@ -269,10 +275,16 @@ private static void assertHasAllButB(StartedPeer peer) {
 
     /** @param meanwhile what the peer does between the repair and its installation */
     private @Nullable RepairResult repairedWhile(Step meanwhile) throws IOException {
-        damaged.fill(); intact.fill(); return damagedAndRepairedWhile(meanwhile); }
+        damaged.fill();
+        intact.fill();
+        return damagedAndRepairedWhile(meanwhile);
+    }
 
-private @Nullable RepairResult damagedAndRepairedWhile(Step meanwhile) throws IOException {
-damaged.damage(StateTable.ZNODES, "/b"); try (StartedPeer peer = damaged.start(false); StartedPeer other = intact.start(false)) { assertThat(peer.log().membership()).isEqualTo(Membership.LEARNER);
+    private @Nullable RepairResult damagedAndRepairedWhile(Step meanwhile) throws IOException {
+        damaged.damage(StateTable.ZNODES, "/b");
+        try (StartedPeer peer = damaged.start(false);
+                StartedPeer other = intact.start(false)) {
+            assertThat(peer.log().membership()).isEqualTo(Membership.LEARNER);
             RepairResult repaired =
                     Objects.requireNonNull(repair()).attempt(List.of(damaged.source(peer), intact.source(other)));
             meanwhile.run(peer);

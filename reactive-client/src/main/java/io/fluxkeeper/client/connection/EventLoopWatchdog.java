@@ -16,7 +16,9 @@ import reactor.core.Disposables;
  * session. One daemon thread monitors all loops while any client exists. The fields are guarded by the class lock.
  */
 final class EventLoopWatchdog {
-    private static final Logger LOG = LoggerFactory.getLogger(EventLoopWatchdog.class);
+    /** The manual documents this name, and applications configure it. */
+    private static final Logger LOG = LoggerFactory.getLogger("io.fluxkeeper.client.connection.BlockedLoops");
+
     private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(100);
 
     private static final Map<Thread, Watched> WATCHED = new HashMap<>();

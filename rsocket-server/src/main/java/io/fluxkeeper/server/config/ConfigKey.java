@@ -20,7 +20,7 @@ import java.util.SortedSet;
 import java.util.function.Function;
 
 /**
- * A configuration key. {@code rsocket-server/docs/configuration.md} documents each key, and a test checks that it does.
+ * A configuration key. {@code rsocket-server/docs/reference/configuration.md} documents each key, and a test checks that it does.
  *
  * @param name the key's path in the YAML file, separated by dots
  * @param defaultText the default value as text; empty if there is none

@@ -7,7 +7,7 @@ import io.netty.util.internal.PlatformDependent;
 import java.time.Duration;
 
 /**
- * Limits on the resources that clients may use. {@code docs/limits.md} describes what happens at each limit. A test
+ * Limits on the resources that clients may use. {@code docs/reference/limits.md} describes what happens at each limit. A test
  * checks that the defaults here match that page.
  *
  * @param requestBytesMax the size of one request, metadata and data; the default fits 1 MiB of data in base64, plus

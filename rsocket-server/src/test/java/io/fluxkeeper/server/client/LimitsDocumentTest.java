@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Checks that {@code docs/limits.md} lists every limit with its default. */
+/** Checks that {@code docs/reference/limits.md} lists every limit with its default. */
 class LimitsDocumentTest {
     private static final Pattern ROW = Pattern.compile("^\\| `(\\w+)` \\| (\\w[\\w./]*) \\| .*");
 

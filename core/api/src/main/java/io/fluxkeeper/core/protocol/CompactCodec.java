@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A positional binary encoding of API messages for the pipeline, where field names would be a large part of a request's
- * cost on both ends. {@code docs/pipeline.md} of the server describes it. The format is frozen, and a new format needs
+ * cost on both ends. {@code docs/reference/pipeline.md} of the server describes it. The format is frozen, and a new format needs
  * a new route. Infrequent messages that may gain fields are therefore encoded as JSON.
  */
 public final class CompactCodec implements MessageCodec {

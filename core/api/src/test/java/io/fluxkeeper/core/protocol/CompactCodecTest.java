@@ -72,7 +72,7 @@ class CompactCodecTest {
                 .isEqualTo(reply);
     }
 
-    /** The expected bytes are written from {@code docs/pipeline.md}, as other clients are, and must never change. */
+    /** The expected bytes are written from {@code docs/reference/pipeline.md}, as other clients are, and must never change. */
     @Test
     void requestsHaveTheDocumentedForm() {
         String stamp = "0000000000000005 0000000000000003 0000000000000001";

@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * The voting configuration for joint consensus. A decision needs a majority of the committed configuration and, during
- * a membership change, also a majority of every proposed one. {@code core/docs/members.md} has the rules.
+ * a membership change, also a majority of every proposed one. {@code core/docs/internals/membership.md} has the rules.
  *
  * @param committed the committed configuration
  * @param proposed the proposed configurations, all newer than the committed one, oldest first

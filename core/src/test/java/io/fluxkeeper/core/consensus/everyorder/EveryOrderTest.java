@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Model-checks membership changes: in every order of events, committed entries survive, each epoch has one leader, and
- * the ensemble can make progress. {@code -Dorders.full=true} uses larger bounds; {@code docs/testing.md} has the
+ * the ensemble can make progress. {@code -Dorders.full=true} uses larger bounds; {@code docs/internals/testing.md} has the
  * command.
  */
 class EveryOrderTest {

@@ -12,7 +12,7 @@ import java.util.Map;
 
 /**
  * A message is sent only after the state that it vouches for is on disk; see the column "durable before it" in
- * core/docs/zab.md and core/docs/paxos.md.
+ * core/docs/internals/zab.md and core/docs/internals/paxos.md.
  */
 public final class DurableBeforeMessage implements Checker {
     private final Map<PeerId, ? extends Disk> disks;

@@ -340,7 +340,7 @@ public final class Mutants {
                             LINE,
                             "return requests.peek();",
                             "return requests.stream()\n"
-                                    + "                .filter(pending -> pending.input.request() instanceof io.fluxkeeper.core.replica.contract.LineRequest.Read)\n"
+                                    + "                .filter(pending -> pending.input.request() instanceof io.fluxkeeper.core.replica.contract.FifoRequest.Read)\n"
                                     + "                .findFirst()\n"
                                     + "                .orElse(requests.peek());")
                     .and(

@@ -16,7 +16,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses the examples of {@code docs/api.md} and {@code docs/pipeline.md}, in order, so they can be sent to a server. A
+ * Parses the examples of {@code docs/reference/rsocket.md} and {@code docs/reference/pipeline.md}, in order, so they can be sent to a server. A
  * placeholder {@code <name>} is bound at its first occurrence in a response. Later requests substitute the bound value,
  * and later responses must match it.
  */

@@ -49,7 +49,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import reactor.core.publisher.Mono;
 
 /**
- * Checks {@code docs/api.md} by sending its examples through the server, with a replica that responds as documented.
+ * Checks {@code docs/reference/rsocket.md} by sending its examples through the server, with a replica that responds as documented.
  */
 class ApiDocumentTest {
     private static final ApiCodec JSON = ApiCodec.of(ApiCodec.Format.JSON);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.Sinks;
 
-/** A pipeline client written only from {@code docs/pipeline.md}. It records the responses that it receives. */
+/** A pipeline client written only from {@code docs/reference/pipeline.md}. It records the responses that it receives. */
 final class PipelineClient {
     /** @param code 0 for a reply */
     record Answer(int number, int code, String json) {

@@ -51,7 +51,7 @@ import reactor.core.publisher.Hooks;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
-/** Tests batched requests and responses against {@code docs/pipeline.md}, and with hostile clients. */
+/** Tests batched requests and responses against {@code docs/reference/pipeline.md}, and with hostile clients. */
 class PipelineResponderTest {
     private static final Zxid ZXID = Zxid.of(3, 9);
     private static final Stat STAT = new Stat(ZXID, ZXID, 1, 1, 0, 0, 0, SessionId.NONE, 0, 0, ZXID);

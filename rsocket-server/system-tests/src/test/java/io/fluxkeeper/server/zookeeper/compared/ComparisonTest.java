@@ -41,7 +41,7 @@ class ComparisonTest {
         }
     }
 
-    /** The known differences. {@code rsocket-server/docs/zookeeper.md} lists those that users could notice. */
+    /** The known differences. {@code rsocket-server/docs/reference/zookeeper.md} lists those that users could notice. */
     private static final List<Explained> EXPLAINED = List.of(
             new Explained(
                     "ZooKeeper marks this znode of its own by a version that no client can set",
