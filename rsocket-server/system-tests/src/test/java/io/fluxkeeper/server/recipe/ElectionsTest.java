@@ -134,7 +134,7 @@ class ElectionsTest {
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.list = new CopyOnWriteArrayList<>();
         lines.start();
-        Logger logger = (Logger) LoggerFactory.getLogger("io.fluxkeeper.client.connection.EventLoopWatchdog");
+        Logger logger = (Logger) LoggerFactory.getLogger("io.fluxkeeper.client.connection.BlockedLoops");
         logger.addAppender(lines);
         FluxkeeperClient client = scene.client(SOON);
         AtomicBoolean end = new AtomicBoolean();
