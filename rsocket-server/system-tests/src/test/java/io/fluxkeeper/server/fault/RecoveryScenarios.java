@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.fault;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
@@ -58,8 +59,7 @@ class RecoveryScenarios {
     private static final int HOSTS = 6;
     private static final int LARGE_VALUES = 40;
     private static final Pattern SUGGESTED_COMMAND = Pattern.compile("fluxkeeper (ensemble( \\d=[\\d.:]*\\d)+)");
-    private static final List<String> CLI =
-            List.of("-jar", "../reactive-client/target/fluxkeeper-cli.jar");
+    private static final List<String> CLI = List.of("-jar", "../reactive-client/target/fluxkeeper-cli.jar");
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
@@ -91,7 +91,8 @@ class RecoveryScenarios {
         }
         await("the first values have left every journal").until(() -> {
             call(1, client -> client.set("/a", null));
-            return IntStream.of(1, 2, 3).noneMatch(host -> files(host, "values-*").isEmpty());
+            return IntStream.of(1, 2, 3)
+                    .noneMatch(host -> files(host, "values-*").isEmpty());
         });
 
         for (int host = 1; host <= 3; host++) {
@@ -164,9 +165,11 @@ class RecoveryScenarios {
         int leader = awaitLeader();
         int follower = leader % 3 + 1;
         List<ServerProcess> others = List.of(peers.get(leader), peers.get(follower % 3 + 1));
+        call(follower, client -> client.set("/a", "<marker>".getBytes(ISO_8859_1)));
         stop(follower);
-        for (Path file : files(follower, "{state,journal}-*")) { // with an intact journal, it would need no other peer
-            Files.write(file, largeValue(0));
+        Files.write(files(follower, "state-*").get(0), largeValue(0));
+        for (Path file : files(follower, "journal-*")) { // with an intact journal, it would need no other peer
+            Files.writeString(file, Files.readString(file, ISO_8859_1).replace("<marker>", "!marker>"), ISO_8859_1);
         }
 
         others.forEach(ServerProcess::pause); // so that the file can be seen before the follower heals
@@ -587,7 +590,9 @@ class RecoveryScenarios {
     /** Runs the {@code ensemble} command from the peer's status, once it has these addresses. The note must then disappear. */
     private void runSuggestedCommand(int host, String... addresses) {
         String note = await("a suggestion")
-                .until(() -> String.valueOf(status(host).note()), text -> Stream.of(addresses).allMatch(text::contains));
+                .until(
+                        () -> String.valueOf(status(host).note()),
+                        text -> Stream.of(addresses).allMatch(text::contains));
         Matcher command = SUGGESTED_COMMAND.matcher(note);
         assertThat(command.find()).as(note).isTrue();
         changeMembers(host, command.group(1));
@@ -671,7 +676,6 @@ class RecoveryScenarios {
     private void awaitRefusal(int host, String... words) {
         await("host " + host + " says why it does not serve")
                 .untilAsserted(() -> assertThat(status(host).note()).contains(words));
-        System.out.println("NOTE " + status(host).note());
         assertThat(status(host).serving()).isFalse();
         await("host " + host + " is not ready") // a peer stays ready for 10 s after it has served
                 .until(() -> get(host, "/readyz").statusCode() == 503);
