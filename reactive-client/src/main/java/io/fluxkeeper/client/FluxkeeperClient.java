@@ -1,6 +1,6 @@
 package io.fluxkeeper.client;
 
-import io.fluxkeeper.client.connection.NullableBytes;
+import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.client.session.ClientSession;
 import io.fluxkeeper.client.session.StatusRequest;
 import io.fluxkeeper.client.watch.StreamSpec;

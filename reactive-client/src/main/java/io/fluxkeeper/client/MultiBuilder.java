@@ -1,6 +1,6 @@
 package io.fluxkeeper.client;
 
-import io.fluxkeeper.client.connection.NullableBytes;
+import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Acl;

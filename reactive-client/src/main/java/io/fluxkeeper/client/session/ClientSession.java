@@ -12,7 +12,7 @@ import io.fluxkeeper.client.connection.Backoff;
 import io.fluxkeeper.client.connection.ClientLoop;
 import io.fluxkeeper.client.connection.Connector;
 import io.fluxkeeper.client.connection.Link;
-import io.fluxkeeper.client.connection.NullableBytes;
+import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.client.connection.StreamErrors;
 import io.fluxkeeper.client.watch.WatchSubscription;
 import io.fluxkeeper.core.SessionId;

@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.replica.fifo;
 
+import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -202,7 +203,7 @@ public final class FifoProcessor
                 Math.min(settings.zooKeeperTimeoutMillisMax(), connect.timeoutMillis()));
         byte[] password = session == null ? null : connect.password();
         dispatcher.open(
-                pending, new ClientRequest.OpenSession(timeoutMillis, session, password, null), connect.password());
+                pending, new ClientRequest.OpenSession(timeoutMillis, session, NullableBytes.of(password), null), connect.password());
     }
 
     @Override

@@ -467,7 +467,7 @@ class RecoveryScenarios {
         String source = Files.readString(file);
         String fsync = "channel.force(false);";
         assertThat(source).containsOnlyOnce(fsync);
-        EditedProgram edited = new EditedProgram(directory);
+        PatchedServer edited = new PatchedServer(directory);
         edited.put(root, file, source.replace(fsync, """
                 String faults = System.getProperty("fsync.faults");
                 long start = System.nanoTime();

@@ -1,4 +1,4 @@
-package io.fluxkeeper.client.connection;
+package io.fluxkeeper.core.binary;
 
 import org.jspecify.annotations.Nullable;
 
