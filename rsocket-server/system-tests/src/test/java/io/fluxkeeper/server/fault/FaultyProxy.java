@@ -1,108 +1,156 @@
 package io.fluxkeeper.server.fault;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A TCP proxy between two peers that can delay or block traffic. Blocked bytes stay in order and are delivered when the
- * link heals, as after a routing outage.
+ * A TCP proxy in front of a loopback port, for peers or clients, that can cut, delay or block traffic. Blocked bytes
+ * stay in order and are delivered when the link heals, as after a routing outage.
  */
 public final class FaultyProxy implements AutoCloseable {
-    private static final int BUFFER_BYTES = 8 << 10;
-    /** The polling interval of a blocked direction. */
-    private static final int LOOK_MILLIS = 5;
+    private static final int CHUNK_BYTES = 8 << 10;
+    private static final int SMALL_RECEIVE_BUFFER_BYTES = 64 << 10;
 
     private final ServerSocket listening;
     private final int target;
-    private final List<Socket> open = new CopyOnWriteArrayList<>();
+    private final boolean smallBuffers;
+    private final Set<Socket> open = ConcurrentHashMap.newKeySet();
+
+    /** Notified when a blocked direction may continue: after healing, and after a socket is closed. */
+    private final Object unblocked = new Object();
 
     // Set by the test, read by the forwarding threads.
     private volatile boolean refusing;
     private volatile int delayMillis;
-    private volatile boolean holdsThere;
-    private volatile boolean holdsBack;
-    private volatile boolean closed;
+    private volatile boolean holdsToTarget;
+    private volatile boolean holdsFromTarget;
 
-    /** @param target the port of the destination peer */
+    /** @param target the destination port */
     public FaultyProxy(int target) {
+        this(target, false);
+    }
+
+    private FaultyProxy(int target, boolean smallBuffers) {
         this.target = target;
+        this.smallBuffers = smallBuffers;
         try {
-            listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+            listening = new ServerSocket();
+            if (smallBuffers) {
+                listening.setReceiveBufferSize(SMALL_RECEIVE_BUFFER_BYTES);
+            }
+            listening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         start(this::accept);
     }
 
+    /** Creates a proxy with small receive buffers, so that a blocked direction quickly causes back-pressure. */
+    public static FaultyProxy withSmallBuffers(int target) {
+        return new FaultyProxy(target, true);
+    }
+
     public int port() {
         return listening.getLocalPort();
     }
 
-    /** Closes open connections and refuses new ones. */
-    public void cut() {
-        refusing = true;
-        open.forEach(FaultyProxy::close);
-        open.clear();
+    public String address() {
+        return "127.0.0.1:" + port();
     }
 
-    /** Delays each chunk of data by the given time. */
-    void delay(int millis) {
+    /** Closes open connections, and refuses new ones until {@link #heal}. */
+    public void cut() {
+        refusing = true;
+        dropConnections();
+    }
+
+    /** Closes open connections, regardless of data in flight. New connections are unaffected. */
+    public void dropConnections() {
+        disconnect(List.copyOf(open));
+    }
+
+    /** Delays each chunk of data by the given time, until {@link #heal}. */
+    public void delay(int millis) {
         delayMillis = millis;
     }
 
     /**
-     * Blocks one direction.
+     * Stops reading in one direction, until {@link #heal}.
      *
-     * @param there true for the direction from the dialling peer to its destination
+     * @param toTarget true for the direction from the connecting side to the target
      */
-    void hold(boolean there) {
-        holdsThere |= there;
-        holdsBack |= !there;
+    public void hold(boolean toTarget) {
+        if (toTarget) {
+            holdsToTarget = true;
+        } else {
+            holdsFromTarget = true;
+        }
     }
 
+    /** Ends all faults. */
     public void heal() {
         refusing = false;
         delayMillis = 0;
-        holdsThere = false;
-        holdsBack = false;
+        holdsToTarget = false;
+        holdsFromTarget = false;
+        wakeBlocked();
     }
 
     private void accept() {
-        while (!closed) {
+        while (!listening.isClosed()) {
             try {
-                Socket dialling = listening.accept();
-                if (refusing) {
-                    close(dialling);
-                    continue;
-                }
-                Socket dialled = new Socket(InetAddress.getLoopbackAddress(), target);
-                open.add(dialling);
-                open.add(dialled);
-                start(() -> forward(dialling, dialled, true));
-                start(() -> forward(dialled, dialling, false));
-            } catch (IOException notThere) {
-                // The peer is down or this proxy is closed. The dialling peer will retry.
+                connect(listening.accept());
+            } catch (IOException notAccepted) {
+                // The loop ends if the proxy was closed.
             }
         }
     }
 
-    private void forward(Socket from, Socket to, boolean there) {
-        byte[] buffer = new byte[BUFFER_BYTES];
-        try (from;
-                to) {
+    private void connect(Socket source) {
+        Socket destination = new Socket();
+        List<Socket> both = List.of(source, destination);
+        // Registered before the check, so that a concurrent cut cannot miss this connection.
+        open.addAll(both);
+        if (refusing) {
+            disconnect(both);
+            return;
+        }
+        try {
+            if (smallBuffers) {
+                destination.setReceiveBufferSize(SMALL_RECEIVE_BUFFER_BYTES);
+            }
+            destination.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), target));
+        } catch (IOException targetIsDown) {
+            disconnect(both);
+            return;
+        }
+        start(() -> forward(source, destination, true));
+        start(() -> forward(destination, source, false));
+    }
+
+    private void forward(Socket from, Socket to, boolean toTarget) {
+        byte[] buffer = new byte[CHUNK_BYTES];
+        try {
             InputStream in = from.getInputStream();
             OutputStream out = to.getOutputStream();
             for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-                Thread.sleep(delayMillis);
-                while ((there ? holdsThere : holdsBack) && !from.isClosed()) {
-                    Thread.sleep(LOOK_MILLIS);
+                if (delayMillis > 0) {
+                    Thread.sleep(delayMillis);
+                }
+                synchronized (unblocked) {
+                    while ((toTarget ? holdsToTarget : holdsFromTarget) && !from.isClosed()) {
+                        unblocked.wait();
+                    }
                 }
                 out.write(buffer, 0, count);
             }
@@ -110,6 +158,22 @@ public final class FaultyProxy implements AutoCloseable {
             // As with a broken cable, the other end finds out through its own socket.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        } finally {
+            disconnect(List.of(from, to));
+        }
+    }
+
+    private void disconnect(List<Socket> sockets) {
+        for (Socket socket : sockets) {
+            closeQuietly(socket);
+            open.remove(socket);
+        }
+        wakeBlocked();
+    }
+
+    private void wakeBlocked() {
+        synchronized (unblocked) {
+            unblocked.notifyAll();
         }
     }
 
@@ -119,18 +183,17 @@ public final class FaultyProxy implements AutoCloseable {
         thread.start();
     }
 
-    private static void close(AutoCloseable each) {
+    private static void closeQuietly(Closeable socket) {
         try {
-            each.close();
-        } catch (Exception alreadyBroken) {
+            socket.close();
+        } catch (IOException alreadyBroken) {
             // The socket counts as closed anyway.
         }
     }
 
     @Override
     public void close() {
-        closed = true;
+        closeQuietly(listening);
         cut();
-        close(listening);
     }
 }

@@ -16,6 +16,7 @@ import io.fluxkeeper.core.protocol.WatchScope;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.EmbeddedEnsemble;
 import io.fluxkeeper.server.config.HostPort;
+import io.fluxkeeper.server.fault.FaultyProxy;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import io.netty.buffer.CompositeByteBuf;
@@ -95,7 +96,7 @@ class SlowSubscribersIT {
         FluxkeeperClient client = connect(peer.toString());
         FluxkeeperClient lazyClient = connect(peer.toString());
         List<RSocket> deafClients = new ArrayList<>();
-        try (FaultyClientProxy wire = new FaultyClientProxy(peer)) {
+        try (FaultyProxy wire = FaultyProxy.withSmallBuffers(peer.port())) {
             Zxid start = client.create("/a", null).block(PATIENCE).zxid();
             Digest healthy = new Digest(Long.MAX_VALUE);
             client.watch(watchedSince(start)).subscribe(healthy);
@@ -116,14 +117,14 @@ class SlowSubscribersIT {
             slow.addAll(deaf);
             client.set("/a", DATA).block(PATIENCE);
             await().atMost(PATIENCE).until(() -> slow.stream().allMatch(each -> each.count.get() >= 1));
-            wire.jam(true);
+            wire.hold(/* toTarget= */ false);
 
             long p99Micros = p99MicrosOfWrites(client);
             await().atMost(PATIENCE).until(() -> healthy.count.get() == WRITES);
             long bytes = bytesInUse();
 
             if (asksOn) {
-                wire.jam(false);
+                wire.heal();
                 List<Digest> asking = new ArrayList<>(slow.subList(0, ASK_ON));
                 asking.addAll(deaf);
                 asking.forEach(each -> each.request(Long.MAX_VALUE));

@@ -13,6 +13,7 @@ import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.EmbeddedEnsemble;
 import io.fluxkeeper.server.config.HostPort;
+import io.fluxkeeper.server.fault.FaultyProxy;
 import io.fluxkeeper.server.streams.TreeWriter.Write;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -54,7 +55,7 @@ class StreamCutsIT {
     /** Unchanging znodes that make the initial state take a while to stream. */
     private static final int STANDING_ZNODES = 300;
 
-    private final List<FaultyClientProxy> wires = new ArrayList<>();
+    private final List<FaultyProxy> wires = new ArrayList<>();
     private final List<TreeWriter> writers = new ArrayList<>();
     private final SplittableRandom random = new SplittableRandom(1);
     private EmbeddedEnsemble ensemble;
@@ -68,10 +69,10 @@ class StreamCutsIT {
         ensemble.ready().block(PATIENCE);
         direct = ensemble.addresses().stream().map(HostPort::toString).toArray(String[]::new);
         for (HostPort address : ensemble.addresses()) {
-            wires.add(new FaultyClientProxy(address));
+            wires.add(FaultyProxy.withSmallBuffers(address.port()));
         }
         client = FluxkeeperClient.builder()
-                .addresses(wires.stream().map(FaultyClientProxy::address).toArray(String[]::new))
+                .addresses(wires.stream().map(FaultyProxy::address).toArray(String[]::new))
                 .retryDelay(Duration.ofMillis(5), Duration.ofMillis(50))
                 .connect()
                 .block(PATIENCE);
@@ -90,7 +91,7 @@ class StreamCutsIT {
     void stop() throws Exception {
         writers.forEach(TreeWriter::close);
         client.close().block(PATIENCE);
-        for (FaultyClientProxy wire : wires) {
+        for (FaultyProxy wire : wires) {
             wire.close();
         }
         ensemble.close().block(PATIENCE);
@@ -181,7 +182,7 @@ class StreamCutsIT {
             await().pollInterval(Duration.ofMillis(1 + random.nextInt(10)))
                     .atMost(PATIENCE)
                     .until(() -> confirmedCount() >= confirmed || !failures.isEmpty());
-            wires.forEach(FaultyClientProxy::cut);
+            wires.forEach(FaultyProxy::dropConnections);
         }
         await().atMost(PATIENCE).until(() -> done.get() || !failures.isEmpty());
         assertThat(failures).isEmpty();
