@@ -2,8 +2,9 @@ package io.fluxkeeper.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class SingleFileProgramIT {
     @Test
-    void showsTheFailure(@TempDir Path directory) throws IOException, InterruptedException {
+    void showsTheFailure(@TempDir Path directory) throws IOException {
         Path program = directory.resolve("Hello.java");
         Files.writeString(program, """
                 public class Hello {
@@ -23,17 +24,10 @@ class SingleFileProgramIT {
                     }
                 }
                 """);
-        Path output = directory.resolve("output");
-        Process java = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        program.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        assertThat(java.waitFor()).isEqualTo(1);
-        assertThat(Files.readString(output, StandardCharsets.UTF_8).strip())
+        ChildProcess.Result java = Launcher.java().main(program.toString()).run();
+
+        assertThat(java.code()).isEqualTo(1);
+        assertThat(java.output().strip())
                 .endsWith("Exception in thread \"main\" io.fluxkeeper.client.NotReachableException: no peer is there");
     }
 

@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NotReachableException;
+import io.fluxkeeper.core.process.Launcher;
 import java.net.ServerSocket;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,24 +21,13 @@ class MacIT {
 
     @Test
     @Timeout(60)
-    void nettysLookupOfNamesIsLeftAlone() throws Exception {
-        Process mac = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xlog:class+load:stdout",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        MacIT.class.getName())
-                .redirectErrorStream(true)
-                .start();
-        try {
-            String printed = new String(mac.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(mac.waitFor(10, TimeUnit.SECONDS)).isTrue();
-            assertThat(printed.contains("refused as expected")).as("it dialled").isTrue();
-            assertThat(printed.contains(SystemResolver.class.getName())).isTrue();
-            assertThat(printed.contains(NETTYS_LOOKUP)).as("it is loaded").isFalse();
-        } finally {
-            mac.destroyForcibly();
-        }
+    void nettysLookupOfNamesIsLeftAlone() {
+        String printed =
+                Launcher.java("-Xlog:class+load:stdout").main(MacIT.class).run().output();
+
+        assertThat(printed.contains("refused as expected")).as("it dialled").isTrue();
+        assertThat(printed.contains(SystemResolver.class.getName())).isTrue();
+        assertThat(printed.contains(NETTYS_LOOKUP)).as("it is loaded").isFalse();
     }
 
     /** Connects by host name to a port where nothing listens. */

@@ -4,6 +4,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -32,10 +34,10 @@ public final class Browser implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final HttpClient http = HttpClient.newHttpClient();
-    private final Process driver;
+    private final ChildProcess driver;
     private final URI session;
 
-    private Browser(Process driver, int port) throws IOException, InterruptedException {
+    private Browser(ChildProcess driver, int port) throws IOException, InterruptedException {
         this.driver = driver;
         URI sessions = URI.create("http://127.0.0.1:" + port + "/session");
         Map<String, ?> wanted =
@@ -52,15 +54,13 @@ public final class Browser implements AutoCloseable {
     /** @param directory receives the driver's output */
     public static Browser start(Path directory) throws IOException, InterruptedException {
         Path output = Files.createTempFile(directory, DRIVER, "");
-        Process driver = new ProcessBuilder(DRIVER, "--port=0")
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
+        ChildProcess driver =
+                Launcher.command(DRIVER, "--port=0").outputTo(output).start();
         try {
-            Matcher port = await().atMost(PATIENCE).until(() -> PORT.matcher(Files.readString(output)), Matcher::find);
+            Matcher port = await().atMost(PATIENCE).until(() -> PORT.matcher(driver.output()), Matcher::find);
             return new Browser(driver, Integer.parseInt(port.group(1)));
         } catch (Throwable failed) {
-            end(driver);
+            driver.close();
             throw failed;
         }
     }
@@ -159,12 +159,7 @@ public final class Browser implements AutoCloseable {
         try {
             call("DELETE", session, null);
         } finally {
-            end(driver);
+            driver.close();
         }
-    }
-
-    private static void end(Process driver) {
-        driver.descendants().forEach(ProcessHandle::destroyForcibly);
-        driver.destroyForcibly();
     }
 }

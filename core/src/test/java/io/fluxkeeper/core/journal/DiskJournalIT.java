@@ -3,6 +3,8 @@ package io.fluxkeeper.core.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -118,18 +120,14 @@ class DiskJournalIT implements JournalContract {
     }
 
     private static boolean canAnotherProcessLock(Path file) throws Exception {
-        Path java = Path.of(System.getProperty("java.home"), "bin", "java");
         String source = "import java.nio.channels.FileChannel; import java.nio.file.*;"
                 + "class Ask { public static void main(String[] file) throws Exception {"
                 + "FileChannel channel = FileChannel.open(Path.of(file[0]), StandardOpenOption.WRITE);"
                 + "System.exit(channel.tryLock() == null ? 3 : 4); } }";
         Path program = Files.writeString(file.resolveSibling("Ask.java"), source);
-        Process process = new ProcessBuilder(java.toString(), program.toString(), file.toString())
-                .inheritIO()
-                .start();
-        int code = process.waitFor();
+        ChildProcess.Result result = Launcher.java(program, file).run();
         Files.delete(program);
-        assertThat(code).isBetween(3, 4);
-        return code == 4;
+        assertThat(result.code()).as(result.output()).isBetween(3, 4);
+        return result.code() == 4;
     }
 }

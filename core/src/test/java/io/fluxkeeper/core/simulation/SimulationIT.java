@@ -2,8 +2,8 @@ package io.fluxkeeper.core.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -157,17 +157,11 @@ class SimulationIT {
 
     @Test
     void anotherProcessComesToTheSame() throws Exception {
-        Process other = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-cp",
-                        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-                        Digests.class.getName(),
-                        CONSENSUS,
-                        "1",
-                        "10")
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        String there = new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(there).isEqualTo(Digests.of(CONSENSUS, 1, 10));
+        ChildProcess.Result other = Launcher.java()
+                .main(Digests.class, CONSENSUS, 1, 10)
+                .separateErrors()
+                .run();
+
+        assertThat(other.output()).as(other.errors()).isEqualTo(Digests.of(CONSENSUS, 1, 10));
     }
 }

@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,24 +26,17 @@ class CloseOnExitTest {
         String address = server.clientAddress().toString();
         FluxkeeperClient client =
                 FluxkeeperClient.builder().addresses(address).connect().block(SOON);
-        Process holder = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-                        ExitingProcess.class.getName(),
-                        address,
-                        HELD)
-                .inheritIO()
-                .start();
-        try {
-            await().atMost(SOON).until(() -> exists(client));
-            holder.destroy(); // SIGTERM
-            assertThat(holder.waitFor(60, TimeUnit.SECONDS)).isTrue();
+        try (ChildProcess holder = Launcher.java("-XX:TieredStopAtLevel=1")
+                .main(ExitingProcess.class, address, HELD)
+                .start()) {
+            await().atMost(SOON)
+                    .untilAsserted(
+                            () -> assertThat(exists(client)).as(holder.output()).isTrue());
+            holder.terminate();
+            holder.awaitExit(SOON);
 
             assertThat(exists(client)).isFalse();
         } finally {
-            holder.destroyForcibly();
             client.close().block(SOON);
             server.stop().block(SOON);
         }

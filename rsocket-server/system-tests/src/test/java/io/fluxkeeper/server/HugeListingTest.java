@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.MultiBuilder;
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import io.fluxkeeper.core.znode.CreateMode;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -47,14 +47,13 @@ class HugeListingTest {
                 alone.add(readNanos(client));
             }
 
-            Process listing = list(address);
             List<Long> meanwhile = new ArrayList<>();
-            while (listing.isAlive()) {
-                meanwhile.add(readNanos(client));
+            try (ChildProcess listing = list(address)) {
+                while (listing.isAlive()) {
+                    meanwhile.add(readNanos(client));
+                }
+                assertThat(listing.output().lines()).as(listing.errors()).contains(CHILDREN + " names");
             }
-
-            String said = new String(listing.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(said.lines()).contains(CHILDREN + " names");
             System.out.printf(
                     "listing: children=%d heap=%s, a get's p99 %d us alone, %d us meanwhile%n",
                     CHILDREN, HEAP, p99Micros(alone), p99Micros(meanwhile));
@@ -73,17 +72,10 @@ class HugeListingTest {
         multi.commit().block(SOON);
     }
 
-    private static Process list(String address) throws Exception {
-        return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx" + HEAP,
-                        "-XX:+UseSerialGC",
-                        "-cp",
-                        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-                        ListingProcess.class.getName(),
-                        address,
-                        "/huge")
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
+    private static ChildProcess list(String address) {
+        return Launcher.java("-Xmx" + HEAP, "-XX:+UseSerialGC")
+                .main(ListingProcess.class, address, "/huge")
+                .separateErrors()
                 .start();
     }
 

@@ -2,14 +2,12 @@ package io.fluxkeeper.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.BufferedReader;
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -33,7 +31,7 @@ class PackageIT {
     @BeforeEach
     void unpack() throws Exception {
         Path folder = Files.createDirectory(temporary.resolve("in stalled"));
-        assertThat(end(start(temporary, "tar", "-xzf", packed().toString(), "-C", folder.toString())))
+        assertThat(run(command(temporary, "tar", "-xzf", packed(), "-C", folder)))
                 .isEmpty();
         try (Stream<Path> only = Files.list(folder)) {
             unpacked = only.findFirst().orElseThrow();
@@ -46,42 +44,38 @@ class PackageIT {
 
     @Test
     void oneLauncherRunsServerAndCommandLine() throws Exception {
-        Process server =
-                start(temporary, launcher.toString(), "server", "--client", "127.0.0.1:0", "--data", "my data");
-        try (BufferedReader output = server.inputReader(StandardCharsets.UTF_8)) {
-            String ready = output.readLine();
+        try (ChildProcess server = command(
+                        temporary, launcher, "server", "--client", "127.0.0.1:0", "--data", "my data")
+                .start()) {
+            String ready = server.awaitLine(first -> true);
             assertThat(ready).contains(READY).endsWith("data in my data");
             String address = ready.replaceAll(".*" + READY + "([0-9.:]+),.*", "$1");
             String data = "two  words, * and \"quotes\"";
 
-            assertThat(end(start(unpacked, launcher.toString(), "-c", address, "create", "/a", data)))
+            assertThat(run(command(unpacked, launcher, "-c", address, "create", "/a", data)))
                     .isEqualTo("/a\n");
-            ProcessBuilder get = builder(unpacked, List.of(launcher.toString(), "get", "/a"));
-            get.environment().put("FLUXKEEPER_CONNECT", address);
-            assertThat(end(get.start())).startsWith(data);
+            Launcher get = command(unpacked, launcher, "get", "/a").environment("FLUXKEEPER_CONNECT", address);
+            assertThat(run(get)).startsWith(data);
             assertThat(temporary.resolve("my data")).isDirectory();
 
-            // Signals the peer itself, since the launcher execs it. Process.destroy() would close the output stream.
-            server.toHandle().destroy();
-            assertThat(output.lines()).last().asString().contains("stopping");
-        } finally {
-            server.destroyForcibly();
+            // Signals the peer itself, since the launcher execs it.
+            server.terminate();
+            server.awaitExit();
+            assertThat(server.output().lines()).last().asString().contains("stopping");
         }
     }
 
     @Test
     void theLauncherUsesClassesThatWereArchived() throws Exception {
-        assertThat(end(start(temporary, unpacked.resolve("bin/archive-classes").toString())))
+        assertThat(run(command(temporary, unpacked.resolve("bin/archive-classes"))))
                 .doesNotContainIgnoringCase("error");
 
         for (String[] command : new String[][] {{"--version"}, {"server", "--version"}}) {
-            List<String> words = new ArrayList<>(List.of(launcher.toString()));
-            words.addAll(List.of(command));
-            ProcessBuilder strict = builder(temporary, words);
+            Launcher strict = command(temporary, launcher, List.of(command));
             for (String options : List.of("FLUXKEEPER_OPTS", "FLUXKEEPER_SERVER_OPTS")) {
-                strict.environment().put(options, "-Xshare:on"); // fails without the class archive
+                strict.environment(options, "-Xshare:on"); // fails without the class archive
             }
-            assertThat(end(strict.start())).startsWith("fluxkeeper ").hasLineCount(1);
+            assertThat(run(strict)).startsWith("fluxkeeper ").hasLineCount(1);
         }
         try (Stream<Path> archives = Files.list(unpacked.resolve("lib"))) {
             assertThat(archives.filter(file -> file.toString().endsWith(".jsa")))
@@ -127,22 +121,15 @@ class PackageIT {
         }
     }
 
-    private static Process start(Path folder, String... command) throws IOException {
-        return builder(folder, List.of(command)).start();
+    private static Launcher command(Path folder, Object... words) {
+        return Launcher.command(words).directory(folder);
     }
 
-    private static ProcessBuilder builder(Path folder, List<String> command) {
-        ProcessBuilder builder =
-                new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        return builder;
-    }
-
-    /** Waits for the process to succeed, and returns its output. */
-    private static String end(Process process) throws IOException, InterruptedException {
-        String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
-        assertThat(process.exitValue()).as(printed).isZero();
+    /** Runs a command that must succeed, and returns its output. */
+    private static String run(Launcher command) {
+        ChildProcess.Result result = command.run();
+        String printed = result.output();
+        assertThat(result.code()).as(printed).isZero();
         // On a slow machine, the command line prints a "waiting for" notice.
         return printed.replaceAll("(?m)^fluxkeeper: waiting for .*\n", "");
     }

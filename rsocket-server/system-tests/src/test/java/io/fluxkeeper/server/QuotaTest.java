@@ -12,6 +12,8 @@ import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.Quota;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.cli.Cli;
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
@@ -19,13 +21,11 @@ import io.fluxkeeper.core.znode.QuotaLimits;
 import io.fluxkeeper.core.znode.QuotaUse;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -174,24 +174,13 @@ class QuotaTest {
      *
      * @return its output
      */
-    private String zkCli(String lines) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx64m",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "org.apache.zookeeper.ZooKeeperMain",
-                        "-waitforconnection",
-                        "-server",
-                        peer.zooKeeperAddress())
-                .redirectErrorStream(true)
-                .start();
-        try (var input = process.getOutputStream()) {
-            input.write((lines + "quit\n").getBytes(StandardCharsets.UTF_8));
+    private String zkCli(String lines) {
+        try (ChildProcess process = Launcher.java("-Xmx64m", "-XX:TieredStopAtLevel=1")
+                .main("org.apache.zookeeper.ZooKeeperMain", "-waitforconnection", "-server", peer.zooKeeperAddress())
+                .start()) {
+            process.closeInput(lines + "quit\n");
+            process.awaitExit();
+            return process.output();
         }
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
-        return output;
     }
 }

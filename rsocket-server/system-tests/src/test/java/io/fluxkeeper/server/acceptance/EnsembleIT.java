@@ -3,6 +3,7 @@ package io.fluxkeeper.server.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.jdi.ThreadReference;
+import io.fluxkeeper.core.process.Launcher;
 import io.fluxkeeper.server.tls.TestCertificates;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -50,7 +51,7 @@ class EnsembleIT extends Installation {
 
         assertThat(peers.get(1).standardOutput()).contains("peer 2:");
         String peerPort = leader.standardOutput().replaceAll("(?s).*peers at ([0-9.:]+).*", "$1");
-        assertThat(run(Path.of(System.getProperty("java.home"), "bin", "keytool"), "-printcert", "-sslserver", peerPort)
+        assertThat(run(Launcher.jdkTool("keytool"), "-printcert", "-sslserver", peerPort)
                         .output())
                 .contains("CN=peer");
 

@@ -2,6 +2,8 @@ package io.fluxkeeper.server.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import io.fluxkeeper.server.TestPorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,7 +11,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -37,7 +38,7 @@ abstract class Installation {
     Path directory;
 
     private final List<LaunchedPeer> peers = new ArrayList<>();
-    private final List<Process> processes = new ArrayList<>();
+    private final List<ChildProcess> processes = new ArrayList<>();
     private final List<Integer> ports = new ArrayList<>();
 
     /** The exit code of a program, and what it printed to both streams. */
@@ -49,22 +50,19 @@ abstract class Installation {
             Path archive = built.filter(file -> file.getFileName().toString().matches("fluxkeeper-[0-9].*\\.tar\\.gz"))
                     .findFirst()
                     .orElseThrow();
-            Process tar = new ProcessBuilder(
-                            "tar", "-xzf", archive.toString(), "--strip-components=1", "-C", folder.toString())
-                    .start();
-            assertThat(tar.waitFor()).isZero();
+            ChildProcess.Result tar = Launcher.command("tar", "-xzf", archive, "--strip-components=1", "-C", folder)
+                    .run();
+            assertThat(tar.code()).as(tar.output()).isZero();
         }
         home = folder;
     }
 
     @AfterEach
-    void stopProcessesAndVerifyKeysWereSet(TestInfo test) throws InterruptedException {
+    void stopProcessesAndVerifyKeysWereSet(TestInfo test) {
         for (LaunchedPeer peer : peers) {
             peer.kill();
         }
-        for (Process process : processes) {
-            process.destroyForcibly().waitFor();
-        }
+        processes.forEach(ChildProcess::close);
         TestPorts.giveBack(ports);
         ChecksKeys checked = test.getTestMethod().orElseThrow().getAnnotation(ChecksKeys.class);
         if (checked != null) {
@@ -102,22 +100,17 @@ abstract class Installation {
 
     Result run(Object... command) throws Exception {
         Path output = Files.createTempFile(directory, "output", ".txt");
-        Process process = start(output, command);
-        assertThat(process.waitFor(DEADLINE.toSeconds(), TimeUnit.SECONDS))
-                .as("has ended: %s", Files.readString(output))
-                .isTrue();
-        return new Result(process.exitValue(), Files.readString(output));
+        ChildProcess process = start(output, command);
+        int code = process.awaitExit(DEADLINE);
+        return new Result(code, process.output());
     }
 
     /** Starts a program that is stopped at the end of the test if it is still running. */
-    Process start(Path output, Object... command) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(
-                        Stream.of(command).map(String::valueOf).toList())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile());
-        builder.environment().keySet().removeIf(name -> name.startsWith("FLUXKEEPER_"));
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        Process process = builder.start();
+    ChildProcess start(Path output, Object... command) {
+        ChildProcess process = Launcher.command(command)
+                .withoutEnvironment("FLUXKEEPER_")
+                .outputTo(output)
+                .start();
         processes.add(process);
         return process;
     }

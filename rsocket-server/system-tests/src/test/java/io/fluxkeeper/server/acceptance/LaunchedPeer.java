@@ -4,6 +4,8 @@ import static io.fluxkeeper.server.acceptance.Installation.DEADLINE;
 import static io.fluxkeeper.server.acceptance.Installation.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -16,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** A peer started with {@code bin/fluxkeeper server --config FILE}. */
@@ -36,7 +37,7 @@ final class LaunchedPeer {
     private final Path folder;
     private final Map<String, String> configuration = new LinkedHashMap<>();
     private String jvmOptions = "-Xmx256m -XX:TieredStopAtLevel=1";
-    private Process process;
+    private ChildProcess process;
     private ApiClient api;
 
     LaunchedPeer(Path launcher, Path folder, int clientPort, int adminPort) {
@@ -83,13 +84,12 @@ final class LaunchedPeer {
                         .filter(entry -> !OMITTED.contains(entry.getKey()))
                         .map(entry -> entry.getKey() + ": " + entry.getValue())
                         .toList());
-        ProcessBuilder builder = new ProcessBuilder(launcher.toString(), "server", "--config", file.toString())
-                .directory(folder.toFile())
-                .redirectOutput(folder.resolve("stdout").toFile())
-                .redirectError(folder.resolve("stderr").toFile());
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        builder.environment().put("FLUXKEEPER_SERVER_OPTS", jvmOptions);
-        process = builder.start();
+        process = Launcher.command(launcher, "server", "--config", file)
+                .directory(folder)
+                .environment("FLUXKEEPER_SERVER_OPTS", jvmOptions)
+                .outputTo(folder.resolve("stdout"))
+                .errorsTo(folder.resolve("stderr"))
+                .start();
         return this;
     }
 
@@ -114,33 +114,30 @@ final class LaunchedPeer {
     }
 
     /** Sends SIGTERM. The future completes when the process exits. */
-    CompletableFuture<Process> requestStop() {
-        process.destroy();
+    CompletableFuture<Integer> requestStop() {
+        process.terminate();
         return process.onExit();
     }
 
     /** Sends SIGTERM and waits for a clean exit. */
-    void stop() throws InterruptedException {
-        process.destroy();
+    void stop() {
+        process.terminate();
         assertThat(exitCode()).isZero();
         kill();
     }
 
-    int exitCode() throws InterruptedException {
-        assertThat(process.waitFor(DEADLINE.toSeconds(), TimeUnit.SECONDS))
-                .as("the peer has ended")
-                .isTrue();
-        return process.exitValue();
+    int exitCode() {
+        return process.awaitExit(DEADLINE);
     }
 
     /** Sends SIGKILL. */
-    void kill() throws InterruptedException {
+    void kill() {
         if (api != null) {
             api.close();
             api = null;
         }
         if (process != null) {
-            process.destroyForcibly().waitFor();
+            process.kill();
         }
     }
 

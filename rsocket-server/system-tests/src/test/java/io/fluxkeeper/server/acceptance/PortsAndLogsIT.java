@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fluxkeeper.core.process.ChildProcess;
 import io.rsocket.transport.netty.client.WebsocketClientTransport;
 import java.io.IOException;
 import java.net.Socket;
@@ -83,7 +84,7 @@ class PortsAndLogsIT extends Installation {
                         home.resolve("monitoring/alerts.yml"), peer.adminPort));
         int port = port();
         Path log = directory.resolve("prometheus.log");
-        Process prometheus = start(
+        ChildProcess prometheus = start(
                 log,
                 "prometheus",
                 "--config.file=" + configuration,

@@ -2,6 +2,7 @@ package io.fluxkeeper.server.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.core.process.Launcher;
 import io.fluxkeeper.server.tls.TestCertificates;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,13 +101,13 @@ class SecurityIT extends Installation {
                     .start();
 
             Result whoAmI = run(
-                    Path.of(System.getProperty("java.home"), "bin", "java"),
+                    Launcher.jdkTool("java"),
                     "-XX:TieredStopAtLevel=1",
                     krb5,
                     "-Djava.security.auth.login.config=" + jaasFile(kdc, "Client", "hbase/host1"),
                     "-Dzookeeper.server.principal=zookeeper/localhost",
                     "-cp",
-                    System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
+                    Launcher.CLASS_PATH,
                     ZooKeeperMain.class.getName(),
                     "-server",
                     "127.0.0.1:" + zooKeeperPort,

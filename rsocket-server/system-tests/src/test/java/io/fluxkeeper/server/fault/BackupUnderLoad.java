@@ -12,6 +12,8 @@ import io.fluxkeeper.client.OtherHistoryException;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.ZnodeCache;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.server.TestPorts;
 import java.nio.file.Files;
@@ -169,24 +171,13 @@ class BackupUnderLoad {
     }
 
     /** Runs a command of the packaged jar on the backup file, and returns its output. */
-    private String run(String name, List<String> flags) throws Exception {
-        List<String> command = new ArrayList<>(List.of(ServerProcess.JAVA.toString(), "-XX:TieredStopAtLevel=1"));
-        command.addAll(ServerProcess.PROGRAM);
-        command.addAll(List.of(name, directory.resolve("backup").toString()));
-        command.addAll(flags);
-        Path output = directory.resolve(name + ".log");
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS) && process.exitValue() == 0)
-                    .as("%s", Files.readString(output))
-                    .isTrue();
-            return Files.readString(output);
-        } finally {
-            process.destroyForcibly();
-        }
+    private String run(String name, List<String> flags) {
+        ChildProcess.Result result = Launcher.java("-XX:TieredStopAtLevel=1")
+                .jar(ServerProcess.JAR, name, directory.resolve("backup"), flags)
+                .outputTo(directory.resolve(name + ".log"))
+                .run(PATIENCE);
+        assertThat(result.code()).as("%s", result.output()).isZero();
+        return result.output();
     }
 
     private void compare(ServerProcess peer, Map<String, PacedWrites.Content> expected) {

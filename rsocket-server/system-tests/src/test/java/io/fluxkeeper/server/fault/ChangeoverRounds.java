@@ -1,8 +1,11 @@
 package io.fluxkeeper.server.fault;
 
+import static io.fluxkeeper.core.process.Launcher.CLASS_PATH;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import io.fluxkeeper.server.TestPorts;
 import java.io.File;
 import java.io.IOException;
@@ -27,8 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ChangeoverRounds {
     private static final int ROUNDS = Integer.getInteger("changeover.rounds", 4);
     private static final String RELEASED = System.getProperty("changeover.released");
-    private static final String CLASS_PATH =
-            System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
     private static final Duration PATIENCE = Duration.ofSeconds(180);
 
     /** Acquisitions required of each process on each path between two kills. */
@@ -66,12 +67,12 @@ class ChangeoverRounds {
                         "changeover: rounds=%d %s turns=%d%n", ROUNDS, instance.log.getFileName(), instance.turns("/"));
             }
         } finally {
-            instances.forEach(instance -> instance.process.destroyForcibly());
+            instances.forEach(instance -> instance.process.close());
             TestPorts.giveBack(ports);
         }
     }
 
-    private void startAll(String addresses, String zooKeeperAddresses) throws IOException {
+    private void startAll(String addresses, String zooKeeperAddresses) {
         for (int i = 0; i < 2; i++) {
             instances.add(
                     new Instance(ChangeoverWorker.CURATOR, CLASS_PATH, zooKeeperAddresses, ChangeoverWorker.PATHS));
@@ -100,24 +101,20 @@ class ChangeoverRounds {
     private final class Instance {
         private final List<String> paths;
         private final Path log;
-        private final ProcessBuilder command;
-        private Process process;
+        private final Launcher command;
+        private ChildProcess process;
 
-        Instance(String library, String classPath, String addresses, List<String> paths) throws IOException {
+        Instance(String library, String classPath, String addresses, List<String> paths) {
             this.paths = paths;
             log = directory.resolve(library + "-" + instances.size());
-            command = new ProcessBuilder(
-                            ServerProcess.JAVA.toString(), "-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", classPath)
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-            command.command()
-                    .addAll(List.of(ChangeoverWorker.class.getName(), library, addresses, directory.toString()));
-            command.command().addAll(paths);
+            command = Launcher.java("-Xmx128m", "-XX:TieredStopAtLevel=1", "-cp", classPath)
+                    .arguments(ChangeoverWorker.class.getName(), library, addresses, directory, paths)
+                    .appendOutputTo(log);
             process = command.start();
         }
 
-        void killAndRestart() throws IOException, InterruptedException {
-            process.destroyForcibly().waitFor();
+        void killAndRestart() {
+            process.kill();
             process = command.start();
         }
 

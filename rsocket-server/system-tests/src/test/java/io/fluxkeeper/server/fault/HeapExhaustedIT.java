@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.value.BlobRef;
@@ -13,9 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -114,17 +114,14 @@ class HeapExhaustedIT {
     }
 
     /** Asserts that a peer with the given heap survives the load. */
-    private void outlives(int heapMib, Consumer<FluxkeeperClient> load) throws IOException {
+    private void outlives(int heapMib, Consumer<FluxkeeperClient> load) {
         String address = "127.0.0.1:" + TestPorts.take(1).get(0);
-        Process peer = start(heapMib, address, directory.resolve("output"));
-        try {
+        try (ChildProcess peer = start(heapMib, address, directory.resolve("output"))) {
             FluxkeeperClient client =
                     FluxkeeperClient.builder().addresses(address).connect().block(PATIENCE);
             load.accept(client);
             client.close().block(PATIENCE);
             assertThat(peer.isAlive()).isTrue();
-        } finally {
-            peer.destroyForcibly();
         }
     }
 
@@ -154,8 +151,7 @@ class HeapExhaustedIT {
         Path output = directory.resolve("output");
         Path unbounded = Files.writeString(directory.resolve("fluxkeeper.yaml"), "replica: {treeBytesMax: 0}");
         String address = "127.0.0.1:" + TestPorts.take(1).get(0);
-        Process peer = start(HEAP_MIB, address, output, "--config", unbounded.toString());
-        try {
+        try (ChildProcess peer = start(HEAP_MIB, address, output, "--config", unbounded.toString())) {
             FluxkeeperClient client = FluxkeeperClient.builder()
                     .addresses(address)
                     .withoutSession()
@@ -163,32 +159,20 @@ class HeapExhaustedIT {
                     .block(PATIENCE);
             fill(client).onErrorComplete().subscribe();
 
-            assertThat(peer.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            int code = peer.awaitExit(PATIENCE);
             client.close().onErrorComplete().block(PATIENCE);
-        } finally {
-            peer.destroyForcibly();
+            assertThat(code).isEqualTo(70);
         }
 
-        assertThat(peer.exitValue()).isEqualTo(70);
         assertThat(Files.readString(output))
                 .contains(
                         "fluxkeeper: the peer has stopped: the heap is exhausted; increase -Xmx, or store less data\n");
     }
 
-    private Process start(int heapMib, String address, Path output, String... more) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                ServerProcess.JAVA.toString(),
-                "-Xmx" + heapMib + "m",
-                "-jar",
-                ServerProcess.JAR.toString(),
-                "--client",
-                address,
-                "--data",
-                directory.resolve("data").toString()));
-        command.addAll(List.of(more));
-        return new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
+    private ChildProcess start(int heapMib, String address, Path output, String... more) {
+        return Launcher.java("-Xmx" + heapMib + "m")
+                .jar(ServerProcess.JAR, "--client", address, "--data", directory.resolve("data"), List.of(more))
+                .outputTo(output)
                 .start();
     }
 }

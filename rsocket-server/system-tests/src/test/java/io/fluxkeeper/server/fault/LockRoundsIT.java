@@ -7,9 +7,8 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.core.Zxid;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,7 +35,7 @@ class LockRoundsIT {
     Path directory;
 
     private final LockHistory history = new LockHistory();
-    private final List<Process> workers = new ArrayList<>();
+    private final List<ChildProcess> workers = new ArrayList<>();
 
     @Test
     @Timeout(3600)
@@ -57,15 +56,15 @@ class LockRoundsIT {
             for (int round = 0; round < ROUNDS && history.violations.isEmpty(); round++) {
                 pauseHolder(LOCKS.get(round % LOCKS.size()), round % 2 == 0 ? ensemble : null);
             }
-            for (Process worker : workers) {
-                worker.getOutputStream().close();
-                assertThat(worker.waitFor(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            for (ChildProcess worker : workers) {
+                worker.closeInput();
+                worker.awaitExit(SOON);
             }
             check(client);
             judging.dispose();
             client.close().block(SOON);
         } finally {
-            workers.forEach(Process::destroyForcibly);
+            workers.forEach(ChildProcess::close);
         }
     }
 
@@ -78,20 +77,10 @@ class LockRoundsIT {
         return last;
     }
 
-    private Process start(String name, ProcessEnsemble ensemble) throws IOException {
-        return new ProcessBuilder(
-                        ServerProcess.JAVA.toString(),
-                        "-Xmx128m",
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-cp",
-                        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-                        LockWorker.class.getName(),
-                        name,
-                        Long.toString(SESSION.toMillis()),
-                        String.join(",", ensemble.addresses()))
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve(name + ".log").toFile())
+    private ChildProcess start(String name, ProcessEnsemble ensemble) {
+        return Launcher.java("-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
+                .main(LockWorker.class, name, SESSION.toMillis(), String.join(",", ensemble.addresses()))
+                .outputTo(directory.resolve(name + ".log"))
                 .start();
     }
 
@@ -101,8 +90,8 @@ class LockRoundsIT {
         await("somebody holds " + lock + said())
                 .atMost(SOON)
                 .until(() -> holder(lock) >= 0 && history.writes.get() > before);
-        Process holder = workers.get(Math.max(0, holder(lock)));
-        signal("STOP", holder);
+        ChildProcess holder = workers.get(Math.max(0, holder(lock)));
+        holder.signal("STOP");
         long stopped = System.nanoTime();
         if (ensemble != null) {
             ServerProcess leader = ensemble.awaitLeader();
@@ -112,18 +101,13 @@ class LockRoundsIT {
         }
         long left = 2 * SESSION.toNanos() - (System.nanoTime() - stopped);
         TimeUnit.NANOSECONDS.sleep(Math.max(0, left));
-        signal("CONT", holder);
+        holder.signal("CONT");
     }
 
     private int holder(String lock) {
         String data = history.holderOf(lock);
         int at = data.indexOf("worker-");
         return at < 0 ? -1 : data.charAt(at + "worker-".length()) - '0';
-    }
-
-    private static void signal(String name, Process process) {
-        assertThat(Command.run(List.of("kill", "-" + name, Long.toString(process.pid()))))
-                .isZero();
     }
 
     private void check(FluxkeeperClient client) {
@@ -152,13 +136,7 @@ class LockRoundsIT {
 
     private String said() {
         StringBuilder said = new StringBuilder("\n");
-        for (int i = 0; i < workers.size(); i++) {
-            try {
-                said.append(Files.readString(directory.resolve("worker-" + i + ".log")));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
+        workers.forEach(worker -> said.append(worker.output()));
         return said.toString();
     }
 }

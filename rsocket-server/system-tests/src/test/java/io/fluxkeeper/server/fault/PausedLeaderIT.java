@@ -3,6 +3,8 @@ package io.fluxkeeper.server.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,8 +33,7 @@ class PausedLeaderIT {
             ServerProcess slow = ensemble.awaitLeader();
             ServerProcess other = ensemble.peer(slow.id == 1 ? 2 : 1);
             String loop = "while kill -STOP $0; do sleep 0.465; kill -CONT $0; sleep 0.035; done";
-            Process pulses = new ProcessBuilder("sh", "-c", loop, Long.toString(slow.pid())).start();
-            try {
+            try (ChildProcess pulses = Launcher.command("sh", "-c", loop, slow.pid()).start()) {
                 await().atMost(PATIENCE)
                         .pollInterval(Duration.ofMillis(500))
                         .until(() -> other.status()
@@ -40,7 +41,6 @@ class PausedLeaderIT {
                                         status.serving() && status.leader().value() != slow.id)
                                 .isPresent());
             } finally {
-                pulses.destroyForcibly().waitFor();
                 slow.goOn();
             }
 

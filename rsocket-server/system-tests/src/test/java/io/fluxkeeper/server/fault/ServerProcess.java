@@ -2,6 +2,8 @@ package io.fluxkeeper.server.fault;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import io.fluxkeeper.core.protocol.ServerReply;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ final class ServerProcess {
     /** The arguments that follow {@code java} and its options. */
     static final List<String> PROGRAM = List.of("-jar", JAR.toString());
 
-    static final Path JAVA = Path.of(System.getProperty("java.home"), "bin", "java");
+    static final Path JAVA = Launcher.jdkTool("java");
 
     private static final Path SHIPPED_OPTIONS =
             Path.of("src", "package", "bin", "server.options").toAbsolutePath();
@@ -44,7 +45,7 @@ final class ServerProcess {
     private List<String> launcher = List.of();
     private UnaryOperator<FluxkeeperClientBuilder> ofClients = UnaryOperator.identity();
     private @Nullable List<String> classes;
-    private Process process;
+    private ChildProcess process;
     private long outputBefore;
 
     /** @param more additional flags */
@@ -118,10 +119,7 @@ final class ServerProcess {
             List<String> whole = new ArrayList<>(launcher);
             whole.addAll(command);
             whole.addAll(launcher.size() + 1, classOptions());
-            process = new ProcessBuilder(whole)
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()))
-                    .start();
+            process = Launcher.command(whole).appendOutputTo(output).start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -137,13 +135,12 @@ final class ServerProcess {
 
     /** Sends SIGKILL and waits for the process to exit. */
     void kill() {
-        process.destroyForcibly();
-        awaitEnd();
+        process.kill();
     }
 
     /** Sends SIGSTOP. The peer freezes with its connections open, until {@link #goOn} or until it is killed. */
     void pause() {
-        signal("STOP");
+        process.signal("STOP");
         Awaitility.await("peer " + id + " stands still")
                 .atMost(Duration.ofSeconds(10))
                 .pollInterval(Duration.ofMillis(5))
@@ -152,14 +149,7 @@ final class ServerProcess {
 
     /** Sends SIGCONT to resume the peer. */
     void goOn() {
-        signal("CONT");
-    }
-
-    private void signal(String name) {
-        int code = Command.run(List.of("kill", "-" + name, Long.toString(process.pid())));
-        if (code != 0) {
-            throw new AssertionError("kill -" + name + " of peer " + id + " failed: code " + code);
-        }
+        process.signal("CONT");
     }
 
     /** Returns the state letter that follows the name in /proc/PID/stat. */
@@ -170,7 +160,7 @@ final class ServerProcess {
 
     /** Sends SIGTERM without waiting. */
     void askToStop() {
-        process.destroy();
+        process.terminate();
     }
 
     /**
@@ -179,14 +169,13 @@ final class ServerProcess {
      * @return the exit code
      */
     int terminate() {
-        process.destroy();
+        process.terminate();
         return exitCode();
     }
 
     /** Waits for the process to exit on its own. */
     int exitCode() {
-        awaitEnd();
-        return process.exitValue();
+        return process.awaitExit(Duration.ofSeconds(30));
     }
 
     boolean isAlive() {
@@ -248,17 +237,5 @@ final class ServerProcess {
                 .requestTimeout(Duration.ofSeconds(3))
                 .connect()
                 .block(Duration.ofSeconds(10));
-    }
-
-    private void awaitEnd() {
-        try {
-            if (!process.waitFor(30, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-                throw new AssertionError("peer " + id + " did not end within 30 s:\n" + output());
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new AssertionError("interrupted", e);
-        }
     }
 }

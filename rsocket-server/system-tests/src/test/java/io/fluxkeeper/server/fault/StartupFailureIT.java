@@ -2,6 +2,8 @@ package io.fluxkeeper.server.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -9,9 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.awaitility.Awaitility;
@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class StartupFailureIT {
     private static final String ANYWHERE = "127.0.0.1:0";
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
 
     @TempDir
     Path directory;
@@ -97,25 +98,20 @@ class StartupFailureIT {
 
     @Test
     void aDataDirectoryInUseOfAnotherPeerOrOfANewerFormatIsCodeOne() throws Exception {
-        Path output = directory.resolve("first.out");
-        Process first = process("--data", data(), "--client", ANYWHERE)
-                .redirectOutput(output.toFile())
-                .redirectError(directory.resolve("first.err").toFile())
-                .start();
-        try {
+        try (ChildProcess first =
+                server("--data", data(), "--client", ANYWHERE).separateErrors().start()) {
             Awaitility.await("it listens")
                     .atMost(PATIENCE)
-                    .until(() -> Files.readString(output).contains("clients at"));
+                    .until(() -> first.output().contains("clients at"));
             assertThat(run("--data", data(), "--client", ANYWHERE))
                     .isEqualTo(new Ended(
                             1,
                             "fluxkeeper: The data directory " + data() + " is in use by another process: stop that"
                                     + " one, or give this peer a directory of its own.\n"));
-        } finally {
-            first.destroy();
-            assertThat(first.waitFor(30, TimeUnit.SECONDS)).isTrue();
+
+            first.terminate();
+            assertThat(first.awaitExit(EXIT_TIMEOUT)).isZero();
         }
-        assertThat(first.exitValue()).isZero();
 
         assertThat(run("--id", "2", "--data", data(), "--client", ANYWHERE))
                 .isEqualTo(new Ended(
@@ -142,24 +138,15 @@ class StartupFailureIT {
     @Test
     void aDataDirectoryOfAnotherEnsembleIsCodeOneAndHarmsNobody() throws Exception {
         Path stray = directory.resolve("stray");
-        Path output = directory.resolve("stray.out");
-        Process alone = process(
-                        "--id",
-                        "3",
-                        "--data",
-                        stray.toString(),
-                        "--client",
-                        ANYWHERE,
-                        "--consensus",
-                        ProcessEnsemble.CONSENSUS)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        Awaitility.await("it has founded an ensemble")
-                .atMost(PATIENCE)
-                .until(() -> Files.readString(output).contains("LEADING"));
-        alone.destroy();
-        assertThat(alone.waitFor(30, TimeUnit.SECONDS)).isTrue();
+        try (ChildProcess alone = server("--id", "3", "--data", stray.toString(), "--client", ANYWHERE)
+                .arguments("--consensus", ProcessEnsemble.CONSENSUS)
+                .start()) {
+            Awaitility.await("it has founded an ensemble")
+                    .atMost(PATIENCE)
+                    .until(() -> alone.output().contains("LEADING"));
+            alone.terminate();
+            alone.awaitExit(EXIT_TIMEOUT);
+        }
 
         try (ProcessEnsemble ensemble = new ProcessEnsemble(directory)) {
             ensemble.awaitServing();
@@ -201,26 +188,12 @@ class StartupFailureIT {
         return directory.resolve("data").toString();
     }
 
-    private Ended run(String... flags) throws Exception {
-        Path error = Files.createTempFile(directory, "refused", ".err");
-        Process process = process(flags)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .redirectError(error.toFile())
-                .start();
-        try {
-            assertThat(process.waitFor(30, TimeUnit.SECONDS))
-                    .as("it ends by itself")
-                    .isTrue();
-            return new Ended(process.exitValue(), Files.readString(error));
-        } finally {
-            process.destroyForcibly();
-        }
+    private static Ended run(String... flags) {
+        ChildProcess.Result result = server(flags).separateErrors().run(EXIT_TIMEOUT);
+        return new Ended(result.code(), result.errors());
     }
 
-    private static ProcessBuilder process(String... flags) {
-        List<String> command = new ArrayList<>(
-                List.of(ServerProcess.JAVA.toString(), "-Xmx128m", "-jar", ServerProcess.JAR.toString()));
-        command.addAll(List.of(flags));
-        return new ProcessBuilder(command);
+    private static Launcher server(String... flags) {
+        return Launcher.java("-Xmx128m").jar(ServerProcess.JAR, List.of(flags));
     }
 }

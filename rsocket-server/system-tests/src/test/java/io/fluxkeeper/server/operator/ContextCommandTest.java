@@ -2,14 +2,13 @@ package io.fluxkeeper.server.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import io.fluxkeeper.server.operator.CommandLines.Run;
 import io.fluxkeeper.testing.FluxkeeperExtension;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
@@ -41,27 +40,19 @@ class ContextCommandTest {
         new CommandLines(second).run("create", "/name", "second");
     }
 
-    private Run run(Map<String, String> variables, String... words) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx64m",
-                "-XX:TieredStopAtLevel=1",
-                "-Dlogback.configurationFile=" + Files.writeString(directory.resolve("quiet.xml"), "<configuration/>"),
-                "-cp",
-                System.getProperty("java.class.path"),
-                "io.fluxkeeper.client.cli.Main",
-                "--timeout=1m"));
-        command.addAll(List.of(words));
-        ProcessBuilder builder = new ProcessBuilder(command);
-        Map<String, String> environment = new HashMap<>(variables);
-        environment.put("XDG_CONFIG_HOME", directory.toString());
-        builder.environment().keySet().removeIf(name -> name.startsWith("FLUXKEEPER_"));
-        builder.environment().putAll(environment);
-        Path err = directory.resolve("err");
-        Process process = builder.redirectError(err.toFile()).start();
-        process.getOutputStream().close();
-        String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Run(process.waitFor(), out, Files.readString(err));
+    private Run run(Map<String, String> variables, String... words) throws IOException {
+        Path logging = Files.writeString(directory.resolve("quiet.xml"), "<configuration/>");
+        Launcher cli = Launcher.java("-Xmx64m", "-XX:TieredStopAtLevel=1", "-Dlogback.configurationFile=" + logging)
+                .main("io.fluxkeeper.client.cli.Main", "--timeout=1m", List.of(words))
+                .withoutEnvironment("FLUXKEEPER_")
+                .separateErrors();
+        variables.forEach(cli::environment);
+        cli.environment("XDG_CONFIG_HOME", directory.toString());
+        try (ChildProcess process = cli.start()) {
+            process.closeInput();
+            int code = process.awaitExit();
+            return new Run(code, process.output(), process.errors());
+        }
     }
 
     /** Precedence: an explicit option, then --context, then an environment variable, then the current context. */

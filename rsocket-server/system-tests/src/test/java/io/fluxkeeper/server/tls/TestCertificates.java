@@ -1,8 +1,9 @@
 package io.fluxkeeper.server.tls;
 
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -11,7 +12,6 @@ import java.security.cert.Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** Generates test certificates as PEM files, using the JDK's keytool. */
 public final class TestCertificates {
@@ -45,26 +45,12 @@ public final class TestCertificates {
     }
 
     private void make(String name, String... options) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-                "-genkeypair",
-                "-alias",
-                name,
-                "-dname",
-                "CN=" + name,
-                "-keyalg",
-                "EC",
-                "-storetype",
-                "PKCS12",
-                "-storepass",
-                PASSWORD,
-                "-keystore",
-                store.toString()));
-        command.addAll(List.of(options));
-        Process keytool = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String said = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (!keytool.waitFor(30, TimeUnit.SECONDS) || keytool.exitValue() != 0) {
-            throw new IOException("keytool: " + said);
+        ChildProcess.Result keytool = Launcher.command(Launcher.jdkTool("keytool"), "-genkeypair")
+                .arguments("-alias", name, "-dname", "CN=" + name, "-keyalg", "EC")
+                .arguments("-storetype", "PKCS12", "-storepass", PASSWORD, "-keystore", store, List.of(options))
+                .run();
+        if (keytool.code() != 0) {
+            throw new IOException("keytool: " + keytool.output());
         }
     }
 

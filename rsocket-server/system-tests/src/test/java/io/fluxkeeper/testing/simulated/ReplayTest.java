@@ -3,6 +3,8 @@ package io.fluxkeeper.testing.simulated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.consensus.Algorithm;
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,28 +24,16 @@ class ReplayTest {
     @Timeout(600)
     void aSeedGivesTheSameRunOnOtherThreadsAndInAnotherJvm(@TempDir Path directory) throws Exception {
         Path runs = directory.resolve("runs");
-        Path log = directory.resolve("log");
-        Process other = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dreplay.seeds=" + SEEDS,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        ReplayTest.class.getName(),
-                        runs.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        try {
+        try (ChildProcess other = Launcher.java("-XX:TieredStopAtLevel=1", "-Dreplay.seeds=" + SEEDS)
+                .main(ReplayTest.class, runs)
+                .start()) {
             CompletableFuture<List<String>> alongside = CompletableFuture.supplyAsync(ReplayTest::runs);
             List<String> here = runs();
 
             assertThat(here).doesNotHaveDuplicates();
             assertThat(alongside.get()).containsExactlyElementsOf(here);
-            assertThat(other.waitFor()).as(Files.readString(log)).isZero();
+            assertThat(other.awaitExit()).as(other.output()).isZero();
             assertThat(Files.readAllLines(runs)).containsExactlyElementsOf(here);
-        } finally {
-            other.destroyForcibly();
         }
     }
 

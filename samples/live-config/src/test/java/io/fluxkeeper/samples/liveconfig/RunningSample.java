@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -17,10 +19,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -35,14 +35,12 @@ final class RunningSample implements AutoCloseable {
     private static final Pattern ADDRESS = Pattern.compile("Open (http://127\\.0\\.0\\.1:\\d+)");
 
     private final HttpClient http = HttpClient.newHttpClient();
-    private final Process process;
-    private final Path output;
+    private final ChildProcess process;
     private final Path temporary;
     private final URI page;
 
-    private RunningSample(Process process, Path output, Path temporary, URI page) {
+    private RunningSample(ChildProcess process, Path temporary, URI page) {
         this.process = process;
-        this.output = output;
         this.temporary = temporary;
         this.page = page;
     }
@@ -50,27 +48,19 @@ final class RunningSample implements AutoCloseable {
     static RunningSample start(Path directory, String... args) throws IOException {
         Path temporary = Files.createDirectories(directory.resolve("tmp"));
         Path output = Files.createTempFile(directory, "output", "");
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx384m",
-                "-XX:TieredStopAtLevel=1",
-                "-Djava.io.tmpdir=" + temporary,
-                "-jar",
-                Path.of("target", "live-config.jar").toString()));
-        command.addAll(List.of(args));
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
+        ChildProcess process = Launcher.java("-Xmx384m", "-XX:TieredStopAtLevel=1", "-Djava.io.tmpdir=" + temporary)
+                .jar(Path.of("target", "live-config.jar"), List.of(args))
+                .outputTo(output)
                 .start();
         try {
             await().atMost(PATIENCE)
                     .until(() -> !process.isAlive()
-                            || ADDRESS.matcher(Files.readString(output)).find());
-            Matcher said = ADDRESS.matcher(Files.readString(output));
-            assertThat(said.find()).as(Files.readString(output)).isTrue();
-            return new RunningSample(process, output, temporary, URI.create(said.group(1)));
+                            || ADDRESS.matcher(process.output()).find());
+            Matcher said = ADDRESS.matcher(process.output());
+            assertThat(said.find()).as(process.output()).isTrue();
+            return new RunningSample(process, temporary, URI.create(said.group(1)));
         } catch (Throwable failed) {
-            process.destroyForcibly();
+            process.close();
             throw failed;
         }
     }
@@ -113,12 +103,10 @@ final class RunningSample implements AutoCloseable {
     }
 
     /** Stops the process gracefully, as Ctrl+C does, and returns its output. */
-    String end() throws IOException, InterruptedException {
-        process.destroy();
-        assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS))
-                .as("ends")
-                .isTrue();
-        return Files.readString(output);
+    String end() {
+        process.terminate();
+        process.awaitExit(PATIENCE);
+        return process.output();
     }
 
     Path temporary() {
@@ -127,7 +115,7 @@ final class RunningSample implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroyForcibly();
+        process.close();
     }
 
     static JsonNode entry(JsonNode state, String path) {

@@ -2,21 +2,22 @@ package io.fluxkeeper.server.zookeeper.compared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** A Kafka broker in a separate process, started from the jars that the samples use. */
 final class RealKafka implements AutoCloseable {
     private static final Path JARS = Path.of("../samples/distributions/kafka/target/jars");
-    private static final int MINUTES_MAX = 5;
+    private static final Duration CLIENT_TIMEOUT = Duration.ofMinutes(5);
 
     private final Path directory;
     private final String address;
-    private final Process broker;
+    private final ChildProcess broker;
 
     RealKafka(Path directory, int port, String zooKeeper) throws IOException {
         assertThat(JARS).as("after mvn -f samples/distributions/kafka package").isDirectory();
@@ -32,40 +33,29 @@ final class RealKafka implements AutoCloseable {
                         "auto.create.topics.enable=false",
                         "zookeeper.session.timeout.ms=40000",
                         "zookeeper.connect=" + zooKeeper + "/kafka"));
-        broker = java("broker", "kafka.Kafka", settings.toString());
+        broker = java("broker", "kafka.Kafka", settings.toString()).start();
     }
 
-    private Process java(String name, String... program) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx384m",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                JARS + "/*"));
-        command.addAll(List.of(program));
-        return new ProcessBuilder(command)
-                .redirectOutput(directory.resolve(name + ".out").toFile())
-                .redirectError(directory.resolve(name + ".log").toFile())
-                .start();
+    private Launcher java(String name, String... program) {
+        return Launcher.java("-Xmx384m", "-XX:TieredStopAtLevel=1", "-cp", JARS + "/*", List.of(program))
+                .outputTo(directory.resolve(name + ".out"))
+                .errorsTo(directory.resolve(name + ".log"));
     }
 
     /**
      * Creates a topic named after the word, sends the word to every topic, and returns each topic's contents as a line.
      */
-    List<String> use(String word) throws IOException, InterruptedException {
-        Process user = java(word, "system-tests/src/test/resources/kafka/KafkaUser.java", address, word);
-        try {
-            assertThat(user.waitFor(MINUTES_MAX, TimeUnit.MINUTES) && user.exitValue() == 0)
-                    .as("Kafka's client succeeds; the logs are in %s", directory)
-                    .isTrue();
-            return Files.readAllLines(directory.resolve(word + ".out"));
-        } finally {
-            user.destroyForcibly();
-        }
+    List<String> use(String word) {
+        ChildProcess.Result user = java(word, "system-tests/src/test/resources/kafka/KafkaUser.java", address, word)
+                .run(CLIENT_TIMEOUT);
+        assertThat(user.code())
+                .as("Kafka's client succeeds; the logs are in %s", directory)
+                .isZero();
+        return user.output().lines().toList();
     }
 
     @Override
     public void close() {
-        broker.destroyForcibly().onExit().join();
+        broker.close();
     }
 }

@@ -1,10 +1,9 @@
 package io.fluxkeeper.server.zookeeper.compared;
 
-import java.io.BufferedReader;
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Properties;
 import org.apache.zookeeper.server.embedded.ExitHandler;
@@ -14,7 +13,7 @@ import org.apache.zookeeper.server.embedded.ZooKeeperServerEmbedded;
 final class RealZooKeeper implements AutoCloseable {
     private static final String LISTENS = "listens at ";
 
-    private final Process process;
+    private final ChildProcess process;
     private final int port;
 
     /** @param directory for its data and its log */
@@ -27,32 +26,23 @@ final class RealZooKeeper implements AutoCloseable {
      * @param properties additional system properties, each {@code NAME=VALUE}
      */
     RealZooKeeper(Path directory, int wantedPort, String... properties) throws IOException {
-        process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        process = Launcher.java(
                         "-Xmx256m",
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseSerialGC",
                         "-Dznode.container.checkIntervalMs=" + ComparisonTest.CONTAINER_CHECK_MILLIS,
                         "-Dzookeeper.4lw.commands.whitelist=*",
-                        "-Dzookeeper.enforceQuota=true",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        RealZooKeeper.class.getName(),
-                        directory.toString(),
-                        Integer.toString(wantedPort),
-                        String.join("\n", properties))
-                .redirectError(directory.resolve("zookeeper.log").toFile())
+                        "-Dzookeeper.enforceQuota=true")
+                .main(RealZooKeeper.class, directory, wantedPort, String.join("\n", properties))
+                .errorsTo(directory.resolve("zookeeper.log"))
                 .start();
-        BufferedReader output =
-                new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-        String line = output.readLine();
-        while (line != null && !line.startsWith(LISTENS)) {
-            line = output.readLine();
+        try {
+            port = Integer.parseInt(
+                    process.awaitLine(line -> line.startsWith(LISTENS)).substring(LISTENS.length()));
+        } catch (Throwable failed) {
+            process.close();
+            throw failed;
         }
-        if (line == null) {
-            throw new IOException("ZooKeeper did not start: see " + directory.resolve("zookeeper.log"));
-        }
-        port = Integer.parseInt(line.substring(LISTENS.length()));
     }
 
     int port() {
@@ -61,7 +51,7 @@ final class RealZooKeeper implements AutoCloseable {
 
     @Override
     public void close() {
-        process.destroyForcibly().onExit().join();
+        process.close();
     }
 
     /**

@@ -1,10 +1,8 @@
 package io.fluxkeeper.server.zookeeper.sasl;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.fluxkeeper.core.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedTransferQueue;
@@ -28,26 +26,16 @@ final class SaslClients {
      *
      * @return the reported result of each client
      */
-    static List<String> run(Class<?> main, Path log, List<String> options, List<String> arguments) throws Exception {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-        command.addAll(options);
-        command.add("-cp");
-        command.add(System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")));
-        command.add(main.getName());
-        command.addAll(arguments);
-        Process process =
-                new ProcessBuilder(command).redirectError(log.toFile()).start();
-        try {
-            return new String(process.getInputStream().readAllBytes(), UTF_8)
-                    .lines()
-                    .filter(line -> line.startsWith(SAYS))
-                    .map(line -> line.substring(SAYS.length()))
-                    .toList();
-        } finally {
-            process.destroyForcibly();
-        }
+    static List<String> run(Class<?> main, Path log, List<String> options, List<String> arguments) {
+        return Launcher.java("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", options)
+                .main(main, arguments)
+                .errorsTo(log)
+                .run()
+                .output()
+                .lines()
+                .filter(line -> line.startsWith(SAYS))
+                .map(line -> line.substring(SAYS.length()))
+                .toList();
     }
 
     /**
