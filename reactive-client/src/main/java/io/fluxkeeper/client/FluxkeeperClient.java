@@ -1,12 +1,12 @@
 package io.fluxkeeper.client;
 
-import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.client.session.ClientSession;
 import io.fluxkeeper.client.session.StatusRequest;
 import io.fluxkeeper.client.watch.StreamSpec;
 import io.fluxkeeper.client.watch.WatchFlux;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ErrorCode;

@@ -1,7 +1,7 @@
 package io.fluxkeeper.client;
 
-import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.client.session.ErrorResponses;
+import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.ZnodePath;

@@ -72,7 +72,8 @@ class LauncherIT {
 
     @Test
     void aTimeoutKillsTheProcessAndReportsItsOutput() {
-        try (ChildProcess process = shell("echo $((6 * 7)) so far; exec sleep 60").start()) {
+        try (ChildProcess process =
+                shell("echo $((6 * 7)) so far; exec sleep 60").start()) {
             process.awaitLine(line -> line.endsWith("so far"));
 
             assertThatThrownBy(() -> process.awaitExit(Duration.ofMillis(10)))

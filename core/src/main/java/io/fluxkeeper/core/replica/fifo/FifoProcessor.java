@@ -1,7 +1,7 @@
 package io.fluxkeeper.core.replica.fifo;
 
-import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -203,7 +203,9 @@ public final class FifoProcessor
                 Math.min(settings.zooKeeperTimeoutMillisMax(), connect.timeoutMillis()));
         byte[] password = session == null ? null : connect.password();
         dispatcher.open(
-                pending, new ClientRequest.OpenSession(timeoutMillis, session, NullableBytes.of(password), null), connect.password());
+                pending,
+                new ClientRequest.OpenSession(timeoutMillis, session, NullableBytes.of(password), null),
+                connect.password());
     }
 
     @Override

@@ -131,7 +131,10 @@ final class AddressBook {
             return null;
         }
         return "the member list differs from the peers' --ensemble: " + facts + ". Correct --ensemble"
-                + (arguments.length() == 0 ? "" : ". If the peer has moved, and is not a copy, update the list with `fluxkeeper ensemble " + arguments + "`");
+                + (arguments.length() == 0
+                        ? ""
+                        : ". If the peer has moved, and is not a copy, update the list with `fluxkeeper ensemble "
+                                + arguments + "`");
     }
 
     /** The real addresses of this peer and the connected peers, for those whose listed address differs. */

@@ -11,7 +11,6 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.server.TestPorts;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -33,7 +33,8 @@ class PausedLeaderIT {
             ServerProcess slow = ensemble.awaitLeader();
             ServerProcess other = ensemble.peer(slow.id == 1 ? 2 : 1);
             String loop = "while kill -STOP $0; do sleep 0.465; kill -CONT $0; sleep 0.035; done";
-            try (ChildProcess pulses = Launcher.command("sh", "-c", loop, slow.pid()).start()) {
+            try (ChildProcess pulses =
+                    Launcher.command("sh", "-c", loop, slow.pid()).start()) {
                 await().atMost(PATIENCE)
                         .pollInterval(Duration.ofMillis(500))
                         .until(() -> other.status()

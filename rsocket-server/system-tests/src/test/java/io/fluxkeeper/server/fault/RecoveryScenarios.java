@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.core.process.ChildProcess;
+import io.fluxkeeper.core.process.Launcher;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.server.TestPorts;
 import io.fluxkeeper.server.operator.CommandLines;
@@ -24,7 +26,6 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -462,20 +463,16 @@ class RecoveryScenarios {
 
     /** Peers that start from now on delay every fsync of a file while their {@link #fsyncFault} exists. */
     private void injectFsyncFaults() throws IOException {
-        Path root = Path.of("..", "core", "src", "main", "java");
-        Path file = root.resolve("io/fluxkeeper/core/journal/DiskFiles.java");
-        String source = Files.readString(file);
         String fsync = "channel.force(false);";
-        assertThat(source).containsOnlyOnce(fsync);
         PatchedServer edited = new PatchedServer(directory);
-        edited.put(root, file, source.replace(fsync, """
+        edited.edit("journal/DiskFiles", fsync, """
                 String faults = System.getProperty("fsync.faults");
                 long start = System.nanoTime();
                 while (Files.exists(Path.of(faults + "hangs"))
                         || Files.exists(Path.of(faults + "slow")) && System.nanoTime() - start < 1_000_000_000L) {
                     java.util.concurrent.locks.LockSupport.parkNanos(10_000_000L);
                 }
-                """ + fsync));
+                """ + fsync);
         edited.compile();
         program = edited.command();
     }
@@ -600,25 +597,13 @@ class RecoveryScenarios {
     }
 
     /** Runs a command of the packaged jar, which must end with that exit code. Returns its output. */
-    private String run(int exitCode, List<String> main, String... words) throws Exception {
-        List<String> command = new ArrayList<>(List.of(ServerProcess.JAVA.toString(), "-XX:TieredStopAtLevel=1"));
-        command.addAll(main);
-        command.addAll(List.of(words));
-        Path output = directory.resolve("command.out");
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            boolean ended = process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-            String printed = Files.readString(output);
-            assertThat(ended ? process.exitValue() : null)
-                    .as("the exit code of %s, which printed: %s", List.of(words), printed)
-                    .isEqualTo(exitCode);
-            return printed;
-        } finally {
-            process.destroyForcibly();
-        }
+    private String run(int exitCode, List<String> main, String... words) {
+        ChildProcess.Result result =
+                Launcher.java("-XX:TieredStopAtLevel=1", main, List.of(words)).run(PATIENCE);
+        assertThat(result.code())
+                .as("the exit code of %s, which printed: %s", List.of(words), result.output())
+                .isEqualTo(exitCode);
+        return result.output();
     }
 
     private HttpResponse<String> get(int host, String path) throws Exception {
