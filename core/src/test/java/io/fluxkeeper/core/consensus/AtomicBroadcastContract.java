@@ -8,7 +8,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.AtomicBroadcast.Availability;
 import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
 import io.fluxkeeper.core.consensus.log.ChainHash;
-import io.fluxkeeper.core.consensus.log.DeliveryBudget;
+import io.fluxkeeper.core.consensus.log.DeliveryCursor;
 import io.fluxkeeper.core.consensus.log.DurableRecord.MembershipMark;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.membership.Lineage;
@@ -210,13 +210,13 @@ public abstract class AtomicBroadcastContract {
 
     @Test
     void aLongHistoryIsDeliveredInSharesSoThatWhatElseComesIsAnsweredInBetween() {
-        assertThat(mostDeliveredAtOnceAfterRestart(3 * DeliveryBudget.ENTRIES_MAX + 1, "entry"))
-                .isEqualTo(DeliveryBudget.ENTRIES_MAX);
+        assertThat(mostDeliveredAtOnceAfterRestart(3 * DeliveryCursor.ENTRIES_MAX + 1, "entry"))
+                .isEqualTo(DeliveryCursor.ENTRIES_MAX);
     }
 
     @Test
     void largeEntriesAreDeliveredInSharesOfTheirBytes() {
-        assertThat(mostDeliveredAtOnceAfterRestart(5, "x".repeat(DeliveryBudget.BYTES_MAX / 2)))
+        assertThat(mostDeliveredAtOnceAfterRestart(5, "x".repeat(DeliveryCursor.BYTES_MAX / 2)))
                 .isEqualTo(2);
     }
 

@@ -42,7 +42,7 @@ public interface BroadcastLog {
      */
     long persistMembership(PersistedMembership memory);
 
-    /** Delivers entries that are committed and locally durable, within the {@link DeliveryBudget}. */
+    /** Delivers entries that are committed and locally durable, within the budget of the {@link DeliveryCursor}. */
     void deliver();
 
     boolean hasMoreToDeliver();

@@ -7,7 +7,7 @@ import io.fluxkeeper.core.consensus.Effects;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.log.AcceptedTail;
 import io.fluxkeeper.core.consensus.log.BroadcastLog;
-import io.fluxkeeper.core.consensus.log.DeliveryBudget;
+import io.fluxkeeper.core.consensus.log.DeliveryCursor;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.log.InMemoryLog;
 import io.fluxkeeper.core.consensus.log.LogRetention;
@@ -35,6 +35,7 @@ final class PaxosLog implements BroadcastLog {
 
     private final PaxosDurability durability = new PaxosDurability();
     private final LogRetention retention;
+    private final DeliveryCursor delivery;
 
     /** Persistent. Values with a lower ballot are rejected. */
     private Ballot promised;
@@ -48,11 +49,6 @@ final class PaxosLog implements BroadcastLog {
 
     private long lastAcceptedBallot;
 
-    private Zxid delivered;
-    private long deliveredChain;
-    /** The delivery budget of the current input batch. */
-    private final DeliveryBudget deliveryBudget = new DeliveryBudget();
-
     private Effects effects;
 
     PaxosLog(RecoveredLog recovered, PaxosLimits limits, Effects effects) {
@@ -65,10 +61,7 @@ final class PaxosLog implements BroadcastLog {
                 .max()
                 .orElse(0);
         promised = new Ballot(recovered.acceptedEpoch());
-        Invariant.check(
-                history.chainAt(recovered.applied()).isPresent(),
-                "the state has applied %s, which the journal does not hold",
-                recovered.applied());
+        
         for (DurableRecord.Accepted vote : recovered.accepted()) {
             Invariant.check(
                     vote.slot().isAfter(history.last()) && vote.ballot() <= promised.number(),
@@ -77,17 +70,17 @@ final class PaxosLog implements BroadcastLog {
                     history.last(),
                     promised);
         }
-        delivered = recovered.applied();
-        deliveredChain = history.chainAt(delivered).getAsLong();
+        
         retention = new LogRetention(
                 history,
                 recovered.base(),
                 limits.historyEntriesKept(),
                 limits.historyBytesKept(),
                 limits.historyBytesPinnedMax());
+ delivery = new DeliveryCursor(retention, recovered.applied());
         decidedWritten = history.last();
         runEnd = history.last();
-        undelivered.addAll(history.between(delivered, history.last()));
+        undelivered.addAll(history.between(delivered(), history.last()));
     }
 
     @Override
@@ -132,7 +125,7 @@ final class PaxosLog implements BroadcastLog {
     }
 
     Zxid delivered() {
-        return delivered;
+        return delivery.position();
     }
 
     @Override
@@ -165,8 +158,8 @@ final class PaxosLog implements BroadcastLog {
 
     @Override
     public boolean hasRoom() {
-        return history.countAfter(delivered) + tail.count() < limits.inFlightEntriesMax()
-                && history.bytesAfter(delivered) + tail.bytes() < limits.inFlightBytesMax();
+        return history.countAfter(delivered()) + tail.count() < limits.inFlightEntriesMax()
+                && history.bytesAfter(delivered()) + tail.bytes() < limits.inFlightBytesMax();
     }
 
     /** The journal batch that new records go into. */
@@ -371,10 +364,7 @@ final class PaxosLog implements BroadcastLog {
     public void persisted(long batch) {
         durability.persisted(batch);
         for (Input.SnapshotFetched state = durability.nextInstall(); state != null; state = durability.nextInstall()) {
-            effects.emit(Effect.InstallSnapshot.of(state));
-            delivered = state.zxid();
-            deliveredChain = state.chain();
-            retention.snapshotInstalled(state.zxid());
+            delivery.install(state, effects);
         }
         deliver();
     }
@@ -390,24 +380,19 @@ final class PaxosLog implements BroadcastLog {
     @Override
     public void endOfBatch() {
         deliver();
-        deliveryBudget.reset();
-        retention.delivered(delivered);
+        delivery.endOfBatch();
     }
 
     @Override
     public void deliver() {
-        while (!deliveryBudget.isExhausted() && hasMoreToDeliver()) {
+        while (delivery.hasBudget() && hasMoreToDeliver()) {
             ReplicatedEntry entry = undelivered.removeFirst();
-            deliveryBudget.consume(entry);
-            Invariant.check(entry.isChainedTo(delivered, deliveredChain), "%s does not continue %s", entry, delivered);
-            delivered = entry.zxid();
-            deliveredChain = entry.chain();
-            effects.emit(new Effect.Deliver(entry));
+            delivery.deliver(entry, effects);
         }
     }
 
     @Override
     public void checkpointed(Zxid zxid) {
-        retention.checkpointed(zxid, delivered);
+        retention.checkpointed(zxid, delivered());
     }
 }

@@ -6,7 +6,7 @@ import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Effects;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.log.BroadcastLog;
-import io.fluxkeeper.core.consensus.log.DeliveryBudget;
+import io.fluxkeeper.core.consensus.log.DeliveryCursor;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.log.InMemoryLog;
 import io.fluxkeeper.core.consensus.log.LogRetention;
@@ -28,6 +28,7 @@ final class ZabLog implements BroadcastLog {
     private final ArrayDeque<Install> installs = new ArrayDeque<>();
 
     private final LogRetention retention;
+    private final DeliveryCursor delivery;
 
     /** Persistent; f.p in the paper: the highest epoch promised. */
     private long acceptedEpoch;
@@ -37,11 +38,6 @@ final class ZabLog implements BroadcastLog {
     private Zxid committed;
     /** The last durable entry. A truncation lowers it immediately, before the truncation itself is durable. */
     private Zxid durable;
-
-    private Zxid delivered;
-    private long deliveredChain;
-    /** The delivery budget of the current input batch. */
-    private final DeliveryBudget deliveryBudget = new DeliveryBudget();
 
     private long durableBatch = -1;
     private long tick;
@@ -64,20 +60,17 @@ final class ZabLog implements BroadcastLog {
                 history.last(),
                 currentEpoch,
                 acceptedEpoch);
-        Invariant.check(
-                history.chainAt(recovered.applied()).isPresent(),
-                "the state has applied %s, which the journal does not hold",
-                recovered.applied());
+        
         durable = history.last();
-        delivered = recovered.applied();
-        deliveredChain = history.chainAt(delivered).getAsLong();
+        
         retention = new LogRetention(
                 history,
                 recovered.base(),
                 limits.historyEntriesKept(),
                 limits.historyBytesKept(),
                 limits.historyBytesPinnedMax());
-        committed = Zxid.max(delivered, Zxid.min(recovered.committed(), history.last()));
+ delivery = new DeliveryCursor(retention, recovered.applied());
+        committed = Zxid.max(delivered(), Zxid.min(recovered.committed(), history.last()));
     }
 
     @Override
@@ -129,7 +122,7 @@ final class ZabLog implements BroadcastLog {
     }
 
     Zxid delivered() {
-        return delivered;
+        return delivery.position();
     }
 
     @Override
@@ -139,8 +132,8 @@ final class ZabLog implements BroadcastLog {
 
     @Override
     public boolean hasRoom() {
-        return history.countAfter(delivered) < limits.inFlightEntriesMax()
-                && history.bytesAfter(delivered) < limits.inFlightBytesMax();
+        return history.countAfter(delivered()) < limits.inFlightEntriesMax()
+                && history.bytesAfter(delivered()) < limits.inFlightBytesMax();
     }
 
     /** The journal batch that new records go into. */
@@ -212,10 +205,10 @@ final class ZabLog implements BroadcastLog {
 
     private void installSnapshot(long batch, Input.SnapshotFetched state) {
         Invariant.check(
-                !delivered.isAfter(state.zxid()),
+                !delivered().isAfter(state.zxid()),
                 "a snapshot at %s would undo delivered entry %s",
                 state.zxid(),
-                delivered);
+                delivered());
         history.restartAt(state.zxid(), state.chain());
         limitDurable(Zxid.ZERO);
         persist(new DurableRecord.SnapshotInstalled(state.file(), state.zxid(), state.chain(), state.digest()));
@@ -271,10 +264,7 @@ final class ZabLog implements BroadcastLog {
         durableBatch = Math.max(durableBatch, batch);
         while (!installs.isEmpty() && installs.getFirst().batch() <= batch) {
             Input.SnapshotFetched state = installs.removeFirst().state();
-            effects.emit(Effect.InstallSnapshot.of(state));
-            delivered = state.zxid();
-            deliveredChain = state.chain();
-            retention.snapshotInstalled(state.zxid());
+            delivery.install(state, effects);
         }
         deliver();
     }
@@ -288,37 +278,32 @@ final class ZabLog implements BroadcastLog {
 
     @Override
     public void deliver() {
-        if (deliveryBudget.isExhausted() || !hasMoreToDeliver()) {
+        if (!delivery.hasBudget() || !hasMoreToDeliver()) {
             return;
         }
         for (ReplicatedEntry entry :
-                history.between(delivered, Zxid.min(committed, durable), DeliveryBudget.ENTRIES_MAX)) {
-            if (deliveryBudget.isExhausted()) {
+                history.between(delivered(), Zxid.min(committed, durable), DeliveryCursor.ENTRIES_MAX)) {
+            if (!delivery.hasBudget()) {
                 return;
             }
-            deliveryBudget.consume(entry);
-            Invariant.check(entry.isChainedTo(delivered, deliveredChain), "%s does not continue %s", entry, delivered);
-            delivered = entry.zxid();
-            deliveredChain = entry.chain();
-            effects.emit(new Effect.Deliver(entry));
+            delivery.deliver(entry, effects);
         }
     }
 
     @Override
     public boolean hasMoreToDeliver() {
-        return installs.isEmpty() && Zxid.min(committed, durable).isAfter(delivered);
+        return installs.isEmpty() && Zxid.min(committed, durable).isAfter(delivered());
     }
 
     /** Delivers leftover entries within the remaining budget, then resets the budget for the next input batch. */
     @Override
     public void endOfBatch() {
         deliver();
-        deliveryBudget.reset();
-        retention.delivered(delivered);
+        delivery.endOfBatch();
     }
 
     @Override
     public void checkpointed(Zxid zxid) {
-        retention.checkpointed(zxid, delivered);
+        retention.checkpointed(zxid, delivered());
     }
 }
