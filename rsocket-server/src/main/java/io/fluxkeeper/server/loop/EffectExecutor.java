@@ -9,24 +9,18 @@ import java.util.function.Consumer;
 public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
     private final PeerPort peers;
     private final ClientPort clients;
-    private final JournalThread journal;
-    private final StoreThread store;
-    private final BlobThread values;
+    private final StoragePort storage;
     private final ReplicaListener listener;
     private final Dispatcher dispatcher = new Dispatcher();
 
     public EffectExecutor(
             PeerPort peers,
             ClientPort clients,
-            JournalThread journal,
-            StoreThread store,
-            BlobThread values,
+            StoragePort storage,
             ReplicaListener listener) {
         this.peers = peers;
         this.clients = clients;
-        this.journal = journal;
-        this.store = store;
-        this.values = values;
+        this.storage = storage;
         this.listener = listener;
     }
 
@@ -41,7 +35,7 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
     private final class Dispatcher implements ReplicaEffect.Handler {
         @Override
         public void onPersist(ReplicaEffect.Persist effect) {
-            journal.append(effect.batch());
+            storage.append(effect.batch());
         }
 
         @Override
@@ -81,12 +75,12 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
 
         @Override
         public void onReadChanges(ReplicaEffect.ReadChanges effect) {
-            store.readChanges(effect);
+            storage.readChanges(effect);
         }
 
         @Override
         public void onReadBlob(ReplicaEffect.ReadBlob effect) {
-            values.read(effect);
+            storage.readBlob(effect);
         }
 
         @Override
@@ -96,12 +90,12 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
 
         @Override
         public void onDeclareBlobsLost(ReplicaEffect.DeclareBlobsLost effect) {
-            values.giveUp(effect);
+            storage.declareBlobsLost(effect);
         }
 
         @Override
         public void onEntriesForgotten(ReplicaEffect.EntriesForgotten effect) {
-            values.entriesForgotten(effect.upTo());
+            storage.entriesForgotten(effect.upTo());
         }
 
         @Override
@@ -116,13 +110,13 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
 
         @Override
         public void onAppliedUpTo(ReplicaEffect.AppliedUpTo effect) {
-            journal.committed(effect.zxid());
+            storage.committed(effect.zxid());
             listener.applied(effect.zxid());
         }
 
         @Override
         public void onFlushRows(ReplicaEffect.FlushRows effect) {
-            store.applyDelta(effect.delta());
+            storage.applyDelta(effect.delta());
         }
 
         @Override
@@ -132,15 +126,14 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
 
         @Override
         public void onTrimJournal(ReplicaEffect.TrimJournal effect) {
-            journal.trim(effect.zxid());
+            storage.trim(effect.zxid());
         }
 
         @Override
         public void onStatusChanged(ReplicaEffect.StatusChanged effect) {
             listener.statusChanged(effect.status());
             if (effect.status().serving()) {
-                boolean follows = effect.status().role() == Role.FOLLOWING;
-                store.execute((inUse, files) -> files.onServing(follows));
+                storage.serving(effect.status().role() == Role.FOLLOWING);
             }
         }
 
@@ -186,7 +179,7 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
 
         @Override
         public void onStateDiverged(ReplicaEffect.StateDiverged effect) {
-            journal.distrustState(effect.zxid());
+            storage.distrustState(effect.zxid());
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.runtime;
 
+import io.fluxkeeper.server.loop.DiskThreads;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
@@ -231,7 +232,7 @@ public final class RunningPeer implements ReplicaListener {
 
         registerMeters(inputs, opened.stateSize());
         mailbox = inputs;
-        loop.start(new EffectExecutor(peers.port(), clients.port(), journal, store, values, this));
+        loop.start(new EffectExecutor(peers.port(), clients.port(), new DiskThreads(journal, store, values), this));
         vitals.warnWith(opened.stateSize()::membershipWarning);
         vitals.running(loop::lastTurnNanos);
         replicaThread.startTicks(config.timing().tickTime(), inputs::tick);

@@ -1,5 +1,6 @@
 package io.fluxkeeper.testing.simulated;
 
+import io.fluxkeeper.server.loop.StoragePort;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
@@ -31,7 +32,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Does the work of a server's journal and store threads, in the virtual time of one process. */
-final class PeerStorage {
+final class PeerStorage implements StoragePort {
     private static final long SYNC_NANOS_MAX = Duration.ofMillis(4).toNanos();
 
     /**
@@ -80,7 +81,8 @@ final class PeerStorage {
         }
     }
 
-    void append(JournalBatch batch) {
+    @Override
+public void append(JournalBatch batch) {
         unsynced.add(batch);
         if (unsynced.size() == 1) {
             process.after(random.nextLong(SYNC_NANOS_MAX), () -> now(this::sync));
@@ -93,11 +95,13 @@ final class PeerStorage {
         unsynced.clear();
     }
 
-    void trim(Zxid zxid) {
+    @Override
+public void trim(Zxid zxid) {
         now(() -> journal.trim(zxid));
     }
 
-    void fold(StateDelta delta) {
+    @Override
+public void applyDelta(StateDelta delta) {
         now(() -> store.stage(delta));
         if (!commitDue) {
             commitDue = true;
@@ -116,12 +120,14 @@ final class PeerStorage {
         submit(new Input.Checkpointed(store.meta().applied()));
     }
 
-    void readChanges(ReplicaEffect.ReadChanges asked) {
+    @Override
+public void readChanges(ReplicaEffect.ReadChanges asked) {
         now(() -> mailbox.internal(
                 ReplicaInput.ChangesRead.of(store.read(StateTable.CHANGES, asked.fromKey(), asked.bytesMax()))));
     }
 
-    void readValue(ReplicaEffect.ReadBlob asked) {
+    @Override
+public void readBlob(ReplicaEffect.ReadBlob asked) {
         now(() -> {
             if (values.read(asked.name(), asked.into()) != BlobFiles.Found.WHOLE) {
                 throw new UnreadableBlobException(asked.name());
@@ -130,11 +136,26 @@ final class PeerStorage {
         mailbox.internal(new ReplicaInput.BlobsRead(asked.number()));
     }
 
-    void entriesForgotten(Zxid upTo) {
+    @Override
+public void entriesForgotten(Zxid upTo) {
         values.holds().logTrimmed(upTo);
     }
 
-    /** @param partners returns the storage at the other end of a link, or null if that peer is unreachable */
+    @Override
+public void declareBlobsLost(ReplicaEffect.DeclareBlobsLost lost) { throw new IllegalStateException("Files in memory are never damaged: " + lost); }
+
+@Override
+public void distrustState(Zxid zxid) { throw new IllegalStateException("The state differs from the quorum's at " + zxid); }
+
+/** Not needed for correctness: a restarted peer learns the commit position from the leader. */
+@Override
+public void committed(Zxid zxid) {}
+
+/** No state file is ever set aside here. */
+@Override
+public void serving(boolean following) {}
+
+/** @param partners returns the storage at the other end of a link, or null if that peer is unreachable */
     void transfer(ReplicaEffect.StateTransfer transfer, LongFunction<@Nullable PeerStorage> partners) {
         Effect.SnapshotStep step = transfer.step();
         if (step instanceof Effect.PinSnapshot offer) {

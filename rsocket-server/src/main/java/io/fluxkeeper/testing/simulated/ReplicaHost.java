@@ -1,5 +1,11 @@
 package io.fluxkeeper.testing.simulated;
 
+import io.fluxkeeper.server.loop.EffectExecutor;
+import io.fluxkeeper.server.loop.ReplicaListener;
+import io.fluxkeeper.server.loop.PeerPort;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
@@ -24,8 +30,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
-/** One process of a simulated peer: the real replica, loop and client port, with simulated links and files. */
-final class ReplicaHost implements ReplicaEffect.Handler {
+/** One process of a simulated peer: the real replica, loop, effect executor and client port, with
+ * simulated links and files. */
+final class ReplicaHost implements PeerPort, ReplicaListener {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(PeerDisk.TICK_MILLIS);
 
     private final Timeline timeline;
@@ -61,7 +68,7 @@ final class ReplicaHost implements ReplicaEffect.Handler {
                 FrontServices.of(mailbox, clients, ClientLimits.DEFAULT, Operators.NONE),
                 new PeerMeters(new CompositeMeterRegistry(), id.value()),
                 useNative -> process);
-        loop.start(this::perform);
+        loop.start(new EffectExecutor(this, clients, storage, this));
         process.after(random.nextLong(TICK_NANOS), this::tick);
     }
 
@@ -99,59 +106,18 @@ final class ReplicaHost implements ReplicaEffect.Handler {
         process.after(TICK_NANOS, this::tick);
     }
 
-    private void perform(List<ReplicaEffect> effects) {
-        for (ReplicaEffect effect : effects) {
-            effect.handledBy(this);
-        }
-        clients.endOfBatch();
-    }
-
     private void failed(Throwable why) {
         timeline.fail(process.machine() + " has failed", why);
     }
 
     @Override
-    public void onPersist(ReplicaEffect.Persist effect) {
-        storage.append(effect.batch());
-    }
+    public void send(ReplicaEffect.SendFrame frame) { mesh.send(this, frame); }
 
     @Override
-    public void onTrimJournal(ReplicaEffect.TrimJournal effect) {
-        storage.trim(effect.zxid());
-    }
+    public void disconnect(PeerId peer, long link, String reason) { mesh.disconnect(this, link); }
 
     @Override
-    public void onFlushRows(ReplicaEffect.FlushRows effect) {
-        storage.fold(effect.delta());
-    }
-
-    @Override
-    public void onReadChanges(ReplicaEffect.ReadChanges effect) {
-        storage.readChanges(effect);
-    }
-
-    @Override
-    public void onReadBlob(ReplicaEffect.ReadBlob effect) {
-        storage.readValue(effect);
-    }
-
-    @Override
-    public void onFetchBlobs(ReplicaEffect.FetchBlobs effect) {
-        throw new IllegalStateException("Files in memory are never damaged: " + effect);
-    }
-
-    @Override
-    public void onDeclareBlobsLost(ReplicaEffect.DeclareBlobsLost effect) {
-        throw new IllegalStateException("Files in memory are never damaged: " + effect);
-    }
-
-    @Override
-    public void onEntriesForgotten(ReplicaEffect.EntriesForgotten effect) {
-        storage.entriesForgotten(effect.upTo());
-    }
-
-    @Override
-    public void onStateTransfer(ReplicaEffect.StateTransfer effect) {
+    public void stateTransfer(ReplicaEffect.StateTransfer effect) {
         if (effect.step() instanceof Effect.InstallSnapshot) {
             timeline.note(process.machine() + " has installed a snapshot");
         }
@@ -162,97 +128,46 @@ final class ReplicaHost implements ReplicaEffect.Handler {
     }
 
     @Override
-    public void onSendFrame(ReplicaEffect.SendFrame effect) {
-        mesh.send(this, effect);
-    }
+    public void fetchValues(ReplicaEffect.FetchBlobs effect) { throw new IllegalStateException("Files in memory are never damaged: " + effect); }
 
     @Override
-    public void onDisconnect(ReplicaEffect.Disconnect effect) {
-        mesh.disconnect(this, effect.link());
-    }
-
-    @Override
-    public void onReply(ReplicaEffect.Reply effect) {
-        effect.handle().deliver(effect.reply(), effect.reply().zxid());
-    }
-
-    @Override
-    public void onEmit(ReplicaEffect.Emit effect) {
-        clients.emit(effect.connection(), effect.subscription(), effect.items());
-    }
-
-    @Override
-    public void onEndSubscription(ReplicaEffect.EndSubscription effect) {
-        clients.end(effect.subscription(), effect.why());
-    }
-
-    @Override
-    public void onCloseConnection(ReplicaEffect.CloseConnection effect) {
-        clients.close(effect.connection(), effect.reason());
-    }
-
-    @Override
-    public void onStatusChanged(ReplicaEffect.StatusChanged effect) {
+    public void statusChanged(Effect.Status changed) {
         boolean led = leads();
-        status = effect.status();
+        status = changed;
         if (leads() && !led) {
             timeline.note(process.machine() + " leads");
         }
     }
 
     @Override
-    public void onSessionExpired(ReplicaEffect.SessionExpired effect) {
-        timeline.note(effect.session() + " expires");
-    }
+    public void sessionExpired(SessionId session, Zxid zxid) { timeline.note(session + " expires"); }
 
     @Override
-    public void onDefect(ReplicaEffect.Defect effect) {
-        failed(effect.defect());
-    }
+    public void defect(Zxid zxid, RuntimeException defect) { failed(defect); }
 
     @Override
-    public void onStateDiverged(ReplicaEffect.StateDiverged effect) {
-        failed(new IllegalStateException(effect.toString()));
-    }
+    public void statesDiffer(Zxid zxid, List<PeerId> peers) { failed(new IllegalStateException("The states of peers " + peers + " differ at " + zxid)); }
+
+    // The remaining events concern logging, metrics and graceful shutdown, none of which is simulated.
 
     @Override
-    public void onStatesDiffer(ReplicaEffect.StatesDiffer effect) {
-        failed(new IllegalStateException(effect.toString()));
-    }
-
-    // The remaining effects concern logging, ZooKeeper clients, upgrades, membership changes and graceful shutdown,
-    // none of which is simulated.
+    public void applied(Zxid zxid) {}
 
     @Override
-    public void onAppliedUpTo(ReplicaEffect.AppliedUpTo effect) {}
+    public void synchronizedWithLeader(Effect.Synchronized how) {}
 
     @Override
-    public void onSynchronized(ReplicaEffect.Synchronized effect) {}
+    public void membersChanged(JointConfig members) {}
 
     @Override
-    public void onWouldRefuse(ReplicaEffect.WouldRefuse effect) {}
+    public void wouldRefuse(String who, String what, boolean first) {}
 
     @Override
-    public void onQuotaReached(ReplicaEffect.QuotaReached effect) {}
+    public void quotaReached(String path, String what) {}
 
     @Override
-    public void onLimitReached(ReplicaEffect.LimitReached effect) {}
+    public void limitReached(String message) {}
 
     @Override
-    public void onFifoReply(ReplicaEffect.FifoReply effect) {}
-
-    @Override
-    public void onSendEvents(ReplicaEffect.SendEvents effect) {}
-
-    @Override
-    public void onVersionNeeded(ReplicaEffect.VersionNeeded effect) {}
-
-    @Override
-    public void onMembersChanged(ReplicaEffect.MembersChanged effect) {}
-
-    @Override
-    public void onPeersWanted(ReplicaEffect.PeersWanted effect) {}
-
-    @Override
-    public void onReadyToStop(ReplicaEffect.ReadyToStop effect) {}
+    public void readyToStop() {}
 }

@@ -1,0 +1,37 @@
+package io.fluxkeeper.server.loop;
+
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.journal.JournalBatch;
+import io.fluxkeeper.core.replica.contract.ReplicaEffect;
+import io.fluxkeeper.core.store.StateDelta;
+
+/** The replica's output to its disk. Called on the replica thread; must not block. */
+public interface StoragePort {
+
+    /** Queues the batch, and reports to the mailbox when it is durable. */
+    void append(JournalBatch batch);
+
+    /** Records the commit position, so that a restart can apply more of the journal. */
+    void committed(Zxid zxid);
+
+    /** Deletes the journal segments that a checkpoint at this zxid has made unnecessary. */
+    void trim(Zxid zxid);
+
+    /** Marks the state as different from the quorum's, and stops the peer. */
+    void distrustState(Zxid zxid);
+
+    /** Stages changed rows for the next checkpoint. */
+    void applyDelta(StateDelta delta);
+
+    void readChanges(ReplicaEffect.ReadChanges request);
+
+    /** The peer serves, so state files that were set aside may no longer be needed. */
+    void serving(boolean following);
+
+    void readBlob(ReplicaEffect.ReadBlob request);
+
+    void declareBlobsLost(ReplicaEffect.DeclareBlobsLost lost);
+
+    /** The in-memory log no longer refers to the blobs of these entries. */
+    void entriesForgotten(Zxid upTo);
+}
