@@ -57,6 +57,7 @@ record RootPath(ZnodePath top) {
                 : stream.map(this::relativeResponse).onErrorMap(RefusedException.class, this::relativeError);
     }
 
+    /** {@code RootPathResponsesTest} checks that no response type with a path is missing here. */
     @SuppressWarnings("unchecked") // each response is replaced by one of the same class
     private <T> T relativeResponse(T answer) {
         if (answer instanceof ZnodePath path) {

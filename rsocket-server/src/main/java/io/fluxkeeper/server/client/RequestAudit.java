@@ -21,6 +21,7 @@ final class RequestAudit {
             RequestRejectedException.reply(ErrorCode.OUTCOME_UNKNOWN, "the connection ended before the answer");
 
     private final AuditTrail trail;
+    private final Outcomes outcomes = new Outcomes();
 
     /** Requests that the replica has, with the bytes reserved for their audit lines. */
     private final Map<PendingRequest, Long> inFlight = new LinkedHashMap<>();
@@ -85,7 +86,7 @@ final class RequestAudit {
         trail.inTrace(pending.traceParent);
         ClientRequest request = pending.request;
         if (request != null) {
-            answered(request, answer);
+            request.handledBy(outcomes, answer);
         } else {
             SessionId session = Objects.requireNonNull(pending.stamp()).session();
             trail.done(pending.route.route().name(), "", session, answer);
@@ -109,7 +110,7 @@ final class RequestAudit {
                 .forEach(pending -> answered(pending, UNKNOWN));
     }
 
-    private static boolean isAudited(Routes.Route<?, ?> route) {
+    static boolean isAudited(Routes.Route<?, ?> route) {
         return ClientRequest.WriteRequest.class.isAssignableFrom(route.request())
                 || route.equals(Routes.SESSION_OPEN)
                 || route.equals(Routes.AUTHENTICATE)
@@ -117,41 +118,83 @@ final class RequestAudit {
                 || route.equals(Routes.ENSEMBLE_HAND_OVER);
     }
 
-    private void answered(ClientRequest request, ServerReply answer) {
-        if (request instanceof ClientRequest.TreeWrite write) {
-            trail.written(write.operations(), sessionOf(write.stamp()), answer);
-        } else if (request instanceof ClientRequest.When when) {
-            answered(when, answer);
-        } else if (request instanceof ClientRequest.CloseSession close) {
-            trail.done(Routes.SESSION_CLOSE.name(), "", close.stamp().session(), answer);
-        } else if (request instanceof ClientRequest.OpenSession open) {
-            SessionId session = answer instanceof ServerReply.SessionOpened opened ? opened.session() : open.session();
-            trail.done(open.session() == null ? Routes.SESSION_OPEN.name() : AuditTrail.ATTACH, "", session, answer);
-        } else if (request instanceof ClientRequest.ChangeSettings change) {
-            trail.done(Routes.SETTINGS_CHANGE.name(), change.changes().toString(), null, answer);
-        } else if (request instanceof ClientRequest.HandOver handOver) {
-            String to = handOver.to() == null ? "" : handOver.to().toString();
-            trail.done(Routes.ENSEMBLE_HAND_OVER.name(), to, null, answer);
-        } else if (request instanceof ClientRequest.Authenticate authenticate) {
-            trail.done(Routes.AUTHENTICATE.name(), authenticate.scheme(), null, answer);
-        }
+    private static @Nullable SessionId sessionOf(@Nullable WriteStamp stamp) {
+        return stamp == null ? null : stamp.session();
     }
 
-    /** For a rejected conditional write, it is unknown here which branch would have run. */
-    private void answered(ClientRequest.When when, ServerReply answer) {
-        SessionId session = sessionOf(when.stamp());
-        if (answer instanceof ServerReply.Chosen chosen) {
-            trail.written(chosen.held() ? when.then() : when.otherwise(), session, answer);
-        } else {
+    /** Writes the lines for each type of request. Requests that change nothing have none. */
+    private final class Outcomes implements ClientRequest.Handler<ServerReply> {
+        @Override
+        public void onOpenSession(ServerReply answer, ClientRequest.OpenSession open) {
+            SessionId session = answer instanceof ServerReply.SessionOpened opened ? opened.session() : open.session();
+            trail.done(open.session() == null ? Routes.SESSION_OPEN.name() : AuditTrail.ATTACH, "", session, answer);
+        }
+
+        @Override
+        public void onCloseSession(ServerReply answer, ClientRequest.CloseSession close) {
+            trail.done(Routes.SESSION_CLOSE.name(), "", close.stamp().session(), answer);
+        }
+
+        @Override
+        public void onTreeWrite(ServerReply answer, ClientRequest.TreeWrite write) {
+            trail.written(write.operations(), sessionOf(write.stamp()), answer);
+        }
+
+        /** For a rejected conditional write, it is unknown here which branch would have run. */
+        @Override
+        public void onWhen(ServerReply answer, ClientRequest.When when) {
+            SessionId session = sessionOf(when.stamp());
+            if (answer instanceof ServerReply.Chosen chosen) {
+                trail.written(chosen.held() ? when.then() : when.otherwise(), session, answer);
+                return;
+            }
             String path = answer instanceof ServerReply.Refused refused ? refused.path() : null;
             trail.done(Routes.ZNODE_WHEN.name(), path == null ? "" : path, session, answer);
             if (answer instanceof ServerReply.Refused refused && refused.code() == ErrorCode.OUTCOME_UNKNOWN) {
                 trail.written(operationsOf(when), session, answer); // or a client could hide the paths by disconnecting
             }
         }
-    }
 
-    private static @Nullable SessionId sessionOf(@Nullable WriteStamp stamp) {
-        return stamp == null ? null : stamp.session();
+        @Override
+        public void onAuthenticate(ServerReply answer, ClientRequest.Authenticate authenticate) {
+            trail.done(Routes.AUTHENTICATE.name(), authenticate.scheme(), null, answer);
+        }
+
+        @Override
+        public void onChangeSettings(ServerReply answer, ClientRequest.ChangeSettings change) {
+            trail.done(Routes.SETTINGS_CHANGE.name(), change.changes().toString(), null, answer);
+        }
+
+        @Override
+        public void onPeerRequest(ServerReply answer, ClientRequest.PeerRequest request) {
+            if (request instanceof ClientRequest.HandOver handOver) {
+                String to = handOver.to() == null ? "" : handOver.to().toString();
+                trail.done(Routes.ENSEMBLE_HAND_OVER.name(), to, null, answer);
+            }
+        }
+
+        @Override
+        public void onHeartbeat(ServerReply answer, ClientRequest.Heartbeat request) {}
+
+        @Override
+        public void onRead(ServerReply answer, ClientRequest.ReadRequest request) {}
+
+        @Override
+        public void onUnpin(ServerReply answer, ClientRequest.Unpin request) {}
+
+        @Override
+        public void onStream(ServerReply answer, ClientRequest.StreamRequest request) {}
+
+        @Override
+        public void onWhoAmI(ServerReply answer, ClientRequest.WhoAmI request) {}
+
+        @Override
+        public void onEnsembleStatus(ServerReply answer, ClientRequest.EnsembleStatus request) {}
+
+        @Override
+        public void onListMembers(ServerReply answer, ClientRequest.ListMembers request) {}
+
+        @Override
+        public void onListSettings(ServerReply answer, ClientRequest.ListSettings request) {}
     }
 }

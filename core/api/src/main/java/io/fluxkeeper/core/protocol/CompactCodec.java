@@ -89,6 +89,8 @@ public final class CompactCodec implements MessageCodec {
             WriteReplyCodec.write(bytes, reply);
         } else if (message instanceof ServerReply reply) {
             CompactReads.writeReply(bytes, reply, out);
+        } else {
+            throw new IllegalStateException("no fixed layout for " + message.getClass());
         }
         out.write(bytes.array(), 0, bytes.size());
     }
@@ -151,8 +153,9 @@ public final class CompactCodec implements MessageCodec {
         } else if (type == ClientRequest.CloseSession.class) {
             return closeSessionRequest(stamp);
         }
-        ClientRequest request = toStandaloneRequest(OperationCodec.readOperation(in), stamp);
-        if (!type.isInstance(request)) {
+        Operation operation = OperationCodec.readOperation(in);
+        ClientRequest request = operation.handledBy(new StandaloneRequest(stamp), operation);
+        if (request == null || !type.isInstance(request)) {
             throw new MalformedBytesException("the operation is not that of the route");
         }
         return request;
@@ -163,23 +166,6 @@ public final class CompactCodec implements MessageCodec {
             throw new IllegalArgumentException("stamp is missing");
         }
         return new ClientRequest.CloseSession(stamp);
-    }
-
-    /** Wraps an operation in its standalone request; returns null for one that is only valid in a multi. */
-    private static @Nullable ClientRequest toStandaloneRequest(Operation operation, @Nullable WriteStamp stamp) {
-        if (operation instanceof Operation.SetData set) {
-            return new ClientRequest.SetData(set.path(), set.data(), set.version(), set.previous(), stamp);
-        } else if (operation instanceof Operation.Create create) {
-            return new ClientRequest.Create(
-                    create.path(), create.data(), create.mode(), create.acl(), create.ttl(), create.options(), stamp);
-        } else if (operation instanceof Operation.Delete delete) {
-            return new ClientRequest.Delete(delete.path(), delete.version(), delete.previous(), stamp);
-        } else if (operation instanceof Operation.SetAcl set) {
-            return new ClientRequest.SetAcl(set.path(), set.acl(), set.version(), stamp);
-        } else if (operation instanceof Operation.DeleteSubtree delete) {
-            return new ClientRequest.DeleteSubtree(delete.path(), delete.whole(), stamp);
-        }
-        return null;
     }
 
     /** The stamp is the first field of every write. */
@@ -208,6 +194,41 @@ public final class CompactCodec implements MessageCodec {
             return type.cast(reply);
         } catch (MalformedBytesException | ClassCastException notThat) {
             throw new IllegalArgumentException("not a " + type.getSimpleName() + ": " + notThat.getMessage(), notThat);
+        }
+    }
+
+    /** Wraps an operation in its standalone request; returns null for one that is only valid in a multi. */
+    private record StandaloneRequest(@Nullable WriteStamp stamp)
+            implements Operation.Handler<Operation, ClientRequest> {
+        @Override
+        public ClientRequest onCreate(Operation on, Operation.Create create) {
+            return new ClientRequest.Create(
+                    create.path(), create.data(), create.mode(), create.acl(), create.ttl(), create.options(), stamp);
+        }
+
+        @Override
+        public ClientRequest onSetData(Operation on, Operation.SetData set) {
+            return new ClientRequest.SetData(set.path(), set.data(), set.version(), set.previous(), stamp);
+        }
+
+        @Override
+        public ClientRequest onDelete(Operation on, Operation.Delete delete) {
+            return new ClientRequest.Delete(delete.path(), delete.version(), delete.previous(), stamp);
+        }
+
+        @Override
+        public ClientRequest onDeleteSubtree(Operation on, Operation.DeleteSubtree delete) {
+            return new ClientRequest.DeleteSubtree(delete.path(), delete.whole(), stamp);
+        }
+
+        @Override
+        public @Nullable ClientRequest onCheck(Operation on, Operation.Check check) {
+            return null;
+        }
+
+        @Override
+        public ClientRequest onSetAcl(Operation on, Operation.SetAcl set) {
+            return new ClientRequest.SetAcl(set.path(), set.acl(), set.version(), stamp);
         }
     }
 }

@@ -270,13 +270,7 @@ class ApiCodecTest {
     @Test
     void noPermittedRecordIsLeftOutOfTheRoundTrips() {
         Set<Class<?>> seen = Stream.concat(requests(), replies())
-                .flatMap(message -> message instanceof ClientRequest.Multi multi
-                        ? Stream.concat(Stream.of(multi), multi.operations().stream())
-                        : message instanceof ServerReply.MultiDone done
-                                ? Stream.concat(Stream.of(done), done.results().stream())
-                                : message instanceof ClientRequest.When choice
-                                        ? Stream.concat(Stream.of(choice), choice.when().stream())
-                                        : Stream.of(message))
+                .flatMap(message -> Stream.concat(Stream.of(message), partsOf(message).stream()))
                 .map(Object::getClass)
                 .collect(Collectors.toSet());
         Set<Class<?>> permitted = new LinkedHashSet<>();
@@ -286,11 +280,26 @@ class ApiCodecTest {
                 WatchItem.class,
                 Operation.class,
                 OperationResult.class,
+                ReadOperation.class,
+                ReadResult.class,
                 Condition.class)) {
             collectRecords(family, permitted);
         }
         assertThat(permitted).hasSizeGreaterThan(30);
         assertThat(seen).containsAll(permitted);
+    }
+
+    private static List<?> partsOf(Object message) {
+        if (message instanceof ClientRequest.Multi multi) {
+            return multi.operations();
+        } else if (message instanceof ServerReply.MultiDone done) {
+            return done.results();
+        } else if (message instanceof ClientRequest.MultiRead read) {
+            return read.reads();
+        } else if (message instanceof ServerReply.ManyRead read) {
+            return read.results();
+        }
+        return message instanceof ClientRequest.When choice ? choice.when() : List.of();
     }
 
     private static void collectRecords(Class<?> type, Set<Class<?>> into) {

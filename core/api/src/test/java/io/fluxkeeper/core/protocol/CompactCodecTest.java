@@ -54,6 +54,24 @@ class CompactCodecTest {
         assertThat(CompactCodec.ROUTES).hasSize(Routes.ALL.size() - 2).doesNotContain(Routes.WATCH, Routes.OBSERVE);
     }
 
+    /** A route's encoding is frozen once it is released, so a new route must not get JSON by accident. */
+    @Test
+    void everyRouteHasAFixedLayoutOrIsListedAsJson() {
+        assertThat(CompactCodec.ROUTES.stream().filter(route -> !CompactCodec.FIXED.contains(route)))
+                .containsExactlyInAnyOrder(
+                        Routes.SESSION_OPEN,
+                        Routes.SESSION_ZNODES,
+                        Routes.AUTHENTICATE,
+                        Routes.WHO_AM_I,
+                        Routes.ENSEMBLE_STATUS,
+                        Routes.ENSEMBLE_MEMBERS,
+                        Routes.ENSEMBLE_HAND_OVER,
+                        Routes.SETTINGS_LIST,
+                        Routes.SETTINGS_CHANGE,
+                        Routes.PEER_CLIENTS,
+                        Routes.PEER_MEASURE);
+    }
+
     @ParameterizedTest
     @MethodSource("requests")
     void aRequestComesBackAsItWent(ClientRequest request) throws Exception {

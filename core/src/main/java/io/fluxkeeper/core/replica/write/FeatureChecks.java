@@ -7,34 +7,69 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Rejects operations that need a newer semantics version than the ensemble's: older peers could not apply them. */
-final class FeatureChecks {
+final class FeatureChecks implements Operation.Handler<Integer, String> {
+    private static final FeatureChecks INSTANCE = new FeatureChecks();
+
     private FeatureChecks() {}
 
     /** Returns an error message if that semantics version does not support the operation; otherwise null. */
     static @Nullable String checkSupported(Operation operation, int version) {
-        if (operation instanceof Operation.Create create && create.options() != null) {
-            return checkSupported("options of create", SemanticsVersion.CREATE_OPTIONS, version);
-        }
-        List<Acl> acl = operation.newAcl();
-        if (acl != null && acl.stream().anyMatch(line -> line.permissions() == 0)) {
-            return checkSupported("ACL entries without a permission", SemanticsVersion.ACCESS_CONTROL, version);
-        }
-        if (operation.returnsPrevious()) {
-            return checkSupported("previous values", SemanticsVersion.PREVIOUS_VALUES, version);
-        }
-        return operation instanceof Operation.DeleteSubtree
-                ? checkSupported("deletions of subtrees", SemanticsVersion.SUBTREE_DELETION, version)
-                : null;
+        return operation.handledBy(INSTANCE, version);
     }
 
     /** The same check for {@code znode.when}. */
     static @Nullable String checkWhenSupported(int version) {
-        return checkSupported("conditions", SemanticsVersion.CONDITIONS, version);
+        return check("there are conditions", SemanticsVersion.CONDITIONS, version);
     }
 
-    private static @Nullable String checkSupported(String what, int since, int version) {
+    @Override
+    public @Nullable String onCreate(Integer version, Operation.Create create) {
+        if (create.ttl() != null && version < SemanticsVersion.TTL) {
+            return check("znodes have a time to live", SemanticsVersion.TTL, version);
+        }
+        if (create.options() != null) {
+            return check("there are options of create", SemanticsVersion.CREATE_OPTIONS, version);
+        }
+        List<Acl> acl = create.acl();
+        return acl != null && acl.stream().anyMatch(entry -> entry.permissions() == 0)
+                ? check("there are ACL entries without a permission", SemanticsVersion.ACCESS_CONTROL, version)
+                : null;
+    }
+
+    @Override
+    public @Nullable String onSetData(Integer version, Operation.SetData set) {
+        return checkPrevious(set, version);
+    }
+
+    @Override
+    public @Nullable String onDelete(Integer version, Operation.Delete delete) {
+        return checkPrevious(delete, version);
+    }
+
+    @Override
+    public @Nullable String onDeleteSubtree(Integer version, Operation.DeleteSubtree delete) {
+        return check("there are deletions of subtrees", SemanticsVersion.SUBTREE_DELETION, version);
+    }
+
+    @Override
+    public @Nullable String onCheck(Integer version, Operation.Check check) {
+        return null; // supported by every version
+    }
+
+    @Override
+    public @Nullable String onSetAcl(Integer version, Operation.SetAcl set) {
+        return check("ACLs can be changed", SemanticsVersion.ACCESS_CONTROL, version);
+    }
+
+    private static @Nullable String checkPrevious(Operation operation, int version) {
+        return operation.returnsPrevious()
+                ? check("there are previous values", SemanticsVersion.PREVIOUS_VALUES, version)
+                : null;
+    }
+
+    private static @Nullable String check(String feature, int since, int version) {
         return version >= since
                 ? null
-                : "there are " + what + " from semantics version " + since + " on, and this ensemble has " + version;
+                : feature + " from semantics version " + since + " on, and this ensemble has " + version;
     }
 }

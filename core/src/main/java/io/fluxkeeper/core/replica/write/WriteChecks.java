@@ -90,20 +90,6 @@ public final class WriteChecks {
 
     private @Nullable WriteRejection check(Operation operation) {
         String path = operation.target();
-        if (operation instanceof Operation.SetAcl && !hasAccessControl()) {
-            return new WriteRejection(
-                    ErrorCode.UNIMPLEMENTED,
-                    path,
-                    "ACLs can be changed from semantics version " + SemanticsVersion.ACCESS_CONTROL
-                            + " on, and this ensemble has " + state.semanticsVersion());
-        }
-        if (operation instanceof Operation.Create create && create.ttl() != null && !hasAccessControl()) {
-            return new WriteRejection(
-                    ErrorCode.UNIMPLEMENTED,
-                    path,
-                    "znodes have a time to live from semantics version " + SemanticsVersion.TTL
-                            + " on, and this ensemble has " + state.semanticsVersion());
-        }
         String later = FeatureChecks.checkSupported(operation, state.semanticsVersion());
         if (later != null) {
             return new WriteRejection(ErrorCode.UNIMPLEMENTED, path, later);
@@ -174,9 +160,5 @@ public final class WriteChecks {
                             : acl == null ? operation : operation.withAcl(Acls.resolved(acl, identities)));
         }
         return resolved;
-    }
-
-    private boolean hasAccessControl() {
-        return state.semanticsVersion() >= SemanticsVersion.ACCESS_CONTROL;
     }
 }
