@@ -1,8 +1,20 @@
 package io.fluxkeeper.server.audit;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.SerializableString;
+import com.fasterxml.jackson.core.io.CharacterEscapes;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import io.fluxkeeper.core.znode.Identity;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Formats client input as JSON strings of visible characters, so that it cannot end a log line or pose as a field. */
 final class LogText {
@@ -11,6 +23,16 @@ final class LogText {
 
     /** The minimum length kept of each digest identity, however many share {@link #CHARACTERS_MAX}. */
     private static final int DIGEST_CHARACTERS_MIN = 32;
+
+    private static final JsonFactory JSON = new JsonFactoryBuilder()
+            .characterEscapes(new ControlEscapes())
+            .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
+            .build();
+
+    /** Writes one JSON value. */
+    interface Content {
+        void writeTo(JsonGenerator json) throws IOException;
+    }
 
     private LogText() {}
 
@@ -34,50 +56,53 @@ final class LogText {
     static String identities(List<Identity> known) {
         int digests = (int) known.stream().filter(LogText::isDigest).count();
         int digestCharacters = Math.max(DIGEST_CHARACTERS_MIN, CHARACTERS_MAX / Math.max(1, digests));
-        StringBuilder text = new StringBuilder("[");
-        for (Identity identity : known) {
-            Identity shown = identity.withoutSecret();
-            text.append(text.length() == 1 ? "" : ",");
-            quote(
-                    truncate(shown.scheme() + ":" + shown.id(), isDigest(shown) ? digestCharacters : CHARACTERS_MAX),
-                    text);
-        }
-        return text.append(']').toString();
+        String[] names = known.stream()
+                .map(Identity::withoutSecret)
+                .map(shown -> truncate(
+                        shown.scheme() + ":" + shown.id(), isDigest(shown) ? digestCharacters : CHARACTERS_MAX))
+                .toArray(String[]::new);
+        return json(json -> json.writeArray(names, 0, names.length));
     }
 
     private static boolean isDigest(Identity identity) {
         return identity.scheme().equals("digest");
     }
 
-    static void quote(String text, StringBuilder out) {
-        out.append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '"' || c == '\\') {
-                out.append('\\').append(c);
-            } else if (isVisible(text, i)) {
-                out.append(c);
+    static String quote(String text) {
+        return json(json -> json.writeString(text));
+    }
+
+    /** Returns JSON that consists of visible characters only. */
+    static String json(Content content) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator json = JSON.createGenerator(text)) {
+            content.writeTo(json);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return escapeInvisible(text.toString());
+    }
+
+    /**
+     * {@link CharacterEscapes} cannot do this: it sees one half of a surrogate pair at a time, so it cannot tell an
+     * emoji from an invisible tag character or a lone surrogate.
+     */
+    private static String escapeInvisible(String json) {
+        StringBuilder out = new StringBuilder(json.length());
+        json.codePoints().forEach(codePoint -> {
+            if (isVisible(codePoint)) {
+                out.appendCodePoint(codePoint);
             } else {
-                out.append(String.format("\\u%04x", (int) c));
+                for (char c : Character.toChars(codePoint)) {
+                    out.append("\\u").append(HexFormat.of().toHexDigits(c));
+                }
             }
-        }
-        out.append('"');
+        });
+        return out.toString();
     }
 
-    private static boolean isVisible(String text, int at) {
-        char c = text.charAt(at);
-        if (c >= ' ' && c < 127) {
-            return true;
-        }
-        if (Character.isSurrogate(c)) { // a surrogate pair may be visible, but a lone surrogate is not
-            int whole = Character.isLowSurrogate(c) && at > 0 ? text.codePointAt(at - 1) : text.codePointAt(at);
-            return Character.isSupplementaryCodePoint(whole) && isVisible(Character.getType(whole));
-        }
-        return isVisible(Character.getType(c));
-    }
-
-    private static boolean isVisible(int type) {
-        return switch (type) {
+    private static boolean isVisible(int codePoint) {
+        return switch (Character.getType(codePoint)) {
             case Character.CONTROL,
                     Character.FORMAT,
                     Character.SURROGATE,
@@ -87,5 +112,26 @@ final class LogText {
                     Character.PARAGRAPH_SEPARATOR -> false;
             default -> true;
         };
+    }
+
+    /** Escapes every control character by its number, including those that JSON has a short escape for. */
+    private static final class ControlEscapes extends CharacterEscapes {
+        private static final long serialVersionUID = 1L;
+
+        private final int[] ascii = standardAsciiEscapesForJSON();
+
+        ControlEscapes() {
+            Arrays.fill(ascii, 0, ' ', ESCAPE_STANDARD);
+        }
+
+        @Override
+        public int[] getEscapeCodesForAscii() {
+            return ascii;
+        }
+
+        @Override
+        public @Nullable SerializableString getEscapeSequence(int c) {
+            return null;
+        }
     }
 }

@@ -82,7 +82,7 @@ public final class SlowRequests {
         long fsync = request.writes ? Math.min(took - mailbox, delays.appends().within(start, start + took)) : 0;
         StringBuilder out = new StringBuilder("slow request: operation=").append(request.route);
         if (!request.path.isEmpty()) {
-            LogText.quote(LogText.truncate(request.path), out.append(" path="));
+            out.append(" path=").append(LogText.quote(LogText.truncate(request.path)));
         }
         out.append(" took=").append(millis(took)).append(" mailbox=").append(millis(mailbox));
         if (request.writes) {

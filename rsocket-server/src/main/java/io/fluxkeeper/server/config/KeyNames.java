@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.config;
 
+import io.fluxkeeper.core.EditDistance;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -28,7 +29,8 @@ final class KeyNames {
         for (ConfigKey<?> key : ConfigKey.all()) {
             String whole = plain(key.name());
             int distance = Math.min(
-                    editDistance(wanted, whole), editDistance(wanted, whole.substring(whole.lastIndexOf('.') + 1)));
+                    EditDistance.between(wanted, whole),
+                    EditDistance.between(wanted, whole.substring(whole.lastIndexOf('.') + 1)));
             if (distance < least) {
                 least = distance;
                 nearest = key.name();
@@ -39,23 +41,5 @@ final class KeyNames {
 
     private static String plain(String name) {
         return name.replace("-", "").replace("_", "").toLowerCase(Locale.ROOT);
-    }
-
-    /** Returns the Levenshtein distance. */
-    private static int editDistance(String a, String b) {
-        int[] row = new int[b.length() + 1];
-        for (int j = 0; j <= b.length(); j++) {
-            row[j] = j;
-        }
-        for (int i = 1; i <= a.length(); i++) {
-            int diagonal = row[0];
-            row[0] = i;
-            for (int j = 1; j <= b.length(); j++) {
-                int changed = diagonal + (a.charAt(i - 1) == b.charAt(j - 1) ? 0 : 1);
-                diagonal = row[j];
-                row[j] = Math.min(changed, 1 + Math.min(row[j], row[j - 1]));
-            }
-        }
-        return row[b.length()];
     }
 }

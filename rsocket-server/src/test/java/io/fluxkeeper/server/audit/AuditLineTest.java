@@ -34,6 +34,20 @@ class AuditLineTest {
                         + " protocol=zookeeper address=10.0.0.7:5 identities=[\"ip:10.0.0.7\"]");
     }
 
+    @Test
+    void jsonHasTheSameFieldsInTheSameOrder() {
+        assertThat(line("/a b").text(true))
+                .isEqualTo("{\"time\":\"1970-01-01T00:00:00.000Z\",\"operation\":\"znode.set\",\"path\":\"/a b\","
+                        + "\"result\":\"OK\",\"zxid\":\"3:4\",\"session\":\"s1:2\",\"protocol\":\"zookeeper\","
+                        + "\"address\":\"10.0.0.7:5\",\"identities\":[\"ip:10.0.0.7\"]}");
+    }
+
+    @Test
+    void invisibleCharactersAreEscapedByNumberAndVisibleOnesAreKept() {
+        assertThat(LogText.quote("\"\\/\n\u001b\u007f\u202e \u00e4\uD83D\uDE00 \uD83D \uDB40\uDC41"))
+                .isEqualTo("\"\\\"\\\\/\\u000a\\u001b\\u007f\\u202e \u00e4\uD83D\uDE00 \\ud83d \\udb40\\udc41\"");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -1,41 +1,45 @@
 package io.fluxkeeper.client.cli;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import io.fluxkeeper.client.inspect.Text;
 import io.fluxkeeper.core.protocol.Previous;
 import io.fluxkeeper.core.znode.Stat;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Builds a JSON object on one line. Not thread-safe. */
+/**
+ * Builds a JSON object on one line. Uses Jackson's streaming API, which loads much faster than an {@code ObjectMapper}.
+ * Not thread-safe.
+ */
 final class JsonLine {
-    private final StringBuilder text = new StringBuilder("{");
+    private static final JsonFactory JSON = new JsonFactory();
+
+    private final List<Content> fields = new ArrayList<>();
+
+    private interface Content {
+        void writeTo(JsonGenerator json) throws IOException;
+    }
 
     JsonLine put(String name, @Nullable String value) {
-        name(name);
-        return quoted(value);
+        return field(name, json -> json.writeString(value));
     }
 
     JsonLine put(String name, long value) {
-        name(name).append(value);
-        return this;
+        return field(name, json -> json.writeNumber(value));
     }
 
     JsonLine put(String name, boolean value) {
-        name(name).append(value);
-        return this;
+        return field(name, json -> json.writeBoolean(value));
     }
 
     JsonLine put(String name, List<String> values) {
-        name(name).append('[');
-        for (int i = 0; i < values.size(); i++) {
-            if (i > 0) {
-                text.append(',');
-            }
-            quoted(values.get(i));
-        }
-        text.append(']');
-        return this;
+        String[] array = values.toArray(String[]::new);
+        return field(name, json -> json.writeArray(array, 0, array.length));
     }
 
     /** Writes text as {@code data}, and binary data as {@code dataBase64}. */
@@ -46,21 +50,16 @@ final class JsonLine {
 
     /** Writes zxids as strings, and times as milliseconds since 1970. */
     JsonLine putStat(@Nullable Stat stat) {
-        name("stat");
-        if (stat == null) {
-            text.append("null");
-            return this;
-        }
-        text.append(new JsonLine().stat(stat));
-        return this;
+        return field("stat", stat == null ? JsonGenerator::writeNull : new JsonLine().stat(stat)::writeObject);
     }
 
     /** Writes the data and stat that a write replaced, if they were requested. */
     JsonLine putPrevious(@Nullable Previous previous) {
-        if (previous != null) {
-            name("previous").append(new JsonLine().putData(previous.data()).putStat(previous.stat()));
+        if (previous == null) {
+            return this;
         }
-        return this;
+        JsonLine replaced = new JsonLine().putData(previous.data()).putStat(previous.stat());
+        return field("previous", replaced::writeObject);
     }
 
     JsonLine stat(Stat stat) {
@@ -77,39 +76,39 @@ final class JsonLine {
                 .put("pzxid", stat.pzxid().toString());
     }
 
-    private StringBuilder name(String name) {
-        if (text.length() > 1) {
-            text.append(',');
-        }
-        quoted(name);
-        return text.append(':');
-    }
-
-    private JsonLine quoted(@Nullable String value) {
-        if (value == null) {
-            text.append("null");
-            return this;
-        }
-        text.append('"');
-        JsonStringEncoder.getInstance().quoteAsString(value, text);
-        text.append('"');
-        return this;
-    }
-
     /** The value as a JSON string, with its quotes. */
     static String quote(String value) {
-        return new JsonLine("").quoted(value).text.toString();
+        return write(json -> json.writeString(value));
     }
-
-    private JsonLine(String start) {
-        text.setLength(0);
-        text.append(start);
-    }
-
-    JsonLine() {}
 
     @Override
     public String toString() {
-        return text + "}";
+        return write(this::writeObject);
+    }
+
+    private JsonLine field(String name, Content value) {
+        fields.add(json -> {
+            json.writeFieldName(name);
+            value.writeTo(json);
+        });
+        return this;
+    }
+
+    private void writeObject(JsonGenerator json) throws IOException {
+        json.writeStartObject();
+        for (Content field : fields) {
+            field.writeTo(json);
+        }
+        json.writeEndObject();
+    }
+
+    private static String write(Content content) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator json = JSON.createGenerator(text)) {
+            content.writeTo(json);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return text.toString();
     }
 }
