@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AuditTrail {
     /** The operation name for resuming an existing session on this connection. */
-    public static final String ATTACH = "session.attach";
+    private static final String ATTACH = "session.attach";
 
     /** The operation name for a version check in a multi, which has no route of its own. */
     public static final String CHECK = "znode.check";
@@ -66,12 +66,12 @@ public final class AuditTrail {
     }
 
     /** Reserves memory for the lines of a request until it is answered. */
-    public void reserve(long bytes) {
+    void reserve(long bytes) {
         held.addAndGet(bytes);
         log.reserve(bytes);
     }
 
-    public void release(long bytes) {
+    void release(long bytes) {
         reserve(-bytes);
     }
 
@@ -123,6 +123,16 @@ public final class AuditTrail {
                 zxid,
                 trace);
         log.write(line, bytes, admitted, held);
+    }
+
+    /**
+     * Records a request to open a session, or to attach an existing one.
+     *
+     * @param existing the session to attach; null for a new session
+     */
+    public void sessionRequested(@Nullable SessionId existing, ServerReply reply) {
+        SessionId session = reply instanceof ServerReply.SessionOpened opened ? opened.session() : existing;
+        done(existing == null ? Routes.SESSION_OPEN.name() : ATTACH, "", session, reply);
     }
 
     /** Records a write, with a line for each of its operations. */

@@ -8,29 +8,21 @@ import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.server.audit.AuditTrail;
-import java.util.LinkedHashMap;
+import io.fluxkeeper.server.audit.ConnectionAudit;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the outcomes of one connection's requests to the audit log. Confined to the connection's event loop. */
-final class RequestAudit {
-    private static final ServerReply.Refused UNKNOWN =
-            RequestRejectedException.reply(ErrorCode.OUTCOME_UNKNOWN, "the connection ended before the answer");
-
-    private final AuditTrail trail;
+final class RequestAudit extends ConnectionAudit<PendingRequest> {
     private final Outcomes outcomes = new Outcomes();
-
-    /** Requests that the replica has, with the bytes reserved for their audit lines. */
-    private final Map<PendingRequest, Long> inFlight = new LinkedHashMap<>();
 
     /** Requests rejected because of the audit backlog since this was last reported. */
     private long throttled;
 
     RequestAudit(AuditTrail trail) {
-        this.trail = trail;
+        super(trail);
     }
 
     /**
@@ -58,16 +50,13 @@ final class RequestAudit {
         }
     }
 
-    /** Called when the request has been submitted to the replica. */
-    void submitted(PendingRequest pending) {
-        if (isAudited(pending.route.route())) {
-            long bytes = AuditTrail.lineBytes("");
-            for (Operation operation : operationsOf(pending.request)) {
-                bytes += AuditTrail.lineBytes(operation.target());
-            }
-            trail.reserve(bytes);
-            inFlight.put(pending, bytes);
+    @Override
+    protected long lineBytes(PendingRequest pending) {
+        long bytes = AuditTrail.lineBytes("");
+        for (Operation operation : operationsOf(pending.request)) {
+            bytes += AuditTrail.lineBytes(operation.target());
         }
+        return bytes;
     }
 
     private static List<Operation> operationsOf(@Nullable ClientRequest request) {
@@ -78,11 +67,8 @@ final class RequestAudit {
         return request instanceof ClientRequest.TreeWrite write ? write.operations() : List.of();
     }
 
-    void answered(PendingRequest pending, ServerReply answer) {
-        Long reserved = inFlight.remove(pending);
-        if (reserved != null) {
-            trail.release(reserved);
-        }
+    @Override
+    protected void recordOutcome(PendingRequest pending, ServerReply answer) {
         trail.inTrace(pending.traceParent);
         ClientRequest request = pending.request;
         if (request != null) {
@@ -101,13 +87,21 @@ final class RequestAudit {
         }
     }
 
-    /** Called when the connection has closed. Pending requests may or may not have been executed. */
-    void closed() {
+    @Override
+    public void closed() {
         reportThrottled();
-        // The replica still answers writes that have a cxid, and drops all other requests.
-        List.copyOf(inFlight.keySet()).stream()
-                .filter(pending -> !pending.isNumbered())
-                .forEach(pending -> answered(pending, UNKNOWN));
+        super.closed();
+    }
+
+    /** The replica still answers writes that have a cxid, and drops all other requests. */
+    @Override
+    protected boolean isAnsweredAfterClose(PendingRequest pending) {
+        return pending.isNumbered();
+    }
+
+    @Override
+    protected boolean isAudited(PendingRequest pending) {
+        return isAudited(pending.route.route());
     }
 
     static boolean isAudited(Routes.Route<?, ?> route) {
@@ -126,8 +120,7 @@ final class RequestAudit {
     private final class Outcomes implements ClientRequest.Handler<ServerReply> {
         @Override
         public void onOpenSession(ServerReply answer, ClientRequest.OpenSession open) {
-            SessionId session = answer instanceof ServerReply.SessionOpened opened ? opened.session() : open.session();
-            trail.done(open.session() == null ? Routes.SESSION_OPEN.name() : AuditTrail.ATTACH, "", session, answer);
+            trail.sessionRequested(open.session(), answer);
         }
 
         @Override

@@ -1,56 +1,22 @@
 package io.fluxkeeper.server.zookeeper;
 
 import io.fluxkeeper.core.SessionId;
-import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.server.audit.AuditTrail;
-import java.util.ArrayDeque;
+import io.fluxkeeper.server.audit.ConnectionAudit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Writes the outcomes of one ZooKeeper connection's requests to the audit log. Audited requests are answered in the
- * order in which they arrived. Confined to the connection's event loop.
- */
-final class ZooKeeperAudit {
-    private static final ServerReply UNKNOWN =
-            ServerReply.Refused.of(Zxid.ZERO, ErrorCode.OUTCOME_UNKNOWN, "the connection ended before the answer");
-
+/** Writes the outcomes of one ZooKeeper connection's requests to the audit log. Confined to its event loop. */
+final class ZooKeeperAudit extends ConnectionAudit<PendingZooKeeperRequest> {
     private final ZooKeeperConnection connection;
-    private final AuditTrail trail;
-    private final ArrayDeque<PendingZooKeeperRequest> unanswered = new ArrayDeque<>();
 
     ZooKeeperAudit(ZooKeeperConnection connection, AuditTrail trail) {
+        super(trail);
         this.connection = connection;
-        this.trail = trail;
-    }
-
-    void submitted(PendingZooKeeperRequest request) {
-        if (isAudited(request)) {
-            unanswered.add(request);
-            trail.reserve(lineBytes(request));
-        }
-    }
-
-    void answered(PendingZooKeeperRequest request, ServerReply reply) {
-        if (isAudited(request)) {
-            if (unanswered.poll() != null) { // otherwise closed() has already released the reservation
-                trail.release(lineBytes(request));
-            }
-            recordOutcome(request, reply);
-        }
-    }
-
-    /** Audits the pending requests as unknown: the replica will not answer them, but may have executed them. */
-    void closed() {
-        for (PendingZooKeeperRequest request : unanswered) {
-            trail.release(lineBytes(request));
-            recordOutcome(request, UNKNOWN);
-        }
-        unanswered.clear();
     }
 
     /** Audits a frame that could not be decoded, which closes the connection. */
@@ -58,12 +24,19 @@ final class ZooKeeperAudit {
         trail.done("zookeeper.other", "", ErrorCode.MALFORMED.name());
     }
 
-    private static long lineBytes(PendingZooKeeperRequest request) {
+    @Override
+    protected boolean isAnsweredAfterClose(PendingZooKeeperRequest request) {
+        return false;
+    }
+
+    @Override
+    protected long lineBytes(PendingZooKeeperRequest request) {
         return AuditTrail.lineBytes(request.path())
                 + request.paths().stream().mapToLong(AuditTrail::lineBytes).sum();
     }
 
-    private static boolean isAudited(PendingZooKeeperRequest request) {
+    @Override
+    protected boolean isAudited(PendingZooKeeperRequest request) {
         return request.request() instanceof FifoRequest.Connect
                 || switch (request.operation()) {
                     case OpCode.CREATE,
@@ -81,11 +54,12 @@ final class ZooKeeperAudit {
                 };
     }
 
-    private void recordOutcome(PendingZooKeeperRequest request, ServerReply reply) {
+    @Override
+    protected void recordOutcome(PendingZooKeeperRequest request, ServerReply reply) {
         ServerReply.SessionOpened attached = connection.session();
         SessionId session = attached == null ? null : attached.session();
         if (request.request() instanceof FifoRequest.Connect connect) {
-            connected(connect, reply);
+            trail.sessionRequested(connect.session(), reply);
         } else if (request.operation() == OpCode.MULTI) {
             multi(request, session, reply);
         } else if (request.request() instanceof FifoRequest.Write write) {
@@ -93,11 +67,6 @@ final class ZooKeeperAudit {
         } else if (request.operation() != OpCode.SASL || isSaslFinished(reply)) {
             trail.done(name(request.operation()), request.path(), session, reply);
         }
-    }
-
-    private void connected(FifoRequest.Connect connect, ServerReply reply) {
-        SessionId session = reply instanceof ServerReply.SessionOpened opened ? opened.session() : connect.session();
-        trail.done(connect.session() == null ? Routes.SESSION_OPEN.name() : AuditTrail.ATTACH, "", session, reply);
     }
 
     /** For a multi that was rejected during decoding, only the names and paths of its operations are known. */
