@@ -2,6 +2,8 @@ package io.fluxkeeper.server.migration;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -9,8 +11,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Creates a file atomically: it gets its name only once it is complete and durable. Only its owner can read it.
- * {@link #requireNone} guards against overwriting.
+ * Creates a file atomically: it gets its name only once it is complete and durable. Only its owner can read it. An
+ * existing file is never overwritten.
  */
 public final class AtomicNewFile {
     /** Writes the contents to a temporary file and verifies them. */
@@ -20,9 +22,10 @@ public final class AtomicNewFile {
 
     private AtomicNewFile() {}
 
+    /** Lets a command fail before it does the work for a file that {@link #write} would reject. */
     public static void requireNone(Path file) throws IOException {
         if (Files.exists(file)) {
-            throw new IOException(file + " already exists; choose another file");
+            throw new IOException(alreadyExists(file));
         }
     }
 
@@ -37,9 +40,47 @@ public final class AtomicNewFile {
             try (FileChannel written = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
                 written.force(true);
             }
-            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+            publish(unfinished, file);
         } finally {
             Files.deleteIfExists(unfinished);
         }
+    }
+
+    /** A rename would replace a file that was created in the meantime, whereas a hard link fails. */
+    private static void publish(Path finished, Path file) throws IOException {
+        try {
+            if (!tryLink(finished, file)) {
+                reserveAndRename(finished, file);
+            }
+        } catch (FileAlreadyExistsException taken) {
+            throw new IOException(alreadyExists(file), taken);
+        }
+    }
+
+    /** Returns false if the file system has no hard links, like FAT and some network shares. */
+    private static boolean tryLink(Path finished, Path file) throws IOException {
+        try {
+            Files.createLink(file, finished);
+            return true;
+        } catch (FileAlreadyExistsException taken) {
+            throw taken;
+        } catch (UnsupportedOperationException | FileSystemException unsupported) {
+            return false; // any other cause makes the fallback fail too
+        }
+    }
+
+    /** Reserves the name with an empty file, and replaces only that. A crash in between leaves the empty file. */
+    private static void reserveAndRename(Path finished, Path file) throws IOException {
+        Files.createFile(file);
+        try {
+            Files.move(finished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        } catch (IOException failure) {
+            Files.deleteIfExists(file);
+            throw failure;
+        }
+    }
+
+    private static String alreadyExists(Path file) {
+        return file + " already exists; choose another file";
     }
 }
