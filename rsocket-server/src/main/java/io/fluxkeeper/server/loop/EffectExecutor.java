@@ -13,11 +13,7 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
     private final ReplicaListener listener;
     private final Dispatcher dispatcher = new Dispatcher();
 
-    public EffectExecutor(
-            PeerPort peers,
-            ClientPort clients,
-            StoragePort storage,
-            ReplicaListener listener) {
+    public EffectExecutor(PeerPort peers, ClientPort clients, StoragePort storage, ReplicaListener listener) {
         this.peers = peers;
         this.clients = clients;
         this.storage = storage;

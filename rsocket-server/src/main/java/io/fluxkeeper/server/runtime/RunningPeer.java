@@ -1,6 +1,5 @@
 package io.fluxkeeper.server.runtime;
 
-import io.fluxkeeper.server.loop.DiskThreads;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
@@ -20,6 +19,7 @@ import io.fluxkeeper.server.config.HostPort;
 import io.fluxkeeper.server.config.ServerConfig;
 import io.fluxkeeper.server.loop.BlobThread;
 import io.fluxkeeper.server.loop.Delays;
+import io.fluxkeeper.server.loop.DiskThreads;
 import io.fluxkeeper.server.loop.EffectExecutor;
 import io.fluxkeeper.server.loop.JournalThread;
 import io.fluxkeeper.server.loop.PauseMonitor;

@@ -1,6 +1,5 @@
 package io.fluxkeeper.testing.simulated;
 
-import io.fluxkeeper.server.loop.StoragePort;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
@@ -20,6 +19,7 @@ import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.store.VersionedStateFiles;
 import io.fluxkeeper.core.valuestore.UnreadableBlobException;
 import io.fluxkeeper.server.loop.Mailbox;
+import io.fluxkeeper.server.loop.StoragePort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -82,7 +82,7 @@ final class PeerStorage implements StoragePort {
     }
 
     @Override
-public void append(JournalBatch batch) {
+    public void append(JournalBatch batch) {
         unsynced.add(batch);
         if (unsynced.size() == 1) {
             process.after(random.nextLong(SYNC_NANOS_MAX), () -> now(this::sync));
@@ -96,12 +96,12 @@ public void append(JournalBatch batch) {
     }
 
     @Override
-public void trim(Zxid zxid) {
+    public void trim(Zxid zxid) {
         now(() -> journal.trim(zxid));
     }
 
     @Override
-public void applyDelta(StateDelta delta) {
+    public void applyDelta(StateDelta delta) {
         now(() -> store.stage(delta));
         if (!commitDue) {
             commitDue = true;
@@ -121,13 +121,13 @@ public void applyDelta(StateDelta delta) {
     }
 
     @Override
-public void readChanges(ReplicaEffect.ReadChanges asked) {
+    public void readChanges(ReplicaEffect.ReadChanges asked) {
         now(() -> mailbox.internal(
                 ReplicaInput.ChangesRead.of(store.read(StateTable.CHANGES, asked.fromKey(), asked.bytesMax()))));
     }
 
     @Override
-public void readBlob(ReplicaEffect.ReadBlob asked) {
+    public void readBlob(ReplicaEffect.ReadBlob asked) {
         now(() -> {
             if (values.read(asked.name(), asked.into()) != BlobFiles.Found.WHOLE) {
                 throw new UnreadableBlobException(asked.name());
@@ -137,25 +137,29 @@ public void readBlob(ReplicaEffect.ReadBlob asked) {
     }
 
     @Override
-public void entriesForgotten(Zxid upTo) {
+    public void entriesForgotten(Zxid upTo) {
         values.holds().logTrimmed(upTo);
     }
 
     @Override
-public void declareBlobsLost(ReplicaEffect.DeclareBlobsLost lost) { throw new IllegalStateException("Files in memory are never damaged: " + lost); }
+    public void declareBlobsLost(ReplicaEffect.DeclareBlobsLost lost) {
+        throw new IllegalStateException("Files in memory are never damaged: " + lost);
+    }
 
-@Override
-public void distrustState(Zxid zxid) { throw new IllegalStateException("The state differs from the quorum's at " + zxid); }
+    @Override
+    public void distrustState(Zxid zxid) {
+        throw new IllegalStateException("The state differs from the quorum's at " + zxid);
+    }
 
-/** Not needed for correctness: a restarted peer learns the commit position from the leader. */
-@Override
-public void committed(Zxid zxid) {}
+    /** Not needed for correctness: a restarted peer learns the commit position from the leader. */
+    @Override
+    public void committed(Zxid zxid) {}
 
-/** No state file is ever set aside here. */
-@Override
-public void serving(boolean following) {}
+    /** No state file is ever set aside here. */
+    @Override
+    public void serving(boolean following) {}
 
-/** @param partners returns the storage at the other end of a link, or null if that peer is unreachable */
+    /** @param partners returns the storage at the other end of a link, or null if that peer is unreachable */
     void transfer(ReplicaEffect.StateTransfer transfer, LongFunction<@Nullable PeerStorage> partners) {
         Effect.SnapshotStep step = transfer.step();
         if (step instanceof Effect.PinSnapshot offer) {

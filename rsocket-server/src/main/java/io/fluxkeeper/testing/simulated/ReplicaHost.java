@@ -1,15 +1,12 @@
 package io.fluxkeeper.testing.simulated;
 
-import io.fluxkeeper.server.loop.EffectExecutor;
-import io.fluxkeeper.server.loop.ReplicaListener;
-import io.fluxkeeper.server.loop.PeerPort;
-import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
-import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.Role;
+import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.replica.Replica;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -19,8 +16,11 @@ import io.fluxkeeper.server.front.ClientLimits;
 import io.fluxkeeper.server.front.FrontPort;
 import io.fluxkeeper.server.front.FrontServices;
 import io.fluxkeeper.server.front.Operators;
+import io.fluxkeeper.server.loop.EffectExecutor;
 import io.fluxkeeper.server.loop.MailboxBounds;
 import io.fluxkeeper.server.loop.PeerMeters;
+import io.fluxkeeper.server.loop.PeerPort;
+import io.fluxkeeper.server.loop.ReplicaListener;
 import io.fluxkeeper.server.loop.ReplicaLoop;
 import io.fluxkeeper.server.loop.ReplicaMailbox;
 import io.fluxkeeper.server.loop.ReplicaSteps;
@@ -111,10 +111,14 @@ final class ReplicaHost implements PeerPort, ReplicaListener {
     }
 
     @Override
-    public void send(ReplicaEffect.SendFrame frame) { mesh.send(this, frame); }
+    public void send(ReplicaEffect.SendFrame frame) {
+        mesh.send(this, frame);
+    }
 
     @Override
-    public void disconnect(PeerId peer, long link, String reason) { mesh.disconnect(this, link); }
+    public void disconnect(PeerId peer, long link, String reason) {
+        mesh.disconnect(this, link);
+    }
 
     @Override
     public void stateTransfer(ReplicaEffect.StateTransfer effect) {
@@ -128,7 +132,9 @@ final class ReplicaHost implements PeerPort, ReplicaListener {
     }
 
     @Override
-    public void fetchValues(ReplicaEffect.FetchBlobs effect) { throw new IllegalStateException("Files in memory are never damaged: " + effect); }
+    public void fetchValues(ReplicaEffect.FetchBlobs effect) {
+        throw new IllegalStateException("Files in memory are never damaged: " + effect);
+    }
 
     @Override
     public void statusChanged(Effect.Status changed) {
@@ -140,13 +146,19 @@ final class ReplicaHost implements PeerPort, ReplicaListener {
     }
 
     @Override
-    public void sessionExpired(SessionId session, Zxid zxid) { timeline.note(session + " expires"); }
+    public void sessionExpired(SessionId session, Zxid zxid) {
+        timeline.note(session + " expires");
+    }
 
     @Override
-    public void defect(Zxid zxid, RuntimeException defect) { failed(defect); }
+    public void defect(Zxid zxid, RuntimeException defect) {
+        failed(defect);
+    }
 
     @Override
-    public void statesDiffer(Zxid zxid, List<PeerId> peers) { failed(new IllegalStateException("The states of peers " + peers + " differ at " + zxid)); }
+    public void statesDiffer(Zxid zxid, List<PeerId> peers) {
+        failed(new IllegalStateException("The states of peers " + peers + " differ at " + zxid));
+    }
 
     // The remaining events concern logging, metrics and graceful shutdown, none of which is simulated.
 

@@ -30,7 +30,10 @@ public final class DeliveryCursor {
     /** @param applied the last entry that the recovered state contains */
     public DeliveryCursor(LogRetention retention, Zxid applied) {
         InMemoryLog history = retention.history();
-        Invariant.check(history.chainAt(applied).isPresent(), "the state has applied %s, which the journal does not hold", applied);
+        Invariant.check(
+                history.chainAt(applied).isPresent(),
+                "the state has applied %s, which the journal does not hold",
+                applied);
         this.retention = retention;
         this.position = applied;
         this.chain = history.chainAt(applied).getAsLong();

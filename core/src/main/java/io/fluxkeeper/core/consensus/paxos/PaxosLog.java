@@ -61,7 +61,7 @@ final class PaxosLog implements BroadcastLog {
                 .max()
                 .orElse(0);
         promised = new Ballot(recovered.acceptedEpoch());
-        
+
         for (DurableRecord.Accepted vote : recovered.accepted()) {
             Invariant.check(
                     vote.slot().isAfter(history.last()) && vote.ballot() <= promised.number(),
@@ -70,14 +70,14 @@ final class PaxosLog implements BroadcastLog {
                     history.last(),
                     promised);
         }
-        
+
         retention = new LogRetention(
                 history,
                 recovered.base(),
                 limits.historyEntriesKept(),
                 limits.historyBytesKept(),
                 limits.historyBytesPinnedMax());
- delivery = new DeliveryCursor(retention, recovered.applied());
+        delivery = new DeliveryCursor(retention, recovered.applied());
         decidedWritten = history.last();
         runEnd = history.last();
         undelivered.addAll(history.between(delivered(), history.last()));

@@ -60,16 +60,16 @@ final class ZabLog implements BroadcastLog {
                 history.last(),
                 currentEpoch,
                 acceptedEpoch);
-        
+
         durable = history.last();
-        
+
         retention = new LogRetention(
                 history,
                 recovered.base(),
                 limits.historyEntriesKept(),
                 limits.historyBytesKept(),
                 limits.historyBytesPinnedMax());
- delivery = new DeliveryCursor(retention, recovered.applied());
+        delivery = new DeliveryCursor(retention, recovered.applied());
         committed = Zxid.max(delivered(), Zxid.min(recovered.committed(), history.last()));
     }
 
