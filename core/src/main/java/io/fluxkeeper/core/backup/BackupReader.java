@@ -25,7 +25,7 @@ public final class BackupReader {
         void accept(StateChunk chunk) throws IOException;
     }
 
-    /** @param in should be buffered */
+    /** Creates a reader. The caller should pass a buffered stream. */
     public BackupReader(InputStream in) {
         this.in = new DataInputStream(new CheckedInputStream(in, crc));
     }

@@ -3,13 +3,13 @@ package io.fluxkeeper.core.backup;
 import io.fluxkeeper.core.Zxid;
 
 /**
- * Chooses the first epoch of a restored ensemble. Clients reject zxids older than those they have seen, and fencing
- * tokens must increase, even if the same backup is restored twice. Only the clock distinguishes two such restores, so
- * the leap grows with the backup's age. There are only 2^23 epochs, so it grows with the square root of the age and
- * uses less than a quarter of the remaining epochs.
+ * Chooses the first epoch of a restored ensemble. That epoch must exceed all earlier ones, even if the same backup is
+ * restored twice: clients reject zxids older than those they have seen, and fencing tokens must increase. Only the
+ * clock distinguishes two such restores, so older backups skip more epochs. There are only 2^23 epochs, so the number
+ * skipped grows with the square root of the backup's age and stays below a quarter of the remaining epochs.
  */
 final class EpochLeap {
-    /** More epochs than the original ensemble is likely to use soon after a backup. */
+    /** The minimum number of epochs to skip: more than the original ensemble is likely to use soon after a backup. */
     private static final long EPOCHS_MIN = 1_000;
 
     private static final double EPOCHS_PER_ROOT_SECOND = 200;
@@ -17,7 +17,11 @@ final class EpochLeap {
 
     private EpochLeap() {}
 
-    /** @param ageMillis the time since the backup's last transaction; negative if a clock is wrong */
+    /**
+     * Returns the first epoch of an ensemble that is restored from a backup taken in {@code backupEpoch}.
+     *
+     * @param ageMillis the time since the backup's last transaction; negative if a clock is wrong
+     */
     static long after(long backupEpoch, long ageMillis) {
         long least = backupEpoch + EPOCHS_MIN;
         double room = Math.max(1.0, (double) (Zxid.EPOCH_MAX - least) / SHARE_OF_REMAINING);

@@ -29,7 +29,11 @@ final class MemberListFilter implements BackupReader.ChunkConsumer {
     private final BackupReader.ChunkConsumer next;
     private final StateDigest digest = new StateDigest();
 
-    /** @param state the state loaded from the backup */
+    /**
+     * Creates a filter that passes the remaining rows to {@code next}.
+     *
+     * @param state the state loaded from the backup
+     */
     MemberListFilter(StateMachine state, BackupReader.ChunkConsumer next) {
         this.list = state.semanticsVersion() >= SemanticsVersion.MEMBERS
                 ? state.tree().get(MemberList.PATH)
@@ -51,7 +55,11 @@ final class MemberListFilter implements BackupReader.ChunkConsumer {
         return new StateMeta(backup.applied(), backup.chain(), digest.value());
     }
 
-    /** @param value the member list's blob, if it has one; kept only if the change log still references it */
+    /**
+     * Returns the chunk without the member list's rows.
+     *
+     * @param value the member list's blob, or null; the blob is kept only if the change log still references it
+     */
     private StateChunk withoutList(StateChunk chunk, @Nullable BlobRef value) throws IOException {
         if (chunk.table() == StateTable.VALUES) {
             boolean unnamed = value != null

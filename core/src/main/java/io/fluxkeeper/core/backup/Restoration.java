@@ -34,9 +34,10 @@ import java.util.TreeSet;
 
 /**
  * Restores a backup into a peer's data directory. The directory belongs to no ensemble until the peers bootstrap one,
- * as new peers do ({@link io.fluxkeeper.core.consensus.membership.Bootstrap}). The same backup may be restored on several peers:
- * the entries written here are uncommitted and depend only on the backup and their epoch, so the first leader can
- * replace or commit them.
+ * as new peers do ({@link io.fluxkeeper.core.consensus.membership.Bootstrap}).
+ *
+ * <p>The same backup may be restored on several peers. The log entries that a restore writes are uncommitted and depend
+ * only on the backup and the chosen epoch, so the first leader can replace or commit them.
  */
 public final class Restoration {
     /**
@@ -45,7 +46,10 @@ public final class Restoration {
      */
     private static final int FORMAT_MIN = 6;
 
-    /** The same at every peer, so that equal zxids have equal transactions. */
+    /**
+     * The origin of the transactions that a restore writes. It is a constant, so that peers restored separately have
+     * the same transaction at the same zxid.
+     */
     private static final Transaction.Origin ORIGIN = new Transaction.Origin(new PeerId(1), 0, 0);
 
     /** The Multi-Paxos ballot to use. No other proposer exists in this ensemble yet. */
@@ -64,7 +68,7 @@ public final class Restoration {
      * The options for a restore.
      *
      * @param ensembleId unused: the id is chosen at bootstrap
-     * @param startBits random bits that identify this run
+     * @param startBits the random nonce that identifies this boot
      */
     public record Options(PeerId self, Algorithm consensus, long ensembleId, long nowMillis, int startBits) {
         public Options(PeerId self, Algorithm consensus, long nowMillis, int startBits) {
@@ -137,7 +141,7 @@ public final class Restoration {
         }
     }
 
-    /** Writes the journal of a peer that has that state and belongs to no ensemble. */
+    /** Writes the journal of a peer that has the restored state and belongs to no ensemble yet. */
     private void begin(PeerRecovery.Recovered peer, StateReceiver receiver, StateMeta backup, StateMachine state)
             throws IOException {
         long epoch = EpochLeap.after(backup.applied().epoch(), options.nowMillis - state.lastTimeMillis());
@@ -159,8 +163,9 @@ public final class Restoration {
     }
 
     /**
-     * Multi-Paxos slots have no gaps, so the state's zxid is moved forward, as if all skipped slots were no-ops. The
-     * last entry gets the epoch's first slot, so a peer whose log has reached the epoch has all the entries.
+     * Returns the zxid to give the restored state under Multi-Paxos. Slots must have no gaps, so the zxid moves
+     * forward, as if all skipped slots were no-ops. The last restore entry then lands in the first slot of the new
+     * epoch, so a peer whose log has reached that epoch has all the restore entries.
      */
     private static Zxid paxosBase(long epoch, int entries) {
         return Zxid.of(epoch - 1, Zxid.COUNTER_MAX - (entries - 1));

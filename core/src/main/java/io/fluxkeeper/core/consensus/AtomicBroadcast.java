@@ -33,12 +33,12 @@ public interface AtomicBroadcast {
         return hasDiskSpace();
     }
 
-    /** Reports whether the state store lags so much that the replica is waiting for it. */
+    /** Tells consensus whether the state store lags so far behind that the replica is waiting for the store. */
     default void storeBehind(boolean behind) {}
 
     /**
-     * Whether the log retained for snapshot transfers may grow further now. If not, the caller should delay client
-     * writes, which at full speed would outrun the transfer; {@link #propose} does not check this.
+     * Whether the running snapshot transfers can keep up with more writes now. If not, the caller should delay client
+     * writes, or the log retained for the transfers would outgrow its limit. {@link #propose} does not check this.
      */
     boolean hasTransferRoom();
 
@@ -97,8 +97,9 @@ public interface AtomicBroadcast {
     Zxid lastCommitted();
 
     /**
-     * The latest tick (counted from construction) at or after which this leader has heard from a quorum, counting
-     * itself; -1 if not leading. Session expiry relies on it, so that an isolated leader expires no sessions.
+     * The latest tick such that this leader has heard from a quorum (itself included) since that tick; -1 if not
+     * leading. Ticks count from construction. Session expiry uses this value, so that an isolated leader expires no
+     * sessions.
      */
     long quorumHeardTick();
 

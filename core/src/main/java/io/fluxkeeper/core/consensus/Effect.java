@@ -81,9 +81,9 @@ public sealed interface Effect {
         /** The default: only after every record emitted so far, by any step, is durable. */
         DURABLE,
         /**
-         * Immediately, but never ahead of an earlier message in the same lane. Only for messages that make no claim
-         * about this peer's disk: proposals, commits, a leader's synchronization messages, pings, forwarded requests,
-         * and votes based on durable state.
+         * Immediately, but never ahead of an earlier message in the same {@link PeerMessage.Lane}. Only for messages
+         * that make no claim about this peer's disk: proposals, commits, a leader's synchronization messages, pings,
+         * forwarded requests, and votes based on durable state.
          */
         NOW
     }
@@ -112,7 +112,10 @@ public sealed interface Effect {
         }
     }
 
-    /** Pins a snapshot for another peer to fetch. The host responds with {@link Input.SnapshotPinned}. */
+    /**
+     * Asks the host to keep its last checkpoint readable (pinned) as a snapshot for another peer to download. The host
+     * responds with {@link Input.SnapshotPinned}.
+     */
     record PinSnapshot(PeerId to, long link, long transfer) implements SnapshotStep {
         @Override
         public void handledBy(TransferHandler handler) {
@@ -148,8 +151,8 @@ public sealed interface Effect {
      * Replaces the in-memory state with a downloaded snapshot, before the next Deliver. The journal already holds the
      * SnapshotInstalled record for this file.
      *
-     * @param keepOld whether to keep the old state file for the operator, because the snapshot is not proven to contain
-     *     all of its changes
+     * @param keepOld whether to keep the old state file for the operator, because that file may have changes that the
+     *     snapshot lacks
      */
     record InstallSnapshot(long transfer, String file, Zxid zxid, long digest, boolean keepOld)
             implements SnapshotStep {

@@ -50,7 +50,7 @@ public sealed interface Input {
         void onEndOfBatch();
     }
 
-    /** One unit of time has passed. All ticks that a paused host missed count as one. */
+    /** One unit of time has passed. A host that was paused sends a single tick for the whole pause. */
     record Tick() implements Input {
         @Override
         public void handledBy(Handler handler) {
@@ -102,7 +102,10 @@ public sealed interface Input {
         }
     }
 
-    /** A message arrived. Messages of one lane arrive in order; those from a closed link are dropped. */
+    /**
+     * A message arrived. Messages in the same {@link PeerMessage.Lane} arrive in order. Messages from a closed link are
+     * dropped.
+     */
     record Received(PeerId from, long link, PeerMessage message) implements Input {
         @Override
         public void handledBy(Handler handler) {
@@ -183,13 +186,13 @@ public sealed interface Input {
 
     /**
      * Reports how long this process was paused (stopped, throttled or collecting garbage) during the last second or so.
-     * Measurements below {@link #NOTABLE_PERCENT} may be omitted, except for the first after a higher one.
+     * The host may omit a measurement below {@link #NOTABLE_PERCENT} if the previous one was below it too.
      *
      * @param percent the paused share of the measured time
      */
     record ProcessPaused(int percent) implements Input {
 
-        /** Shorter pauses are normal. */
+        /** Being paused for a smaller share of the time is normal. */
         public static final int NOTABLE_PERCENT = 25;
 
         @Override
@@ -213,7 +216,8 @@ public sealed interface Input {
     /**
      * Requests a leader transfer, which ends with {@link Effect.LeaderTransferDone}.
      *
-     * @param to the preferred successor, or null for any. Another peer is chosen if this one takes too long
+     * @param to the preferred successor, or null for any. Another peer is chosen if the preferred one takes too long to
+     *     catch up
      */
     record TransferLeadership(@Nullable PeerId to) implements Input {
         /** A leader transfer to any peer. */

@@ -57,13 +57,17 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     /** The journal batch that holds the latest {@link PersistedMembership}. */
     private long membershipBatch = -1;
 
-    /** Whether this peer, the only voter, has stopped serving because another ensemble claims it. */
+    /** Whether this peer, the only voter, has stopped serving because another ensemble lists it as a member. */
     private boolean suspended;
 
     private Effects effects = NO_EFFECTS;
     private long now;
 
-    /** @param recoveryTimeoutTicks the ticks without a leader after which {@code --accept-loss} takes effect */
+    /**
+     * Restores the membership state from the recovered log.
+     *
+     * @param recoveryTimeoutTicks the ticks without a leader after which {@code --accept-loss} takes effect
+     */
     protected LinkedPeer(Ensemble ensemble, Bootstrap bootstrap, RecoveredLog recovered, int recoveryTimeoutTicks) {
         this.ensemble = ensemble;
         this.bootstrap = bootstrap;
@@ -186,9 +190,9 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     }
 
     /**
-     * Whether this peer must not lead, because it lacks the backup that its ensemble was bootstrapped from. Empty
-     * founders vote immediately, so even a majority may lack the backup. After a membership change, either a majority
-     * has it or its loss was accepted.
+     * Whether this peer must not lead, because it lacks the backup that its ensemble was bootstrapped from. Founders
+     * that start empty may vote immediately, so even a majority may lack the backup. The check ends with the first
+     * membership change: by then a majority has the backup, or the operator has accepted its loss.
      */
     protected final boolean lacksInitialState() {
         InitialState initial = InitialState.ofEnsemble(bootstrap.ensembleId());
@@ -211,7 +215,8 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     }
 
     private void sendMembershipState(PeerId peer) {
-        // A restored backup is not part of the receiver's history, so --accept-loss must not select it there.
+        // Report an empty log after a restore: the backup is not part of the receiver's history, so --accept-loss at
+        // the receiver must not choose this peer as the one with the newest data.
         LogPosition position = bootstrap.holdsBackup() ? new LogPosition(0, Zxid.ZERO) : position();
         MembershipState state =
                 voterTracker.stateFor(peer, bootstrap.isVoter(), promised(), serves, position, recovery.isAccepted());
@@ -234,7 +239,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     }
 
     final void greeted(PeerId from, MembershipState state) {
-        if (!bootstrap.holdsBackup()) { // a restored peer must not adopt the configuration that it replaces
+        if (!bootstrap.holdsBackup()) { // a restored peer must not adopt the old ensemble's configuration
             voterTracker.received(from, state, bootstrap.isVoter(), serves, this);
         }
     }
@@ -261,8 +266,8 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     }
 
     /**
-     * Retries the bootstrap, and suspends a sole voter while another ensemble claims it. In larger ensembles,
-     * majorities prevent a split brain; a sole voter can rely only on claims.
+     * Retries the bootstrap, and suspends a sole voter while another ensemble lists it as a member. Majorities prevent
+     * a split brain in larger ensembles, but a sole voter has only this check.
      */
     private void checkClaims() {
         if (bootstrap.membership() == Membership.NONE) {
@@ -367,7 +372,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
 
     @Override
     public final void recordMembership(MembershipMark mark) {
-        // A learner may know no configuration, because early releases do not send one.
+        // Check wasLearner too: a learner may know no configuration, because early releases do not send one.
         boolean regained = mark.membership() == Membership.FOUNDED && (wasLearner || voterTracker.members() != null);
         wasLearner = mark.membership() == Membership.LEARNER;
         write(mark);

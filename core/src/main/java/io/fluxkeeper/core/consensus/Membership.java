@@ -7,7 +7,7 @@ package io.fluxkeeper.core.consensus;
 public enum Membership {
     /** No ensemble yet: this is the first start, or the disk was wiped. */
     NONE,
-    /** Bootstrapping: the peer has agreed to an ensemble id and is waiting for the other founders to agree. */
+    /** Bootstrapping: the peer has agreed to an ensemble id and is waiting for the other initial members to agree. */
     FOUNDING,
     /** The peer is new or has lost data (wiped or damaged). It catches up from a leader and does not vote. */
     LEARNER,

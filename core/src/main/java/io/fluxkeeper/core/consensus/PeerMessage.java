@@ -2,7 +2,7 @@ package io.fluxkeeper.core.consensus;
 
 /** An immutable message from one peer to another. */
 public interface PeerMessage {
-    /** The lane that carries this message. */
+    /** The channel of the link that carries this message. */
     Lane lane();
 
     /** The two channels of a link. Messages are ordered within a lane, but not across lanes. */

@@ -8,7 +8,7 @@ public interface PeerMessageCodec {
     /** Whether the tag byte belongs to this family. */
     boolean owns(int tag);
 
-    /** @return false, without writing anything, if the message is not of this family */
+    /** Writes the message with its tag. Returns false and writes nothing if the message is of another family. */
     boolean write(PeerMessage message, BinaryWriter out);
 
     /**

@@ -13,7 +13,10 @@ public interface PeerRole {
     /** Whether this peer is part of an established quorum. */
     boolean isServing();
 
-    /** Why this peer is not serving, if the role has a better reason than the last role change; otherwise empty. */
+    /**
+     * The role's explanation of why this peer is not serving. If it is empty, the status shows the reason for the last
+     * role change instead.
+     */
     default String whyNotServing() {
         return "";
     }
@@ -32,7 +35,9 @@ public interface PeerRole {
     /** Called at the end of an input batch. */
     default void endOfBatch() {}
 
-    /** Called when a peer has reported its membership status, which may also have changed this peer's. */
+    /**
+     * Called when another peer has reported its membership status. The report may have changed this peer's status too.
+     */
     default void onMembershipStatus(PeerId peer) {}
 
     default void linkDown(PeerId peer) {}

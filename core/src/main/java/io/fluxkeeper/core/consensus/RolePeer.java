@@ -31,7 +31,11 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     /** The last status emitted; null before the first step. */
     private Effect.@Nullable Status lastStatus;
 
-    /** @param note the initial reason why this peer is not serving */
+    /**
+     * Creates a peer that has no role until {@link #beginAs} is called.
+     *
+     * @param note the initial reason why this peer is not serving
+     */
     protected RolePeer(LinkedPeer peer, int diskStallTicks, String note) {
         this.health = new PeerHealth(peer, diskStallTicks);
         this.peer = peer;
@@ -47,7 +51,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     /** Called when a link is up and the handshake messages have been sent. */
     protected abstract void linkedUp(PeerId other);
 
-    /** Handles {@link Input.SnapshotPinned}. The next three methods also handle the inputs that they are named after. */
+    /** Handles {@link Input.SnapshotPinned}. */
     protected abstract void snapshotPinned(Input.SnapshotPinned pinned);
 
     protected abstract void snapshotReleased(Input.SnapshotReleased released);
@@ -61,9 +65,9 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     protected abstract long epoch();
 
     /**
-     * Whether a configuration proposed in this epoch or ballot rules out an unsafe recovery that this peer has missed.
-     * That is so if the number is too low to follow an unsafe recovery, or if this peer has since accepted entries from
-     * a leader at least as new.
+     * Whether a configuration proposed in this epoch or ballot proves that this peer has missed no unsafe recovery. An
+     * unsafe recovery skips far ahead, so a low number is such proof. A high number is proof only if this peer has
+     * accepted entries from a leader with at least that number.
      */
     protected abstract boolean precedesAnyLoss(long leadership);
 
@@ -94,7 +98,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         return present;
     }
 
-    /** Switches to the next role. A role that triggers this must return immediately afterwards. */
+    /** Switches to the next role. The old role is then inactive and must return immediately. */
     protected final void become(R next) {
         current().leave();
         role = next;
@@ -218,7 +222,8 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     public final Effect.Status status() {
         R present = current();
         PeerId leader = present.leader();
-        // A stalled leader steps down instead, and a single peer keeps serving because its clients have no alternative.
+        // Ignore the stall on a leader, which steps down instead. Ignore it in a one-peer ensemble too, because the
+        // clients have no other peer to use.
         String stall = present.role() == Role.LEADING ? null : health.stallReason();
         boolean stalled = stall != null && !peer.ensemble.others().isEmpty();
         boolean serving = present.isServing() && !stalled;

@@ -7,13 +7,13 @@
  * <p>Where to find each topic:
  *
  * <ul>
- * <li>Leader election: {@code zab.Looking}; {@code paxos.Looking} and {@code paxos.Proposer}.
+ * <li>Leader election: {@code FastLeaderElection} in Zab; {@code PaxosLooking} and {@code Proposer} in Multi-Paxos.
  * <li>Log replication: {@code zab.Broadcast} and {@code zab.Synchronization}; {@code paxos.Replication}.
  * <li>Membership change by joint consensus: {@link io.fluxkeeper.core.consensus.membership.JointConfig} and
  * {@code JointConsensus}.
  * <li>Leader transfer: {@code LeaderTransfer}.
- * <li>Snapshot transfer: {@link io.fluxkeeper.core.consensus.Effect.SnapshotStep}, driven by {@code zab.Synchronization}
- * and {@code PaxosSnapshotTransfers}.
+ * <li>Snapshot transfer: {@link io.fluxkeeper.core.consensus.Effect.SnapshotStep}, driven by
+ * {@code zab.Synchronization} and {@code PaxosSnapshotTransfers}.
  * <li>Bootstrap: {@link io.fluxkeeper.core.consensus.membership.Bootstrap}.
  * <li>Unsafe recovery: {@code UnsafeRecovery}.
  * </ul>

@@ -11,13 +11,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reconstructs where a damaged journal ended, which bounds what its peer can have acknowledged. The sync marker gives
- * the end as of its own batch, and all fsynced batches after that one must be intact. Earlier batches may be damaged.
+ * Reconstructs where a damaged journal ended. The peer cannot have acknowledged anything beyond that point. The
+ * {@link SyncMarker} records the end of the log as of one batch. Batches up to that one may be damaged, but all fsynced
+ * batches after it must be intact.
  */
 public final class AcknowledgedLog {
 
     private final SyncMarker.@Nullable Slot slot;
-    /** Multi-Paxos: the votes after the last unreadable batch. No lost vote can have replaced them. */
+    /**
+     * Multi-Paxos: the votes found after the last unreadable batch. Earlier votes are dropped, because the unreadable
+     * batch may have replaced them.
+     */
     private final AcceptedTail votes = new AcceptedTail();
 
     private HardState state;
@@ -54,8 +58,8 @@ public final class AcknowledgedLog {
         SegmentStart start = body == null ? null : body.start();
         long previous = start == null ? header.number() - 1 : start.previousNumber();
         boolean extendsState = header.number() > covered;
-        // If the sync marker was not fsynced, the segments right after its batch may have been trimmed. The first
-        // remaining segment repeats the whole hard state.
+        // The sync marker can be stale, because it is not fsynced after every batch. The segments right after its batch
+        // may then have been trimmed. That gap is harmless: the first remaining segment repeats the whole hard state.
         boolean follows = previous == covered || start != null && lastIntact == 0 && !lostBatches;
         if (extendsState && (body == null || !follows)) {
             lostBatches |= lastIntact == 0;
@@ -144,7 +148,8 @@ public final class AcknowledgedLog {
     }
 
     /**
-     * Multi-Paxos: the highest slot voted for. Null if batches are lost and the sync marker's format lacks the slot.
+     * Multi-Paxos: the highest slot that the peer voted for. Null if batches are lost and the sync marker has the old
+     * format, which does not record this slot.
      */
     public @Nullable Zxid highestVote() {
         Zxid recorded = slot == null ? null : slot.highest();
@@ -154,7 +159,7 @@ public final class AcknowledgedLog {
         return Zxid.max(recorded, highestVote);
     }
 
-    /** Multi-Paxos: the peer's last vote for the slot; null if it had none, or a later one may have been lost. */
+    /** Multi-Paxos: the peer's last vote for the slot; null if it cast none, or if a later vote may have been lost. */
     public DurableRecord.@Nullable Accepted voteFor(Zxid undecided) {
         return votes.at(undecided);
     }

@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file that records which consensus algorithm wrote a data directory, since neither can use the other's records. If
- * the file is missing or damaged, the algorithm is inferred from the journal where possible.
+ * The file that records which consensus algorithm wrote a data directory. Zab and Multi-Paxos cannot use each other's
+ * records. If the file is missing or damaged, the algorithm is inferred from the journal where possible.
  */
 public final class AlgorithmFile {
     static final String NAME = "peer.consensus";

@@ -47,7 +47,11 @@ record BatchBody(@Nullable SegmentStart start, List<DurableRecord> records) {
         return 17;
     }
 
-    /** @throws MalformedBytesException if the bytes are not a valid body; with a correct CRC, that indicates a bug */
+    /**
+     * Decodes the body of a batch.
+     *
+     * @throws MalformedBytesException if the bytes are not a valid body; with a correct CRC, that indicates a bug
+     */
     static BatchBody read(byte[] bytes, int offset, int length) {
         BinaryReader in = new BinaryReader(bytes, offset, length);
         SegmentStart start = null;

@@ -8,10 +8,10 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams batches into a segment in chunks. A follower writes its whole catch-up as one batch, and chunking avoids a
- * second, serialized copy of it on the heap.
+ * Streams batches into a segment in chunks. A follower writes all its catch-up entries as one batch, and chunking
+ * avoids holding a second, serialized copy of that batch on the heap.
  *
- * <p>A batch's header is written last. Until then its place holds zeros, which mark the end of the journal.
+ * <p>A batch's header is written last. Until then the header's bytes are zeros, which mark the end of the journal.
  */
 final class BatchOutput {
     private static final byte[] NO_HEADER = new byte[BatchHeader.BYTES];
@@ -31,6 +31,8 @@ final class BatchOutput {
     private int crcOffset;
 
     /**
+     * Creates the output for one segment.
+     *
      * @param pieceBytes the chunk size: buffered bytes are written out before they would exceed it
      * @param values the same segment, as blob readers see it
      */

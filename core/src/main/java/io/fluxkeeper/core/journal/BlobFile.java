@@ -12,10 +12,16 @@ import org.jspecify.annotations.Nullable;
 public final class BlobFile {
     private final FileSystemPort files;
 
-    /** The durable blobs. Has its own lock, so that the journal never waits for a reader's disk I/O to add some. */
+    /**
+     * The index of the durable blobs. It has its own lock, so that the journal can add blobs without waiting for a
+     * reader's disk I/O.
+     */
     private final Extents extents = new Extents();
 
-    /** Whether the file was a segment during this run, so that the in-memory log may refer to payloads only it has. */
+    /**
+     * Whether the file has been a journal segment since startup. If so, it may hold the only copy of payloads that the
+     * in-memory log refers to.
+     */
     final boolean wasSegment;
 
     /** Writes to this field and the next two are guarded by {@code this}. */
@@ -88,7 +94,10 @@ public final class BlobFile {
         }
     }
 
-    /** The indexes in {@code sorted} of the blobs that this file may contain. Only reading them gives certainty. */
+    /**
+     * The indexes in {@code sorted} of the blobs that this file may contain. Only reading a blob confirms that it is
+     * here.
+     */
     public BitSet mayHave(List<BlobRef> sorted) {
         return queryExtents(known -> known.among(sorted));
     }
@@ -99,7 +108,10 @@ public final class BlobFile {
         }
     }
 
-    /** @return false if the file is too short or gone, or the disk reports an error */
+    /**
+     * Fills the array from the given offset. Returns false if the file is too short or gone, or the disk reports an
+     * error.
+     */
     synchronized boolean read(long offset, byte[] into) {
         if (isGone()) {
             return false;
@@ -121,7 +133,7 @@ public final class BlobFile {
                 files.rename(name, to);
             }
         } catch (NoSuchFileException deletedByOthers) {
-            // The next search for vanished files reports it.
+            // The file was deleted externally. BlobFiles.findVanished reports that on its next call.
         }
         name = to;
     }

@@ -51,7 +51,8 @@ public final class BlobFiles implements Closeable {
     private long deletions;
 
     /**
-     * Whether the state or the log may refer to blobs. Until then, trimmed segments are deleted, as older releases do.
+     * Whether the state or the log may refer to blobs. While this is false, trimmed segments are always deleted, as in
+     * older releases.
      */
     private volatile boolean inUse;
 
@@ -161,7 +162,10 @@ public final class BlobFiles implements Closeable {
         return found;
     }
 
-    /** Reads a blob while ignoring some files. For the thread that is about to delete them. */
+    /**
+     * Reads a blob, ignoring the files in {@code without}. Compaction uses this to check for a copy outside the files
+     * that it is about to delete.
+     */
     public Found read(BlobRef name, byte[] into, Set<BlobFile> without) throws IOException {
         Found found = Found.NOTHING;
         for (BlobFile file : all) {
@@ -188,7 +192,9 @@ public final class BlobFiles implements Closeable {
         return complete;
     }
 
-    /** Marks the file as recently used, and returns the file to close to stay within the limit, or null. */
+    /**
+     * Marks the file as recently used. Returns the file to close in order to stay within {@link #OPEN_MAX}, or null.
+     */
     private synchronized @Nullable BlobFile used(BlobFile file) {
         open.remove(file);
         open.add(file);
@@ -218,7 +224,7 @@ public final class BlobFiles implements Closeable {
         }
     }
 
-    /** @return the names of the files that have vanished from the directory since the last call */
+    /** Returns the names of the files that were deleted externally since the last call. */
     public List<String> findVanished() throws IOException {
         Set<String> present = Set.copyOf(files.list());
         List<String> vanished = new ArrayList<>();
@@ -250,7 +256,10 @@ public final class BlobFiles implements Closeable {
         return file;
     }
 
-    /** Deletes a trimmed segment, or renames it if it contains blobs. Durable after the next directory sync. */
+    /**
+     * Deletes a trimmed segment or, if it contains blobs, renames it to a blob file. Durable after the next directory
+     * sync.
+     */
     void retire(String segment) throws IOException {
         BlobFile file = named(segment);
         if (inUse && !file.queryExtents(Extents::isEmpty)) {

@@ -34,7 +34,10 @@ public final class BlobHolds {
         historyBase = upTo;
     }
 
-    /** Returns a test of whether the log or any current holder needs a file. Later holders read a newer state. */
+    /**
+     * Returns a predicate that is true for the files that the in-memory log or an existing hold needs. It ignores holds
+     * created after this call, because those readers see a newer state.
+     */
     public synchronized Predicate<BlobFile> neededByCurrentReaders() {
         long present = last;
         long base = historyBase.value();

@@ -10,7 +10,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Writes blobs to dedicated files: those that compaction moves, and those received from another peer. */
+/**
+ * Writes blobs to dedicated blob files. Used for blobs that compaction moves and for blobs received from another peer.
+ */
 public final class BlobWriter implements Closeable {
     private static final int PIECE_BYTES = 256 << 10;
     private static final byte[] PADDING = new byte[8];
@@ -49,7 +51,11 @@ public final class BlobWriter implements Closeable {
         this.values = values;
     }
 
-    /** @param value the blob's bytes; empty to mark the blob as lost */
+    /**
+     * Writes a blob, which readers see only after {@link #publish}.
+     *
+     * @param value the blob's bytes; empty to mark the blob as lost
+     */
     public void add(BlobRef name, byte[] value) throws IOException {
         OpenBlobFile into = fileWithSpace();
         BlobHeader header = new BlobHeader(name, value.length == 0);

@@ -26,7 +26,10 @@ public final class DamagedBlobs {
         return conditions.getOrDefault(name, BlobCondition.INTACT);
     }
 
-    /** Records a failed read. Every failure is reported, so that blobs with waiting readers are fetched first. */
+    /**
+     * Records a failed read. The listener is notified of repeated failures too, so that blobs with waiting readers are
+     * fetched first.
+     */
     public synchronized BlobCondition unreadable(BlobRef name) {
         if (conditionOf(name) != BlobCondition.LOST) {
             set(name, BlobCondition.DAMAGED);
@@ -41,7 +44,7 @@ public final class DamagedBlobs {
         }
     }
 
-    /** Marks a blob as lost because a file records that this peer or another one gave it up earlier. */
+    /** Marks a blob as lost because a blob file records that some peer declared it lost earlier. */
     public synchronized void lost(BlobRef name) {
         set(name, BlobCondition.LOST);
     }

@@ -8,9 +8,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of a damaged journal, made during the startup at which the damage cost the peer its vote. It records what the
- * peer had acknowledged, and has entries that other peers may need. The copied files have a prefix; this class presents
- * them as a file system under their original names.
+ * A copy of a damaged journal, made at the startup that found the damage and demoted the peer to a learner. The copy
+ * shows what the peer had acknowledged, and has entries that other peers may need. The copied files have a name prefix;
+ * this class presents them as a file system under their original names.
  */
 public final class DamagedJournal implements FileSystemPort {
 
@@ -71,8 +71,8 @@ public final class DamagedJournal implements FileSystemPort {
 
     /**
      * Whether there is a complete copy that still covers everything the peer has acknowledged. False if the peer has
-     * regained its vote since, and so acknowledged more, or has adopted another configuration, which may come from
-     * {@code --accept-loss}.
+     * since regained its vote, because it may then have acknowledged more. Also false if the peer has since adopted
+     * another configuration, which may come from {@code --accept-loss}.
      */
     public boolean isCurrent() throws IOException {
         PersistedMembership then = memory();

@@ -24,7 +24,10 @@ public final class DiskFiles implements FileSystemPort {
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rw-------");
     private static final Set<PosixFilePermission> OWNER_DIRECTORY = PosixFilePermissions.fromString("rwx------");
 
-    /** The maximum size of one read. Java copies reads through a direct buffer, and each thread keeps its largest. */
+    /**
+     * The maximum size of one read. The JDK copies each read through a direct buffer, and every thread caches the
+     * largest buffer that it has used.
+     */
     private static final int READ_BYTES_MAX = 256 << 10;
 
     private final Path directory;
@@ -124,7 +127,7 @@ public final class DiskFiles implements FileSystemPort {
                 : new FileAttribute<?>[0];
     }
 
-    /** @param channel closed together with this file */
+    /** An open file, which owns its channel and closes it. */
     private record DiskFile(FileChannel channel) implements OpenFile {
         @Override
         public void write(long position, ByteBuffer bytes) throws IOException {

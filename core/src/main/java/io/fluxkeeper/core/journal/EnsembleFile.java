@@ -76,7 +76,9 @@ public final class EnsembleFile {
         return readIfIntact(files).lossAccepted();
     }
 
-    /** Whether the stored member list has other voters, whatever {@code --ensemble} says; false if it is damaged. */
+    /**
+     * Whether the stored member list has other voters, whatever {@code --ensemble} says; false if the file is damaged.
+     */
     public static boolean listsOtherVoters(FileSystemPort files, PeerId self) throws IOException {
         return readIfIntact(files).listsVotersOtherThan(self);
     }

@@ -8,20 +8,23 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * An index of the parts of log entries that a file contains, sorted by zxid. It uses one primitive array, because there
- * is an extent for every blob.
+ * An index of the byte ranges (extents) of log entries that a file contains, sorted by zxid. There is an extent for
+ * every blob, so the index uses one primitive array to save heap.
  */
 final class Extents {
     /** The offset of a blob that the file records as lost. */
     static final long NOWHERE = -1;
 
-    /** Each extent has three longs: the zxid, its offset and length within the entry, and its offset in the file. */
+    /**
+     * Each extent takes three longs: the zxid; the offset and length within the entry, packed together; and the file
+     * offset.
+     */
     private static final int FIELDS = 3;
 
     private long[] fields = new long[0];
     private int count;
 
-    /** Fast if extents are added in nearly ascending zxid order. */
+    /** Adds an extent. This is fast if extents are added in nearly ascending zxid order. */
     void add(long zxid, int at, int length, long offset) {
         if (fields.length == count * FIELDS) {
             fields = Arrays.copyOf(fields, (count + count / 2 + 8) * FIELDS);
@@ -72,7 +75,8 @@ final class Extents {
     BitSet among(List<BlobRef> sorted) {
         BitSet found = new BitSet();
         for (int i = 0; i < count; i++) {
-            int next = -1 - Collections.binarySearch(sorted, new BlobRef(zxid(i), at(i), 0, 0)); // no blob is empty
+            // The search key has length 0, which no blob has, so the search always returns an insertion point.
+            int next = -1 - Collections.binarySearch(sorted, new BlobRef(zxid(i), at(i), 0, 0));
             for (; next < sorted.size() && beginsIn(i, sorted.get(next)); next++) {
                 if (covers(i, sorted.get(next))) {
                     found.set(next);

@@ -210,7 +210,11 @@ public final class FaultyFiles implements FileSystemPort {
         }
     }
 
-    /** @param bytes null for a truncation to {@code position} */
+    /**
+     * A write or a truncation that is not durable yet.
+     *
+     * @param bytes the bytes written; null for a truncation to {@code position}
+     */
     private record Change(int position, byte @Nullable [] bytes) {}
 
     private static final class Content {

@@ -13,7 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The journal, stored in segment files. {@code core/docs/internals/storage.md} describes the formats and the write order. */
+/**
+ * The journal, stored in segment files. {@code core/docs/internals/storage.md} describes the formats and the write
+ * order.
+ */
 public final class FileJournal implements Journal {
     private final FileSystemPort files;
     private final JournalSettings settings;
@@ -27,7 +30,10 @@ public final class FileJournal implements Journal {
     private SegmentWriter writer;
     private BatchOutput output;
     private HardState state;
-    /** Never decreases: a release that cannot read an earlier batch must not start on the later ones. */
+    /**
+     * The format of new batches. It never decreases: a release that cannot read an earlier batch must not start on the
+     * later ones.
+     */
     private int format;
 
     private long lastNumber;
@@ -110,7 +116,10 @@ public final class FileJournal implements Journal {
         syncMarker.write(durable, state, Zxid.max(state.last(), highestAccepted), format);
     }
 
-    /** Fsyncs the sync marker first. It makes older releases reject the directory, where they would find no journal. */
+    /**
+     * Renames the data files to the new suffix once the format allows it. Fsyncs the sync marker first: the marker
+     * makes older releases reject the directory, which would otherwise look to them as if it had no journal.
+     */
     private void renameFilesOnce() throws IOException {
         if (format >= SemanticsVersion.DATA_SUFFIX && !blobs.suffix().equals(DataFileNames.SUFFIX)) {
             syncMarker.force();
@@ -187,7 +196,7 @@ public final class FileJournal implements Journal {
         }
     }
 
-    /** The files that a running member needs besides its segments, but that are missing from the directory. */
+    /** Lists the sync marker and {@code peer.ensemble} if they are missing from the directory. A member needs both. */
     public static List<String> missingCompanions(FileSystemPort files) throws IOException {
         List<String> missing = new ArrayList<>(List.of(SyncMarker.NAME, EnsembleFile.NAME));
         missing.removeAll(files.list());
@@ -204,7 +213,10 @@ public final class FileJournal implements Journal {
         }
     }
 
-    /** Marks the journal as failed until the caller completes, so that no write can follow an exception. */
+    /**
+     * Marks the journal as failed. The calling method clears the mark when it succeeds, so no write can follow an
+     * exception.
+     */
     private void begin() {
         Invariant.check(!failed, "the journal must not be used after an error");
         failed = true;
@@ -288,8 +300,8 @@ public final class FileJournal implements Journal {
 
     /**
      * Fsyncs the recovered batches before anything depends on them: a process that died before its fsync may have left
-     * them only in the page cache. The sync marker's newest slot is fsynced too, because the other slot, possibly the
-     * only durable one, is overwritten next.
+     * them only in the page cache. Also fsyncs the sync marker's newest slot, because the next write overwrites the
+     * other slot, which may be the only durable one.
      */
     private void makeDurable(JournalContents contents) throws IOException {
         if (!contents.segments().isEmpty()) {
@@ -313,7 +325,12 @@ public final class FileJournal implements Journal {
         blobs.retire(segment);
     }
 
-    /** @param keepsTail whether this or another peer may need blobs located after the last readable batch */
+    /**
+     * Truncates the last recovered segment after its valid batches, and retires the obsolete segments.
+     *
+     * @param keepsTail whether to skip the truncation, because this or another peer may need blobs that lie after the
+     *     last readable batch
+     */
     private void clean(JournalContents contents, boolean keepsTail) throws IOException {
         if (!contents.segments().isEmpty() && !keepsTail) {
             Segment last = contents.segments().get(contents.segments().size() - 1);
@@ -331,11 +348,12 @@ public final class FileJournal implements Journal {
     }
 
     /**
-     * The index of the first segment that trimming must keep. A crash may leave some earlier segments behind; the
-     * reader skips those that cannot start a journal.
+     * The index of the first segment that trimming must keep. A crash during trimming may leave some earlier segments
+     * behind; {@link JournalReader} skips any that cannot start a journal.
      *
-     * <p>The active segment is always kept. So are segments that a later truncation reaches back into, and segments
-     * with votes not yet recorded as decided, without which the journal would appear to end before the checkpoint.
+     * <p>Trimming always keeps the active segment and any segment that a later truncation reaches back into. It also
+     * keeps segments with votes that are not yet recorded as decided, because without them the journal would appear to
+     * end before the checkpoint.
      */
     private int firstToKeep(Zxid zxid) {
         int keepFrom = 0;

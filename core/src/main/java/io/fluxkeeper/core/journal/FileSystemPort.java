@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * The file system as the journal sees it: one flat directory, with file names that have no path. The interface is
  * small, so that tests can substitute a disk that loses, tears and corrupts writes.
  *
- * <p>Each file is used by one thread at a time, except through {@link #runInBackground}. These threads must not be interrupted,
- * because an interrupt closes a {@code FileChannel}.
+ * <p>Each file is used by one thread at a time, except through {@link #runInBackground}. A thread that uses a file must
+ * not be interrupted, because an interrupt closes a {@code FileChannel}.
  */
 public interface FileSystemPort {
     /** The directory's location, for messages. */
@@ -26,7 +26,7 @@ public interface FileSystemPort {
     /** Creates and opens a file, which must not exist. The creation is durable only after {@link #syncDirectory}. */
     OpenFile create(String name) throws IOException;
 
-    /** Durable only after {@link #syncDirectory}. */
+    /** Renames a file. The rename is durable only after {@link #syncDirectory}. */
     void rename(String from, String to) throws IOException;
 
     /** Deletes the file if it exists. Durable only after {@link #syncDirectory}. */

@@ -17,8 +17,9 @@ import java.util.TreeMap;
  * @param baseChain the chain hash at {@code base}
  * @param entries the consecutive entries after {@code base}
  * @param accepted Multi-Paxos: the undecided values after the entries, in slot order
- * @param beforeBase Multi-Paxos: the remaining decided values that lead up to the base
- * @param runs the ranges of consecutive readable batches, from first number to last; gaps mark damaged batches
+ * @param beforeBase Multi-Paxos: the decided values up to {@code base} that have not been trimmed
+ * @param runs the ranges of consecutive readable batches, as a map from first to last batch number; gaps mark damaged
+ *     batches
  * @param lastNumber the last readable batch; 0 if there is none
  * @param lastCrc that batch's CRC
  * @param durable the last batch that any readable header, even after {@code lastNumber}, reports as fsynced

@@ -15,9 +15,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads all segments in order, each for as long as its batches chain to the previous ones. A segment may end anywhere,
- * in zeros or garbage, provided that a later segment continues from its last valid batch. That lets recovery be
- * append-only too.
+ * Reads all segments in order, and stops in each at the first batch that does not chain to the previous one. A segment
+ * may end anywhere, in zeros or garbage, provided that a later segment continues from its last valid batch. Recovery
+ * can therefore start a new segment instead of rewriting an old one.
  */
 final class JournalReader {
     private final FileSystemPort files;
@@ -27,7 +27,10 @@ final class JournalReader {
     private final List<String> obsoleteFiles = new ArrayList<>();
     private final List<ReplicatedEntry> entries = new ArrayList<>();
     private final AcceptedTail accepted = new AcceptedTail();
-    /** Values up to the base whose predecessors were trimmed, so that only the checkpoint has their starting hash. */
+    /**
+     * Multi-Paxos: decided values up to the base. Their predecessors were trimmed, so they can become entries only once
+     * the checkpoint supplies the chain hash to start from.
+     */
     private final AcceptedTail beforeBase = new AcceptedTail();
 
     private int format = SemanticsVersion.FOUNDING;
@@ -51,6 +54,8 @@ final class JournalReader {
     }
 
     /**
+     * Reads and verifies the journal without changing it.
+     *
      * @throws DataDirectoryException if the journal belongs to another peer, or its format exceeds {@code formatMax}
      */
     static JournalContents read(FileSystemPort files, PeerId self, int formatMax) throws IOException {
@@ -220,8 +225,9 @@ final class JournalReader {
     }
 
     /**
-     * Turns accepted values into log entries. If some are missing, their segments were trimmed after a checkpoint. The
-     * log then starts at {@code last}, and is extended back to the checkpoint once that is known.
+     * Turns the accepted values up to {@code last} into log entries. If some values are missing, their segments were
+     * trimmed after a checkpoint. The log then starts at {@code last}, and {@link JournalRecovery#extendBackTo} later
+     * extends it back to the checkpoint.
      */
     private void decide(Zxid last, long chain) throws IOException {
         List<ReplicatedEntry> decided = accepted.chained(lastEntry(), lastChain(), last);

@@ -216,7 +216,9 @@ public final class JournalRecovery {
         return reset ? List.of() : accepted.all();
     }
 
-    /** Infers the algorithm that wrote the journal: a non-empty Zab log has a current epoch, Multi-Paxos never has. */
+    /**
+     * Infers the algorithm that wrote the journal; null if the journal gives no clue. Only Zab sets a current epoch.
+     */
     @Nullable Algorithm writtenBy() {
         if (state.current() > 0) {
             return Algorithm.ZAB;
@@ -225,8 +227,8 @@ public final class JournalRecovery {
     }
 
     /**
-     * Turns the accepted values up to {@code known} into entries, stopping at the first gap. They are known to be
-     * decided, although no Decided record says so.
+     * Turns the accepted values up to {@code known} into entries, stopping at the first gap. The commit position proves
+     * that these values are decided, although no Decided record says so.
      */
     private void decideUpTo(Zxid known) {
         Zxid end = Zxid.min(known, accepted.contiguousAfter(last()));
@@ -306,7 +308,7 @@ public final class JournalRecovery {
         return slots.isEmpty() ? null : slots.get(0);
     }
 
-    /** The highest batch number that any file shows evidence of. */
+    /** The highest batch number found in the segments or the sync marker. */
     long highestNumber() {
         long highest = contents.highestNumber();
         for (SyncMarker.Slot slot : slots) {
@@ -365,7 +367,11 @@ public final class JournalRecovery {
         }
     }
 
-    /** @throws DataDirectoryException if the missing state file was a voter's, unless {@code --accept-loss} is set */
+    /**
+     * Refuses to start a voter whose state file is missing, unless {@code --accept-loss} is set.
+     *
+     * @throws DataDirectoryException if the peer must not start
+     */
     public void refuseMissingStateFile() throws DataDirectoryException {
         if (state.membership() == Membership.FOUNDED && !acceptLoss) {
             throw missing(state.stateFile(), "");
@@ -405,7 +411,11 @@ public final class JournalRecovery {
         return files instanceof SplitDirectories;
     }
 
-    /** @param firstAdvice advice to try before any step that discards data; may be empty */
+    /**
+     * Builds the error for a data directory that lacks a required part.
+     *
+     * @param firstAdvice advice to try before any step that discards data; may be empty
+     */
     private DataDirectoryException missing(String part, String firstAdvice) {
         String directories = hasSeparateJournalDirectory() ? "both directories" : "the directory";
         return new DataDirectoryException("The data directory " + files.location() + " of an ensemble member lacks "
@@ -416,9 +426,9 @@ public final class JournalRecovery {
     }
 
     /**
-     * Takes the commit position from the sync marker, the only place where an idle peer records it. Ignores a slot
-     * whose batch is unreadable: it describes a lost log, and the surviving value at its commit position may never have
-     * been decided.
+     * Takes the commit position from the sync marker, the only place where an idle peer records it. Ignores a marker
+     * slot whose batch is unreadable. That slot describes entries that are lost, and the older value that survives at
+     * its commit position may never have been decided.
      */
     private void addCommittedOfSlots() {
         for (SyncMarker.Slot slot : slots) {
@@ -461,9 +471,10 @@ public final class JournalRecovery {
     }
 
     /**
-     * Recovers from journal damage without losing the vote, if possible. The sync marker has the peer's promises and
-     * the journal's end, so no acknowledged write is lost if a checkpoint reaches that end. The marker is not fsynced
-     * after every batch, so it is trusted only if its batch has the last header in the segments.
+     * Recovers from journal damage without losing the vote, if possible. The sync marker records the peer's promises
+     * and the journal's end, so no acknowledged write is lost if a checkpoint reaches that end. The marker is not
+     * fsynced after every batch, so it is trusted only if no segment shows a later batch and the header of the marker's
+     * batch is readable.
      */
     private boolean restartAtCheckpoint(String damage, Checkpoints checkpoints) throws IOException {
         SyncMarker.Slot slot = newestSlot();

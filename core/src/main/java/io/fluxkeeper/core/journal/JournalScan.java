@@ -17,7 +17,11 @@ public final class JournalScan {
     private JournalScan() {}
 
     interface Visitor {
-        /** @param body null if the body is damaged */
+        /**
+         * Called for each batch with a readable header.
+         *
+         * @param body null if the body is damaged
+         */
         void batch(BatchHeader header, @Nullable BatchBody body);
     }
 
@@ -69,7 +73,11 @@ public final class JournalScan {
         return out.toByteArray();
     }
 
-    /** @throws MalformedBytesException if the bytes are not valid records */
+    /**
+     * Decodes the result of {@link #entries}.
+     *
+     * @throws MalformedBytesException if the bytes are not valid records
+     */
     public static List<DurableRecord> decode(byte[] entries) {
         return BatchBody.read(entries, 0, entries.length).records();
     }

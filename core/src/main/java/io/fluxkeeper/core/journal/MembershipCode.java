@@ -16,7 +16,11 @@ final class MembershipCode {
         };
     }
 
-    /** @throws MalformedBytesException if the code is unknown */
+    /**
+     * Decodes a membership status.
+     *
+     * @throws MalformedBytesException if the code is unknown
+     */
     static Membership membership(int code) {
         return switch (code) {
             case 0 -> Membership.NONE;

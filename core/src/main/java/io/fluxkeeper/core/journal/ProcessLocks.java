@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProcessLocks {
     /**
-     * The held locks, by file identity rather than path. Holding the channels prevents their garbage collection, after
-     * which a deleted file's identity could be reused. Guarded by itself, because peers in one process start on
-     * separate threads.
+     * The held locks, keyed by file identity rather than path. The map also keeps each channel from being garbage
+     * collected and closed, which would let the file system reuse a deleted file's identity. Synchronize on the map,
+     * because peers in one process start on separate threads.
      */
     private static final Map<Object, FileChannel> HELD = new HashMap<>();
 
@@ -45,7 +45,10 @@ final class ProcessLocks {
         }
     }
 
-    /** Falls back to the path on systems without file keys, where closing another channel does not drop a lock. */
+    /**
+     * The file's key (its inode). Falls back to the path on systems without file keys; on those systems, closing
+     * another channel does not drop a lock.
+     */
     private static Object identity(Path file) throws IOException {
         Object key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
         return key == null ? file.toRealPath() : key;

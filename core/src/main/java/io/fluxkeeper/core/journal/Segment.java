@@ -18,7 +18,11 @@ final class Segment {
     /** The end offset of the last readable batch, as found during recovery. */
     private int readBytes;
 
-    /** @param start the hard state at the start of the segment */
+    /**
+     * Creates the metadata of a segment.
+     *
+     * @param start the hard state at the start of the segment
+     */
     Segment(String name, HardState start) {
         this.name = name;
         this.start = start;

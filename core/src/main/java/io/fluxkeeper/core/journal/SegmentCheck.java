@@ -24,7 +24,7 @@ public final class SegmentCheck {
         return damaged;
     }
 
-    /** @return the number of bytes read */
+    /** Verifies the next window of batches, and returns the number of bytes read. */
     public long step() {
         long start = position;
         byte[] window = new byte[(int) Math.min(WINDOW_BYTES, end - start)];

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents a data directory and a journal directory on a dedicated disk as one directory. The {@link SyncMarker} stays in
- * the data directory, where it reveals a lost or rolled-back journal disk.
+ * Presents two directories as one: the data directory, and a journal directory on a dedicated disk. The
+ * {@link SyncMarker} stays in the data directory, so that it can reveal a lost or rolled-back journal disk.
  */
 public final class SplitDirectories implements FileSystemPort {
     private final FileSystemPort data;
@@ -19,7 +19,8 @@ public final class SplitDirectories implements FileSystemPort {
     private final Consumer<Runnable> background;
 
     /**
-     * Counts changes to the data directory's entries, from 1 to cover the previous process. Guarded by {@code this}.
+     * Counts creations, renames and deletions in the data directory. Starts at 1, because the previous process may have
+     * left unsynced changes. Guarded by {@code this}.
      */
     private long dataChanges = 1;
 
@@ -31,7 +32,9 @@ public final class SplitDirectories implements FileSystemPort {
         this.background = background;
     }
 
-    /** For offline tools, which can afford to wait for either disk. */
+    /**
+     * Opens both directories and runs all fsyncs inline. For offline tools, which can afford to wait for either disk.
+     */
     public static FileSystemPort of(DiskFiles data, @Nullable Path journal) throws IOException {
         return of(data, journal, Runnable::run);
     }
@@ -150,7 +153,7 @@ public final class SplitDirectories implements FileSystemPort {
         return Math.min(data.freeBytes(), journal.freeBytes());
     }
 
-    /** Locks both directories, so that another process cannot use either one, even with a copy of the other. */
+    /** Locks both directories, so that another process cannot use one of them together with a copy of the other. */
     @Override
     public @Nullable Closeable tryLock(String name) throws IOException {
         Closeable first = data.tryLock(name);

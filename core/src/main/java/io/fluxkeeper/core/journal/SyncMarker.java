@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class SyncMarker implements AutoCloseable {
     static final String NAME = "journal.state";
-    /** Makes older releases reject a directory with the new journal suffix, rather than assume the journal is lost. */
+    /**
+     * The newest marker format. It makes older releases reject a directory whose segments have the new suffix, rather
+     * than assume that the journal is lost.
+     */
     static final int FORMAT = 2;
 
     private static final int FIRST_FORMAT = 1;
@@ -204,7 +207,10 @@ final class SyncMarker implements AutoCloseable {
         }
     }
 
-    /** Switches slots after an fsync. If the slot was rewritten meanwhile it may be torn, so the other must be kept. */
+    /**
+     * Switches to the other slot after an fsync. Does not switch if the slot was rewritten during the fsync: that slot
+     * may be torn, so the other slot must stay untouched.
+     */
     private synchronized void forced(long written) {
         if (written == sequence) {
             slotToWrite = 1 - slotToWrite;

@@ -17,9 +17,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches this peer and the others for a checkpoint that can be completed, with a log that reaches the last entry this
- * peer acknowledged. Runs alongside the peer and changes nothing that the peer uses. {@link RepairResult#install} installs
- * the result after the peer has stopped.
+ * Repairs a damaged data directory without losing acknowledged writes. It searches this peer and the other peers for
+ * all rows of one checkpoint, and for the log from that checkpoint to the last entry that this peer acknowledged. The
+ * search runs while the peer is up and changes no file that the peer uses. {@link RepairResult#install} installs the
+ * result after the peer has stopped.
  */
 public final class DirectoryRepair {
 
@@ -39,8 +40,11 @@ public final class DirectoryRepair {
     }
 
     /**
+     * Prepares a repair.
+     *
      * @param stores the state files without blobs, which are repaired separately
-     * @return null unless this peer has lost its vote through damage and still knows its last acknowledged entry
+     * @return the repair, if this peer has lost its vote through damage and still knows its last acknowledged entry;
+     *     otherwise null
      */
     public static @Nullable DirectoryRepair of(
             FileSystemPort files, StateStores stores, PeerId self, Algorithm algorithm) throws IOException {
@@ -57,8 +61,10 @@ public final class DirectoryRepair {
     }
 
     /**
-     * @param sources this peer's own files first, since they are the cheapest to read
-     * @return null if some row or entry is not intact in any source
+     * Tries to rebuild the state and the log from the given sources.
+     *
+     * @param sources the peers to read from; list this peer first, since its files are the cheapest to read
+     * @return null if a row or entry is damaged in every source
      * @throws IOException if a source fails; another attempt may succeed
      */
     public @Nullable RepairResult attempt(List<RepairSource> sources) throws IOException {
@@ -78,8 +84,8 @@ public final class DirectoryRepair {
     }
 
     /**
-     * Whether other peers have intact copies of all rows that are unreadable in the state file in use. If not, the tree in this
-     * peer's memory may be the only copy, and a restart would lose it.
+     * Whether other peers have intact copies of all unreadable rows of this peer's current state file. If not, the tree
+     * in this peer's memory may be the only copy, and a restart would lose it.
      */
     public static boolean isDamageCovered(RepairSource own, List<RepairSource> others) throws IOException {
         List<StateCopy> ownCopies = own.states();

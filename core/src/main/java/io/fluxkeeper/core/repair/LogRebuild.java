@@ -28,7 +28,8 @@ final class LogRebuild {
     /** Multi-Paxos: the highest vote per slot. Once a value is chosen, every higher ballot has that value. */
     private final Map<Zxid, DurableRecord.Accepted> highestVotes = new HashMap<>();
     /**
-     * Multi-Paxos: the votes in the ballot that this peer promised. It may accept them in place of its earlier votes.
+     * Multi-Paxos: any peer's votes under the ballot that this peer had promised. This peer may safely adopt them in
+     * place of its own lost votes.
      */
     private final Map<Zxid, DurableRecord.Accepted> ofPromisedBallot = new HashMap<>();
 
@@ -38,7 +39,10 @@ final class LogRebuild {
         this.checkpoint = checkpoint;
     }
 
-    /** @return the records after the checkpoint; null if one is missing, or the checkpoint is from another history */
+    /**
+     * Returns the journal records that follow the checkpoint; null if a record is missing, or if the checkpoint belongs
+     * to a different history.
+     */
     @Nullable List<DurableRecord> from(List<RepairSource> sources) throws IOException {
         Zxid highestVote = algorithm == Algorithm.ZAB ? Zxid.ZERO : acknowledged.highestVote();
         if (highestVote == null) {
@@ -59,7 +63,10 @@ final class LogRebuild {
         return addVotes(Zxid.max(applied, last), highestVote, records) ? records : null;
     }
 
-    /** The unverified entries from the checkpoint up to the first gap. Where histories fork, the later epoch wins. */
+    /**
+     * Returns the entries from the checkpoint up to the first gap, without verifying their chain hashes. Where
+     * histories fork, the later epoch wins.
+     */
     List<ReplicatedEntry> longestFrom(List<RepairSource> sources) throws IOException {
         for (RepairSource source : sources) {
             source.entries(checkpoint.applied(), new Zxid(Long.MAX_VALUE), this::add);
@@ -98,8 +105,9 @@ final class LogRebuild {
     }
 
     /**
-     * A checkpoint beyond the last acknowledged entry needs no log, if it descends from that entry. It must not be from
-     * a later epoch or ballot than the peer had joined, since {@code --accept-loss} may have started that one.
+     * Handles a checkpoint that is newer than the last acknowledged entry. Returns an empty log if the checkpoint
+     * descends from that entry, and null otherwise. Also returns null if the checkpoint is from a later epoch or ballot
+     * than this peer had joined, because {@code --accept-loss} may have started that epoch or ballot.
      */
     private @Nullable List<ReplicatedEntry> noEntriesIfDescendant() {
         Zxid applied = checkpoint.applied();
@@ -113,7 +121,13 @@ final class LogRebuild {
                 : null;
     }
 
-    /** @param endChain null if only the zxid is known; under Zab, the zxid alone identifies a history */
+    /**
+     * Returns the entries after {@code start} up to {@code end}; null if one is missing or the chain hash does not
+     * match.
+     *
+     * @param endChain the expected chain hash at {@code end}; null if unknown. Under Zab, the zxid alone identifies a
+     *     history
+     */
     private @Nullable List<ReplicatedEntry> chain(Zxid start, long startChain, Zxid end, @Nullable Long endChain) {
         ArrayDeque<ReplicatedEntry> unchained = new ArrayDeque<>();
         Zxid at = end;
@@ -139,7 +153,10 @@ final class LogRebuild {
                 : new ReplicatedEntry(zxid, AcceptedTail.previous(zxid), vote.payload(), 0);
     }
 
-    /** Multi-Paxos: each slot in which the peer may have voted needs that vote, or one at least as new. */
+    /**
+     * Multi-Paxos: adds a vote for each slot in which the peer may have voted, either the peer's own vote or one at
+     * least as new. Returns false if a slot has neither.
+     */
     private boolean addVotes(Zxid decided, Zxid highestVote, List<DurableRecord> records) {
         for (Zxid slot = AcceptedTail.next(decided); !slot.isAfter(highestVote); slot = AcceptedTail.next(slot)) {
             DurableRecord.Accepted own = acknowledged.voteFor(slot);

@@ -41,9 +41,11 @@ public final class LossyRepair {
     }
 
     /**
+     * Tries to salvage a newer state than the one that this peer has.
+     *
      * @param applied this peer's currently applied zxid
      * @param report receives a message for the operator about what is lost
-     * @return null unless this peer has lost its vote through damage and a newer state can be salvaged
+     * @return null if this peer has not lost its vote through damage, or if no newer state can be salvaged
      */
     public @Nullable RepairResult attempt(List<RepairSource> sources, Zxid applied, Consumer<String> report)
             throws IOException {
@@ -84,7 +86,7 @@ public final class LossyRepair {
 
     private record Salvaged(PartialState.Written state, List<ReplicatedEntry> entries) {}
 
-    /** The candidates that reach furthest; all have the same end. */
+    /** The candidates whose history reaches furthest. They all end at the same zxid. */
     private List<Candidate> longest(List<StateCopy> copies, AcknowledgedLog acknowledged, List<RepairSource> sources)
             throws IOException {
         List<Candidate> longest = new ArrayList<>();
@@ -103,7 +105,10 @@ public final class LossyRepair {
         return longest;
     }
 
-    /** Prefers a checkpoint that can be completed, however old, to the intact rows of the newest. */
+    /**
+     * Rebuilds any candidate's checkpoint completely, however old it is. Only if that fails does it settle for the
+     * intact rows of the newest checkpoint.
+     */
     private Salvaged salvage(List<Candidate> candidates, List<StateCopy> copies, int version) throws IOException {
         for (Candidate candidate : candidates) {
             String file = new StateRebuild(candidate.copy, candidate.meta, copies).into(stores);
@@ -118,8 +123,9 @@ public final class LossyRepair {
     }
 
     /**
-     * Fills gaps in znodes and settings from other checkpoints. The gaps are still reported, since those rows may be
-     * stale or incomplete. Sessions must match their replies, so they come only from copies of the same checkpoint.
+     * Returns the rows of {@code base}, with gaps filled from other copies. Gaps in znodes and settings may be filled
+     * from a different checkpoint, but are then still reported, because those rows may be stale or incomplete. The
+     * other tables use only copies of the same checkpoint, because sessions must match their recorded replies.
      */
     private static PartialState.Rows rowsOf(StateCopy base, List<StateCopy> copies) {
         List<StateCopy> others = new ArrayList<>(copies);

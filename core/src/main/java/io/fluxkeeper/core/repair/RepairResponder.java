@@ -29,7 +29,7 @@ public final class RepairResponder {
     static final int LIST_SEGMENTS = 3;
     static final int READ_SEGMENT = 4;
 
-    /** A page ends with the row that reaches this size. */
+    /** The target size of one response: a page of rows ends once it reaches this size. */
     public static final int PAGE_BYTES = 2 << 20;
 
     private final FileSystemPort files;
@@ -38,7 +38,8 @@ public final class RepairResponder {
     private final PeerId self;
     private final int pageBytes;
     /**
-     * The state file named by the damaged journal; null until first needed. That journal does not change at run time.
+     * The name of the state file that the damaged journal refers to; null until first needed. It can be cached, because
+     * the damaged journal does not change while the peer runs.
      */
     private @Nullable String damagedState;
 
@@ -51,6 +52,8 @@ public final class RepairResponder {
     }
 
     /**
+     * Handles one encoded request and returns the encoded response.
+     *
      * @throws IOException if a file is missing or unreadable; the current store is not affected
      * @throws MalformedBytesException if the bytes are not a valid request
      */
@@ -67,8 +70,9 @@ public final class RepairResponder {
     }
 
     /**
-     * Offers set-aside state files only if the journal copy is complete. Otherwise they may hold a wrong state, not
-     * just a damaged one.
+     * The state files that a repair may read: the current file, and the files that recovery set aside. The latter are
+     * offered only if there is a complete {@link DamagedJournal}. Otherwise their content may be wrong, not just
+     * damaged.
      */
     private List<String> offeredStates(StateStore inUse) throws IOException {
         if (damagedState == null) {

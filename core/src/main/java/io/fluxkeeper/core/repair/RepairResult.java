@@ -62,12 +62,12 @@ public final class RepairResult {
     }
 
     /**
-     * Appends the state, log and vote to the stopped peer's journal as one batch. To the ensemble, the peer then
-     * appears merely to have been down.
+     * Appends the repaired state, log and voter status to the stopped peer's journal as one batch. To the ensemble, the
+     * peer then appears merely to have been down.
      *
-     * @return false if the directory is locked, or if the peer has advanced since it lost its vote, which also rules
-     *     out further repairs from the damaged journal. The journal is then unchanged, and the next startup deletes the
-     *     new state file
+     * @return false if the directory is locked, or if the peer has advanced since it lost its vote; the latter also
+     *     rules out further repairs from the damaged journal. The journal is then unchanged, and the next startup
+     *     deletes the new state file
      */
     public boolean install(JournalSettings settings) throws IOException {
         try (Closeable lock = files.tryLock(PeerRecovery.LOCK_FILE)) {
@@ -81,7 +81,7 @@ public final class RepairResult {
             }
             try (BlobFiles values = BlobFiles.open(files, settings);
                     FileJournal journal = FileJournal.start(files, settings, found, values)) {
-                // Unverified entries may belong to a fork that was never committed.
+                // After a lossy repair, do not mark the entries as committed: they may be from an uncommitted fork.
                 Zxid committed = complete
                         ? Zxid.max(state.applied(), Zxid.min(acknowledged.committed(), acknowledged.last()))
                         : state.applied();
@@ -105,8 +105,9 @@ public final class RepairResult {
     }
 
     /**
-     * Multi-Paxos: the peer may have learned decisions since it lost its vote. The journal keeps their commit position,
-     * so a restored vote for another value in one of those slots would be taken for the decision.
+     * Multi-Paxos: whether the restored votes match the decisions that the peer has learned since it lost its vote. The
+     * journal keeps the commit position of those decisions, so startup would mistake a restored vote for a different
+     * value for the decided one.
      */
     private boolean votesAgreeWith(JournalRecovery found) {
         long chain = state.chain();

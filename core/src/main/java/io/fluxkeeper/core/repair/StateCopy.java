@@ -26,7 +26,7 @@ record StateCopy(RepairSource source, String file, @Nullable StateMeta meta) {
         void accept(StateChunk rows) throws IOException;
     }
 
-    /** An empty state has no rows, and says nothing about those of any other. */
+    /** Whether this state is empty. An empty state is useless for filling the gaps of another copy. */
     boolean isEmpty() {
         return meta != null && meta.applied().equals(Zxid.ZERO);
     }

@@ -14,9 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a complete state file from the intact rows of one copy, filling its gaps from other copies. Those may be from
- * other checkpoints, so a gap can have several candidates. The digest, a sum over all rows, identifies the right
- * combination.
+ * Builds a complete state file from the intact rows of one copy, filling its gaps from other copies. The other copies
+ * may be of different checkpoints, so there can be several ways to fill a gap. The checkpoint's digest, a sum over all
+ * rows, identifies the right combination.
  */
 final class StateRebuild {
 
@@ -41,7 +41,7 @@ final class StateRebuild {
                 .toList();
     }
 
-    /** @return the name of the new file; null if no combination of rows matches the digest */
+    /** Writes the new state file and returns its name; null if no combination of rows matches the digest. */
     @Nullable String into(StateStores stores) throws IOException {
         StateStores.StateReceiver file = stores.receive();
         String name = null;
@@ -90,7 +90,10 @@ final class StateRebuild {
         return choices;
     }
 
-    /** Tries each other copy in first position. Incomplete candidates count too, since a gap may contain no rows. */
+    /**
+     * The ways to fill one gap, keyed by the digest of the resulting rows. Each copy is tried as the first source in
+     * turn. A result that still has gaps counts too, because those gaps may contain no rows.
+     */
     private Map<Long, List<StateCopy>> candidates(RowPage.Range gap) throws IOException {
         Map<Long, List<StateCopy>> candidates = new LinkedHashMap<>();
         for (int first = 0; first < others.size(); first++) {

@@ -24,7 +24,11 @@ import java.util.List;
 
 /** Verifies the data directory of a stopped peer, using the same checks as startup. Changes nothing. */
 public final class DirectoryCheck {
-    /** @param detail what was read, or what is wrong */
+    /**
+     * The result of checking one part of the directory.
+     *
+     * @param detail what was read, or what is wrong
+     */
     public record Result(String part, boolean intact, String detail) {}
 
     private final FileSystemPort files;
@@ -36,7 +40,12 @@ public final class DirectoryCheck {
         this.states = states;
     }
 
-    /** @throws DataDirectoryException if the directory is another peer's, of a newer version, or lacks its journal */
+    /**
+     * Checks the journal, the membership file, the state and its blobs.
+     *
+     * @throws DataDirectoryException if the directory belongs to another peer, was written by a newer version, or lacks
+     *     its journal
+     */
     public static List<Result> run(FileSystemPort files, StateDirectory states, PeerId peer) throws IOException {
         DirectoryCheck check = new DirectoryCheck(files, states);
         JournalRecovery journal = JournalRecovery.read(files, peer, false, false);

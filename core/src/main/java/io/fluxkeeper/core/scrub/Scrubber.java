@@ -35,7 +35,11 @@ public final class Scrubber {
 
     private volatile boolean stateDamaged;
 
-    /** @param findings receives one message for the operator per damaged file */
+    /**
+     * Creates an idle scrubber.
+     *
+     * @param findings receives one message for the operator per damaged file
+     */
     public Scrubber(BlobFiles values, Consumer<String> findings) {
         this.values = values;
         this.findings = findings;
@@ -149,8 +153,8 @@ public final class Scrubber {
     }
 
     /**
-     * Verifies blobs. A pass may take hours, so it does not block compaction; blobs that have been compacted away are
-     * skipped.
+     * Verifies blobs. A scrub pass may take hours, so this phase does not block compaction. It skips blobs that
+     * compaction has deleted.
      */
     private final class Values implements Phase {
         private final Iterator<BlobRef> names;

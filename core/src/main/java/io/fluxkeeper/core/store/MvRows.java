@@ -15,12 +15,20 @@ final class MvRows implements ChunkIterator.Rows {
     private final Cursor<String, byte[]> cursor;
     private @Nullable String key;
 
-    /** @param fromKey the inclusive lower bound; null to start at the first key */
+    /**
+     * Creates a cursor that continues to the end of the table.
+     *
+     * @param fromKey the inclusive lower bound; null to start at the first key
+     */
     MvRows(StateTable table, MVMap<String, byte[]> map, @Nullable String fromKey) {
         this(table, map, fromKey, null);
     }
 
-    /** @param toKey the inclusive upper bound; null to continue to the last key */
+    /**
+     * Creates a cursor over a key range.
+     *
+     * @param toKey the inclusive upper bound; null to continue to the last key
+     */
     MvRows(StateTable table, MVMap<String, byte[]> map, @Nullable String fromKey, @Nullable String toKey) {
         this.table = table;
         this.cursor = guarded(() -> map.cursor(fromKey, toKey, false));

@@ -20,7 +20,12 @@ final class MvSalvage implements StateSalvage {
     /** Null if the file cannot be opened at all. */
     private final @Nullable MVStore store;
 
-    /** @param owned the resource to close with this object; separate from the file, which a live store may share */
+    /**
+     * Opens a read-only MVStore on the file.
+     *
+     * @param owned the resource that {@link #close} closes; not necessarily the file, which a live store may still be
+     *     using
+     */
     MvSalvage(String name, PeerId peer, FileSystemPort.OpenFile file, Closeable owned) {
         this.name = name;
         this.peer = peer;

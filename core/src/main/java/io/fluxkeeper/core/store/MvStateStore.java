@@ -35,7 +35,9 @@ final class MvStateStore implements StateStore {
      */
     static final int FIRST_FORMAT = 2;
 
-    /** Older versions protected from being overwritten, as a fallback in case the newest one is corrupt. */
+    /**
+     * The number of older MVStore versions that are protected from overwriting, as a fallback if the newest is corrupt.
+     */
     private static final int VERSIONS_TO_KEEP = 1;
 
     /** Disables MVStore's time-based retention, which relies on a wall clock that can jump backwards. */
@@ -111,7 +113,11 @@ final class MvStateStore implements StateStore {
         return start(files, name, peer, lock, null);
     }
 
-    /** @param shared the file if it is already open, otherwise null */
+    /**
+     * Opens MVStore on a state file.
+     *
+     * @param shared the file if it is already open, otherwise null
+     */
     private static MvStateStore start(
             FileSystemPort files, String name, PeerId peer, Closeable lock, FileSystemPort.@Nullable OpenFile shared)
             throws IOException {
@@ -120,8 +126,8 @@ final class MvStateStore implements StateStore {
             file = new StateFile(name, shared == null ? files.open(name) : shared);
             return new MvStateStore(files, file, lock, name, peer);
         } catch (IOException | RuntimeException | AssertionError | OutOfMemoryError unreadable) {
-            // Opening reads very little, so running out of memory means that MVStore trusted a corrupt length. Which
-            // other exception it throws depends on the corruption.
+            // Treat all of these as corruption, since the exception type depends on which bytes are corrupt. Opening
+            // reads very little, so even running out of memory means that MVStore trusted a corrupt length.
             if (file != null) {
                 file.abandon(unreadable);
             }
@@ -281,7 +287,10 @@ final class MvStateStore implements StateStore {
         return new VersionPin(() -> {});
     }
 
-    /** Opens a second MVStore on the file, as a restart would. A pin on this store protects the version meanwhile. */
+    /**
+     * Opens a second MVStore on the file, as a restart would. Meanwhile, a pin on the first store keeps the checkpoint
+     * from being overwritten.
+     */
     @Override
     public Pin pinOnDisk() throws IOException {
         if (!files.list().contains(fileName)) {

@@ -28,7 +28,12 @@ public final class MvStateStores implements StateDirectory {
         this(files, peer, SemanticsVersion.known());
     }
 
-    /** @param supportedVersion the newest semantics version that this server supports; files of a newer version are rejected */
+    /**
+     * Gives access to the state files in a directory.
+     *
+     * @param supportedVersion the newest semantics version that this server supports; files of a newer version are
+     *     rejected
+     */
     public MvStateStores(FileSystemPort files, PeerId peer, int supportedVersion) {
         this.files = files;
         this.peer = peer;

@@ -90,7 +90,11 @@ final class PendingChanges {
 
     /** Receives the buffered changes. */
     interface Sink {
-        /** @param stored null removes the key */
+        /**
+         * Applies one change.
+         *
+         * @param stored the encoded row; null removes the key
+         */
         void change(StateTable table, String storedKey, byte @Nullable [] stored);
     }
 }

@@ -43,7 +43,7 @@ public record RowPage(
         return gapFollows ? new Range(range.table(), from, next == null ? range.before() : next) : null;
     }
 
-    /** The stored bytes of a row of this page, intact or damaged; null if it has none with that key. */
+    /** The stored bytes of the row with this key, intact or damaged; null if this page has no such row. */
     public byte @Nullable [] stored(String key) {
         int row = rows.keys().indexOf(key);
         return row < 0
@@ -65,7 +65,7 @@ public record RowPage(
         private @Nullable String next;
         private boolean full;
 
-        /** @param bytesMax the page ends with the row that reaches this size */
+        /** Creates a builder for a page that ends once its rows reach {@code bytesMax}. */
         Builder(Range range, int bytesMax) {
             this.range = range;
             this.bytesLeft = bytesMax;
@@ -80,7 +80,11 @@ public record RowPage(
             onlyRows = false;
         }
 
-        /** @param stored the stored value, including its checksum */
+        /**
+         * Adds the table's next row, which may be damaged.
+         *
+         * @param stored the stored value, including its checksum
+         */
         void row(String key, byte[] stored) {
             if (lastKey != null && key.compareTo(lastKey) <= 0) {
                 unreadable();

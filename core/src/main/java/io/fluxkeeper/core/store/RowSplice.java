@@ -18,6 +18,8 @@ public final class RowSplice {
     private RowSplice() {}
 
     /**
+     * Combines parts of the two copies until the checksum matches.
+     *
      * @param damaged the stored bytes, including the checksum
      * @param other the same row from another peer, possibly from a different checkpoint
      * @return the repaired value, or null if no combination has a valid checksum

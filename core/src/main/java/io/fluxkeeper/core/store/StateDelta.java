@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * @param chain the chain hash at that transaction
  * @param digest the digest of the whole state after that transaction
  * @param loggedBytes the journal size of these transactions, which a restart must replay until they are checkpointed
- * @param ahead usually null. If set, the delta keeps the previous delta's position and holds only full change log
- *     blocks up to this zxid. They are committed early to free heap while the other rows wait. Such blocks are
- *     readable, but become part of the state only when a checkpoint passes them
+ * @param ahead usually null. If set, this delta only writes full change log blocks up to this zxid early, to free heap,
+ *     and {@code applied} is the same as in the previous delta. Such blocks are readable at once, but become part of
+ *     the state only when a later checkpoint covers them
  */
 public record StateDelta(
         Zxid applied,

@@ -21,14 +21,18 @@ public interface StateDirectory extends StateStores {
 
     /**
      * Renames a corrupt state file so that recovery ignores it, and keeps it until the peer is repaired. Does nothing
-     * if such a file is already kept, since the earlier one predates the failure. The file must not be open.
+     * if a corrupt file is already being kept, because that older file has the state from before the first failure. The
+     * file must not be open.
      */
     void keepDamaged(String fileName) throws IOException;
 
     /** Deletes every other state file and the remains of interrupted transfers. Those files must not be open. */
     void deleteAllBut(String fileName) throws IOException;
 
-    /** Returns any file kept by {@link #keepDamaged}, and the given file if {@link #keepAllBut} has renamed it. */
+    /**
+     * Returns the name of the file that {@link #keepDamaged} kept, if any, and the new name of {@code fileName} if
+     * {@link #keepAllBut} has renamed it.
+     */
     List<String> setAside(String fileName) throws IOException;
 
     /** Opens a possibly corrupt file to read its intact rows. The file must not be in use. */

@@ -36,10 +36,16 @@ final class StateFile extends RandomAccessStore {
     /** The largest write buffer that is reused. Only occasional commits to a large state need more. */
     static final int KEPT_BYTES_MAX = (int) MemoryBudgets.ofThisJvm().storeBuffer();
 
-    /** Half of MVStore's default, which halves the cost of random updates to a million rows. */
+    /**
+     * The B-tree page size. It is half of MVStore's default, which halves the cost of random updates in a million-row
+     * state.
+     */
     private static final int PAGE_SPLIT_BYTES = 4096;
 
-    /** Sized for inner pages. Client reads never reach the store, so a larger cache would only hold cold blocks. */
+    /**
+     * The page cache size, chosen to hold the inner B-tree pages. Client reads never reach the store, so a larger cache
+     * would hold only cold data.
+     */
     private static final int CACHE_MIB = 4;
 
     /** If this flag is set, MVStore clears it when it writes the next chunk, which forces a header write. */
@@ -55,7 +61,7 @@ final class StateFile extends RandomAccessStore {
     private int bufferBytes = 1 << 20;
     private @Nullable WriteBuffer reusableBuffer;
 
-    /** @param file closed when this object is closed */
+    /** Wraps an open file, and closes it when this object is closed. */
     StateFile(String name, FileSystemPort.OpenFile file) throws IOException {
         // Configured here because MVStore's builder applies these settings only to files that it creates itself.
         super(new HashMap<>(Map.of("pageSplitSize", PAGE_SPLIT_BYTES, "cacheSize", CACHE_MIB)));
@@ -138,7 +144,10 @@ final class StateFile extends RandomAccessStore {
         return size() > 2 * BLOCK_BYTES;
     }
 
-    /** Computes the file's space usage. Visits every chunk: about one per commit, over three rewrites of the state. */
+    /**
+     * Computes the file's space usage by visiting every chunk. Each commit adds a chunk, and the file holds the commits
+     * of about three full rewrites of the state.
+     */
     StateFileUsage usage() {
         Map<Integer, SFChunk> chunks = getChunks();
         return StateFileUsage.of(size(), chunks.values());
@@ -225,8 +234,9 @@ final class StateFile extends RandomAccessStore {
     }
 
     /**
-     * Once the buffer outgrows the small size, switches to a buffer of the maximum size and keeps it. A heap full of
-     * large values becomes too fragmented to grow a buffer later, even if enough memory is free in total.
+     * Keeps the buffer for reuse. Once a buffer outgrows {@link #SMALL_BYTES_MAX}, the next one is allocated at the
+     * maximum size straight away. Growing it later could fail: a heap full of large values can be too fragmented, even
+     * if enough memory is free in total.
      */
     @Override
     public void releaseWriteBuffer(WriteBuffer buffer) {

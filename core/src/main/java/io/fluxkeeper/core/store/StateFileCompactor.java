@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class StateFileCompactor {
-    /** The minimum rewrite budget of a commit. Within the bounds, the budget is a quarter of the wasted space. */
+    /**
+     * The minimum bytes that a commit may rewrite. Between minimum and maximum, it rewrites a quarter of the wasted
+     * space.
+     */
     private static final int MOVED_BYTES_MIN = 256 << 10;
 
     /** The maximum rewrite budget, chosen so that a commit with its regular changes fits the reused write buffer. */
@@ -62,7 +65,10 @@ final class StateFileCompactor {
         return (int) Math.min(MOVED_BYTES_MAX, Math.max(MOVED_BYTES_MIN, wastedBytes / 4));
     }
 
-    /** @return the position at which to continue, or null if the end of the state was reached */
+    /**
+     * Rewrites about {@code bytesMax} bytes of rows. Returns the position to continue at, or null at the end of the
+     * state.
+     */
     private @Nullable RowPosition rewriteFrom(RowPosition from, int bytesMax) {
         long bytes = 0;
         for (StateTable table : StateTable.STORED) {
@@ -83,7 +89,11 @@ final class StateFileCompactor {
         return null;
     }
 
-    /** @param sizeBefore the file size before a compaction-only commit; -1 if the commit contained changes */
+    /**
+     * Decides whether further compaction is worthwhile.
+     *
+     * @param sizeBefore the file size before a compaction-only commit; -1 if the commit contained changes
+     */
     void afterCommit(long sizeBefore) {
         ineffectiveCommits = file.size() == sizeBefore && walk == null ? ineffectiveCommits + 1 : 0;
         StateFileUsage use = file.usage();
@@ -96,7 +106,11 @@ final class StateFileCompactor {
         return isWorthwhile;
     }
 
-    /** @param key null for the first key of the table */
+    /**
+     * A position in the state.
+     *
+     * @param key null for the first key of the table
+     */
     private record RowPosition(StateTable table, @Nullable String key) {
         static final RowPosition START = new RowPosition(StateTable.values()[0], null);
     }

@@ -72,7 +72,9 @@ public interface StateStore extends AutoCloseable {
      */
     default void recreateIfDeleted() throws IOException {}
 
-    /** Whether a {@link #pin} has found corruption since the last call, which failed its snapshot or backup. */
+    /**
+     * Whether reading a {@link #pin} has found corruption since the last call. The snapshot or backup has then failed.
+     */
     default boolean pollDamage() {
         return false;
     }

@@ -28,7 +28,11 @@ public interface StateStores {
 
     /** Receives the chunks of a snapshot. Used by one thread at a time, which must not be interrupted. */
     interface StateReceiver {
-        /** @throws DamagedStateException if the chunk does not match its CRC */
+        /**
+         * Writes the chunk's rows to the new file.
+         *
+         * @throws DamagedStateException if the chunk does not match its CRC
+         */
         void accept(StateChunk chunk) throws IOException;
 
         /** Writes the metadata, syncs the file and the directory, closes the file and returns its name. */
@@ -41,8 +45,8 @@ public interface StateStores {
     /**
      * Called when the peer starts serving, to release the files kept for repair.
      *
-     * @param follows whether a leader has confirmed this peer's data; if this peer leads, it may have continued without
-     *     the corrupt state, so that file is kept
+     * @param follows whether this peer is a follower, whose data a leader has confirmed. A leader keeps its corrupt
+     *     state file, because that file may hold data that the ensemble now lacks
      */
     default void onServing(boolean follows) throws IOException {
         if (follows) {

@@ -10,7 +10,11 @@ final class StoredRow {
 
     private StoredRow() {}
 
-    /** @param scratch a reusable buffer, which this method clears first */
+    /**
+     * Encodes the value and prefixes it with its CRC.
+     *
+     * @param scratch a reusable buffer, which this method clears first
+     */
     static byte[] encode(StateTable table, String key, StateValue value, BinaryWriter scratch) {
         scratch.clear();
         scratch.writeInt(0);

@@ -9,7 +9,11 @@ import java.io.IOException;
 public final class UnsupportedStateVersionException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    /** @param message what was found and what is supported; completes a sentence about the state file */
+    /**
+     * Creates the exception.
+     *
+     * @param message the version found and the versions supported, worded to follow "The state file NAME"
+     */
     public UnsupportedStateVersionException(String message) {
         super(message);
     }

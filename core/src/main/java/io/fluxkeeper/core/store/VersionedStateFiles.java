@@ -98,7 +98,7 @@ public final class VersionedStateFiles implements StateDirectory {
         versions.remove(versions.size() - 1);
     }
 
-    /** @return false if the file has nothing that this kind of corruption could affect */
+    /** Corrupts the file's newest version. Returns false if the file is missing or has no rows to corrupt. */
     public boolean damage(String fileName, Damage damage, RandomGenerator random) {
         SimulatedStateFile file = files.get(fileName);
         if (file == null) {
@@ -134,7 +134,7 @@ public final class VersionedStateFiles implements StateDirectory {
                 .keySet());
     }
 
-    /** @return false when there is no such row */
+    /** Flips one bit in a row of the file's newest version. Returns false if there is no such row. */
     public boolean flipBit(String fileName, StateTable table, String key) {
         SimulatedStateFile file = files.get(fileName);
         byte[] stored = file == null ? null : file.last().table(table).get(key);

@@ -24,7 +24,11 @@ public final class BlobCache {
         void read(long number, BlobRef name, byte[] into);
     }
 
-    /** @param parts callbacks that each copy a range out of {@code bytes} once it is filled */
+    /**
+     * A disk read in flight.
+     *
+     * @param parts callbacks that each copy a range out of {@code bytes} once the read has filled it
+     */
     private record Read(long number, BlobRef name, byte[] bytes, BlobLru keptIn, List<Runnable> parts) {}
 
     private final Host host;
@@ -126,7 +130,10 @@ public final class BlobCache {
             return read;
         }
 
-        /** The last read needed to fill the arrays returned since the previous call; 0 if all were cached. */
+        /**
+         * Returns and resets the number of the last disk read that this source's arrays are waiting for; 0 if all blobs
+         * requested since the previous call were cached.
+         */
         public long takeAwaited() {
             long number = awaited;
             awaited = 0;

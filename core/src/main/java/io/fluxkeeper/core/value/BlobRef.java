@@ -49,7 +49,11 @@ public record BlobRef(long zxid, int at, int length, long checksum) implements C
         return out.writeLong(zxid).writeInt(at).writeInt(length).writeLong(checksum);
     }
 
-    /** @throws MalformedBytesException if the bytes are not a valid reference */
+    /**
+     * Reads what {@link #writeTo} wrote.
+     *
+     * @throws MalformedBytesException if the bytes are not a valid reference
+     */
     public static BlobRef read(BinaryReader in) {
         BlobRef name = new BlobRef(in.readNonNegative("a zxid"), in.readInt(), in.readInt(), in.readLong());
         if (name.at < 0 || name.length < LENGTH_MIN) {
@@ -68,7 +72,11 @@ public record BlobRef(long zxid, int at, int length, long checksum) implements C
         return HexFormat.of().formatHex(writeTo(new BinaryWriter(BYTES)).toByteArray());
     }
 
-    /** @throws MalformedBytesException if the string is not a result of {@link #key} */
+    /**
+     * Decodes a row key.
+     *
+     * @throws MalformedBytesException if the string is not a result of {@link #key}
+     */
     public static BlobRef ofKey(String key) {
         if (key.length() != 2 * BYTES || !key.chars().allMatch(HexFormat::isHexDigit)) {
             throw new MalformedBytesException("a blob key must have " + 2 * BYTES + " hexadecimal digits");

@@ -21,7 +21,12 @@ public final class BlobCheck {
         this.tree = tree;
     }
 
-    /** @param tree the tree loaded from the same rows; blobs that were declared lost earlier are marked in it */
+    /**
+     * Reads and verifies every collected blob.
+     *
+     * @param tree the tree loaded from the same rows. Blobs that were declared lost earlier get marked as lost in this
+     *     tree
+     */
     public static BlobCheck of(BlobFiles values, BlobRefCollector named, ZnodeTree tree) throws IOException {
         BlobCheck check = new BlobCheck(values, tree);
         byte[] bytes = new byte[0];
@@ -52,7 +57,7 @@ public final class BlobCheck {
         unreadable.forEach(values.damage()::unreadable);
     }
 
-    /** Durably marks the unreadable blobs as lost. Everything else stays, including their znodes. */
+    /** Durably marks the unreadable blobs as lost. The znodes that refer to them are kept. */
     public void declareLost() throws IOException {
         try (BlobWriter writer = values.writer()) {
             for (BlobRef name : unreadable) {

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * One round of blob compaction, in short steps: marks the blobs that a checkpoint references, copies the live blobs out
  * of sparse files, and deletes those files.
  *
- * <p>A later state needs only the marked blobs and newer ones, and the newer ones are not in any file that had been
- * retired from the journal when the round began. Earlier states are read only by readers that hold their blobs, and by
- * a startup that finds the latest checkpoint damaged.
+ * <p>Later states are safe: they need only marked blobs and newer blobs, and the round deletes only files that had left
+ * the journal before it began. Earlier states are read in two cases only: by readers that protect their blobs with a
+ * hold, and by a startup that finds the latest checkpoint damaged.
  */
 final class BlobCompaction implements Closeable {
     /** Blobs are copied only while the free disk space is at least this multiple of their size. */
@@ -58,7 +58,7 @@ final class BlobCompaction implements Closeable {
         this.writer = values.writer();
     }
 
-    /** @return whether more steps remain */
+    /** Runs one short step, and returns whether more steps remain. */
     boolean step() throws IOException {
         if (chosen != null) {
             compact(chosen.next());
@@ -97,7 +97,7 @@ final class BlobCompaction implements Closeable {
     }
 
     /**
-     * Copies a blob, unless a surviving file has an intact copy.
+     * Copies a blob, unless a file that is not being deleted has an intact copy.
      *
      * @return false if the blob is damaged; its file then stays until the blob is repaired or no longer needed
      */

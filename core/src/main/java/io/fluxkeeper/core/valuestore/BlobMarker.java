@@ -40,7 +40,7 @@ final class BlobMarker implements Closeable {
         this.chunks = pin.chunks(CHUNK_BYTES);
     }
 
-    /** @return whether more steps remain */
+    /** Scans one chunk, and returns whether more steps remain. */
     boolean step() throws IOException {
         try {
             return readNextChunk();

@@ -18,7 +18,8 @@ public final class BlobRefCollector implements StateVisitor {
     private long rowBytes;
 
     /**
-     * Describes the first malformed row. Thrown only later, so that the state loader can report its better error first.
+     * Describes the first malformed row. The error is deferred to {@link #sorted}, so that the state loader can report
+     * its more precise error first.
      */
     private @Nullable String firstError;
 

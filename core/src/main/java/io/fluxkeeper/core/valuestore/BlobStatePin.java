@@ -64,7 +64,10 @@ final class BlobStatePin implements StateStore.Pin {
         /** The blobs still to be read; null until all rows have been read. */
         private @Nullable Iterator<BlobRef> left;
 
-        /** A blob that awaits repair. The copy fails only at its end, so that one attempt finds all the damage. */
+        /**
+         * A damaged blob that awaits repair; null if none was found. Iteration throws only after the last blob, so that
+         * one pass finds all the damage.
+         */
         private @Nullable BlobRef damaged;
 
         Chunks(int chunkBytes) {

@@ -18,7 +18,10 @@ final class BlobStateStore implements StateStore {
     /** Compaction is due only after this many files' worth of data has been retired since the last round. */
     private static final int NEW_FILES_MIN = 4;
 
-    /** That data must also be this multiple of the rows last scanned, so that marking is cheap relative to writing. */
+    /**
+     * The data retired since the last round must also be this many times the size of the rows that the round scanned,
+     * so that marking is cheap relative to writing.
+     */
     private static final int NEW_BYTES_PER_ROW_BYTE = 8;
 
     private final StateStore rows;

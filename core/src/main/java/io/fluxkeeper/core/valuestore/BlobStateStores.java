@@ -64,7 +64,10 @@ public final class BlobStateStores implements StateStores {
         states.deleteDamaged();
     }
 
-    /** Pauses compaction: this peer may have the only intact copy of blobs whose znodes are missing from its state. */
+    /**
+     * Pauses compaction until the peer serves again. This peer may have the only intact copy of blobs whose znodes are
+     * missing from its state.
+     */
     public void keepAllUntilInService() {
         healing = true;
     }

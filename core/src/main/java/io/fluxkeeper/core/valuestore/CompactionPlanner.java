@@ -15,7 +15,10 @@ final class CompactionPlanner {
     /** The space of this many files may be wasted, however little live data there is. */
     private static final int SLACK_FILES = 8;
 
-    /** The waste allowed per live byte on top of that, so that a compacted file is at most one third full. */
+    /**
+     * The additional waste allowed per live byte. With this ratio, a file chosen for compaction is at most one third
+     * full.
+     */
     private static final int WASTE_PER_LIVE_BYTE = 2;
 
     /** Waste is also capped at the free disk space divided by this number. */
@@ -24,7 +27,10 @@ final class CompactionPlanner {
     /** Files with a larger share of live data are not compacted. */
     private static final double FULL_MAX = 0.75;
 
-    /** With free space for fewer files than this, space matters more than copying, and the next two limits apply. */
+    /**
+     * If the free disk space would hold fewer than this many files, compaction is more aggressive and uses the next two
+     * limits.
+     */
     private static final int SCARCE_FILES = 32;
 
     private static final int SCARCE_FREE_SHARE = 16;
@@ -33,7 +39,11 @@ final class CompactionPlanner {
     /** A file counts as at least a full file's size divided by this number, so that small files do not pile up. */
     private static final int SMALL_SHARE = 16;
 
-    /** @param needed the size of the file's live blobs that no newer file has */
+    /**
+     * The space usage of one file.
+     *
+     * @param needed the size of the file's live blobs that no newer file has
+     */
     record Use(BlobFile file, long bytes, long needed) {
         double fullness() {
             return (double) needed / bytes;
@@ -42,7 +52,7 @@ final class CompactionPlanner {
 
     private CompactionPlanner() {}
 
-    /** @return the files in the order in which to compact them */
+    /** Returns the files to compact, in order. */
     static List<Use> of(BlobFiles values, Predicate<BlobFile> deletable, List<BlobRef> needed) throws IOException {
         List<Use> uses = uses(values, needed).stream()
                 .filter(use -> deletable.test(use.file))

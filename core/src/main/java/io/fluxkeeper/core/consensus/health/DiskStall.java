@@ -28,19 +28,25 @@ final class DiskStall {
         storeBehindTicks = behind ? storeBehindTicks : 0;
     }
 
-    /** @param pendingTicks the age of the oldest journal batch that is not durable */
+    /**
+     * Updates the stall state; called on every tick.
+     *
+     * @param pendingTicks the age of the oldest journal batch that is not durable
+     */
     void tick(long pendingTicks) {
         storeBehindTicks += storeBehind ? 1 : 0;
         long waited = Math.max(pendingTicks, storeBehindTicks);
         if (reason == null) {
-            // While the store is behind, the replica withholds the journal's acknowledgements.
+            // While the store is behind, the replica withholds the journal's acknowledgements. The journal then looks
+            // stalled too, so blame the store and use its longer timeout.
             if (waited > (storeBehind ? (long) STORE_TIMEOUTS * timeoutTicks : timeoutTicks)) {
                 reason = storeBehind ? STORE : JOURNAL;
                 healthyTicks = 0;
             }
             return;
         }
-        // The delay lets the peer catch up, and keeps a barely working disk from flapping.
+        // Clear the stall only after a healthy period. That lets the peer catch up, and keeps a barely working disk
+        // from flapping.
         healthyTicks = waited <= timeoutTicks / 2 ? healthyTicks + 1 : 0;
         if (healthyTicks > timeoutTicks / 4) {
             reason = null;

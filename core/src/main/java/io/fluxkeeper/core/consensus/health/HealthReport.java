@@ -5,7 +5,7 @@ import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.consensus.PeerMessage;
 
 /**
- * Reports that the sender is degraded or has recovered. A peer counts as healthy until it sends one on the link.
+ * Reports that the sender is degraded or has recovered. A peer counts as healthy until it sends a report on the link.
  *
  * @param slow whether the sender would be a slow leader
  * @param diskFull whether the sender's disk has no room for any proposal

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks gray failures, in which a peer still responds but is stalled or slow, for this peer and from the other peers'
- * reports. The state survives role changes. Safety never depends on it.
+ * Tracks gray failures, in which a peer still responds but is stalled or slow. Measures this peer's health and collects
+ * the other peers' reports. The state survives role changes. Safety never depends on this class.
  */
 public final class PeerHealth {
 
@@ -19,7 +19,8 @@ public final class PeerHealth {
     private static final int STARVED_PERCENT = 75;
 
     /**
-     * This many consecutive starved reports trigger a leader transfer. Ticks would not do: a paused peer loses them.
+     * This many consecutive reports of CPU starvation trigger a leader transfer. The limit counts reports rather than
+     * ticks, because a paused process misses ticks.
      */
     private static final int STARVED_REPORTS = 5;
 

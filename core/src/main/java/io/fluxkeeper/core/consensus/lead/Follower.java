@@ -17,8 +17,10 @@ public abstract class Follower {
     private boolean admitSent;
 
     /**
+     * Starts tracking a follower that has just joined.
+     *
      * @param voter whether the follower's responses count toward a quorum; false for a learner
-     * @param held the last position known to match the leader's log
+     * @param held the last position at which the follower's log is known to match the leader's
      */
     protected Follower(PeerId id, boolean voter, Zxid held, long now) {
         this.id = id;
@@ -28,7 +30,7 @@ public abstract class Follower {
         heardAt = now;
     }
 
-    /** Whether the follower has caught up with the log as of when it joined, and is serving. */
+    /** Whether the follower is serving, which requires all entries that the leader had when the follower joined. */
     protected abstract boolean isServing();
 
     public final PeerId id() {
@@ -52,7 +54,11 @@ public abstract class Follower {
         window.clear();
     }
 
-    /** @param size the approximate size on the wire, in bytes */
+    /**
+     * Records that an entry was sent to the follower.
+     *
+     * @param size the approximate size on the wire, in bytes
+     */
     public final void sent(Zxid zxid, int size) {
         sent = zxid;
         window.sent(zxid, size);
@@ -110,7 +116,11 @@ public abstract class Follower {
 
     // ---- promotion of a learner to voter
 
-    /** @param round the first ping round that starts after this learner has caught up */
+    /**
+     * Schedules this learner's promotion for when a quorum has responded to the given ping round.
+     *
+     * @param round the first ping round that starts after this learner has caught up
+     */
     public final void promoteAfterRound(long round) {
         promotionRound = round;
     }
@@ -124,7 +134,9 @@ public abstract class Follower {
         admitSent = true;
     }
 
-    /** Handles the follower's report that it is a voter, which counts only if this leader has promoted it. */
+    /**
+     * Handles the follower's report that it is now a voter. Ignores the report unless this leader has sent it an Admit.
+     */
     final void becomesVoter() {
         voter |= admitSent;
     }

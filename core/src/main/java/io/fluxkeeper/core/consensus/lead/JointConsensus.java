@@ -11,17 +11,18 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Membership change by joint consensus, on the leader. When majorities of both the current and the desired voters are
- * following and agree on the desired voters, the leader enters the joint configuration, in which every decision needs
- * both majorities. It commits the new configuration once both majorities have persisted the joint configuration and all
- * earlier log entries.
+ * Membership change by joint consensus, on the leader. The leader waits until a majority of the current voters and a
+ * majority of the desired voters follow it and agree on the desired voters. It then enters the joint configuration, in
+ * which every decision needs both majorities. The leader commits the new configuration once both majorities have
+ * persisted the joint configuration and all earlier log entries.
  */
 final class JointConsensus {
     private final LinkedPeer peer;
     private final LeaderRole<?> leading;
     private int proposedCount;
     /**
-     * The configuration waiting to be committed, or null. {@code from} is the log's end when this leader first saw it.
+     * The configuration waiting to be committed, or null. {@link #from} is where the log ended when this leader first
+     * saw that configuration.
      */
     private @Nullable VoterSet awaited;
 
@@ -60,8 +61,9 @@ final class JointConsensus {
     }
 
     /**
-     * Whether every new voter has caught up. One that has not would raise the quorum size without helping to reach it.
-     * Not required without a member list, because peers are then restarted with the new flag one by one.
+     * Whether every new voter has caught up. A lagging voter would raise the quorum size without helping to reach a
+     * quorum. The check is skipped if there is no stored member list, because the operator then restarts the peers one
+     * by one with a new {@code --ensemble}.
      */
     private boolean areReady(SortedSet<PeerId> desired, SortedSet<PeerId> current) {
         return !peer.ensemble.hasMemberList()

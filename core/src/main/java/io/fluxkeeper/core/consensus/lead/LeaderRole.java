@@ -51,7 +51,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     /** The epoch or ballot of this leadership. */
     protected abstract long leadership();
 
-    /** Whether pings can be sent yet. They must carry an epoch or ballot. */
+    /** Whether pings can be sent yet. A ping carries the leader's epoch or ballot, which must be chosen first. */
     protected boolean mayPing() {
         return true;
     }
@@ -185,7 +185,8 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     }
 
     /**
-     * Promotes the learners that are due. Learners never count, so the quorum that confirmed the round excludes them.
+     * Promotes the learners that were waiting for this ping round. Learners never count toward a quorum, so no learner
+     * can confirm its own promotion.
      */
     final void promoteLearners(long confirmedRound) {
         for (F follower : followers.values()) {
@@ -247,7 +248,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         return quorumHighest(follower -> holds.test(follower) ? 1 : 0, 1) == 1;
     }
 
-    /** The latest tick at or after which this leader has heard from a quorum, counting itself. */
+    /** The latest tick such that this leader has heard from a quorum (itself included) since that tick. */
     @Override
     public final long quorumHeardAt() {
         return quorumHighest(Follower::heardAt, peer.now());
@@ -347,7 +348,8 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     }
 
     private void transferIfSlow() {
-        // Without a quorum of followers, a successor would still have to wait for this peer.
+        // Measure the followers alone. Unless they form a quorum without this peer, a transfer gains nothing: the
+        // successor would still have to wait for this peer.
         long acked = quorumHighest(each -> each.isServing() ? each.acked().value() : Quorum.NONE, Quorum.NONE);
         slowDisk.tick(peer.log().last(), peer.log().lastDurable(), acked);
         if (acked < 0 || !slowDisk.isSlow() && !health.isStarved()) {

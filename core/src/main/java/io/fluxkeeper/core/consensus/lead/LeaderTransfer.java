@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderTransfer<F extends Follower> {
     /**
-     * The preferred successor gets the timeout divided by this. Then any follower will do, since writes are blocked.
+     * The leader waits for the preferred successor for the timeout divided by this. It then accepts any follower,
+     * because writes are blocked during the transfer.
      */
     private static final int PREFERRED_TIMEOUT_DIVISOR = 2;
 
@@ -44,7 +45,11 @@ final class LeaderTransfer<F extends Follower> {
         return isInProgress() && peer.now() - since > ticksMax;
     }
 
-    /** @param preferred the preferred successor; null for any */
+    /**
+     * Starts a transfer, unless one is already in progress.
+     *
+     * @param preferred the preferred successor; null for any
+     */
     void begin(@Nullable PeerId preferred) {
         begin(preferred, "");
     }

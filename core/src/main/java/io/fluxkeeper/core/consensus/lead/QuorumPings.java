@@ -32,7 +32,7 @@ public final class QuorumPings {
         return round + 1;
     }
 
-    /** Takes the current commit position as the read index. A round that starts later confirms it. */
+    /** Takes the current commit position as the read index. The next ping round confirms it. */
     void request(long token) {
         if (leading.isServing()) {
             reads.request(token, peer.log().committed());

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Read index requests that wait until the leader has confirmed that it was still the leader when they arrived. A
- * request is confirmed when a quorum responds to any ping round that started after the request.
+ * Pending read index requests. A request waits for proof that this peer was still the leader when the request arrived.
+ * The proof is a quorum's response to any ping round that started after the request.
  */
 public final class ReadIndexes {
     /** Requests that arrived after the last round started. */
@@ -21,7 +21,11 @@ public final class ReadIndexes {
 
     private record InFlightRead(Read read, long round) {}
 
-    /** @param index the current commit position */
+    /**
+     * Queues a request for the next ping round.
+     *
+     * @param index the current commit position
+     */
     public void request(long token, Zxid index) {
         waiting.add(new Read(token, index));
     }

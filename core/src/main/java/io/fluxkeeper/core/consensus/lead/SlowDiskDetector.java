@@ -4,9 +4,9 @@ import io.fluxkeeper.core.Zxid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that a leader persists much more slowly than its followers. It samples one entry at a time, measuring how
- * long the leader's disk and a quorum of followers take to persist it. Both times are in the leader's ticks, and the
- * followers' time includes the network, so neither a busy leader nor slow disks everywhere trigger it.
+ * Detects that a leader persists much more slowly than its followers. It samples one entry at a time, and measures how
+ * long the leader and a quorum of followers each take to persist that entry. Both times are in the leader's ticks, and
+ * the followers' time includes the network. A busy leader, or slow disks on all peers, therefore cause no false alarm.
  */
 final class SlowDiskDetector {
 
@@ -16,7 +16,7 @@ final class SlowDiskDetector {
     /** A slow sample must also take at least the disk timeout divided by this: 250 ms by default. */
     private static final int TIMEOUT_DIVISOR = 12;
 
-    /** Consecutive slow samples must add up to this many disk timeouts: 6 s by default. */
+    /** The disk counts as slow once consecutive slow samples add up to this many disk timeouts: 6 s by default. */
     private static final int SLOW_TIMEOUTS = 2;
 
     private final int diskStallTicks;
@@ -31,12 +31,15 @@ final class SlowDiskDetector {
     }
 
     /**
+     * Advances the current sample or starts a new one; called on every tick.
+     *
      * @param last the end of the leader's log
      * @param durable the last entry on the leader's disk
      * @param acked the zxid that a quorum has acknowledged without the leader; negative if there is no such quorum
      */
     void tick(Zxid last, Zxid durable, long acked) {
-        // Sample only new entries: an older one would hide the time that the followers have already spent on it.
+        // Sample only an entry added since the last tick. The followers have had a head start on older entries, and
+        // would look faster than they are.
         if (sample == null && lastAtPreviousTick != null && last.isAfter(lastAtPreviousTick)) {
             sample = last;
             leaderTicks = 1;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks whether a follower could be the target of a leader transfer without blocking writes for long. */
 final class SuccessorCheck {
-    /** The maximum lag of a successor, in transactions. At full load, this is only a moment's worth. */
+    /** The maximum lag of a successor, in transactions. A follower makes up this lag in a moment. */
     static final int BEHIND_MAX = 10_000;
 
     private SuccessorCheck() {}

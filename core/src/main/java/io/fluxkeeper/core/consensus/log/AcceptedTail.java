@@ -14,7 +14,10 @@ public final class AcceptedTail {
     private final TreeMap<Zxid, DurableRecord.Accepted> bySlot = new TreeMap<>();
     private long bytes;
 
-    /** The slot after {@code slot}. When the counter runs out (34 years at 1,000 a second), the next epoch starts. */
+    /**
+     * The slot after {@code slot}. When the zxid counter runs out (after 34 years at 1,000 slots a second), numbering
+     * continues in the next epoch.
+     */
     public static Zxid next(Zxid slot) {
         return slot.counter() == Zxid.COUNTER_MAX ? Zxid.of(slot.epoch() + 1, 1) : slot.next();
     }
@@ -90,7 +93,9 @@ public final class AcceptedTail {
         return entries;
     }
 
-    /** The last slot of the gap-free run of accepted values that follows {@code end}. */
+    /**
+     * The last slot that can be reached from {@code end} without a gap; {@code end} itself if the next slot is empty.
+     */
     public Zxid contiguousAfter(Zxid end) {
         Zxid last = end;
         while (bySlot.containsKey(next(last))) {

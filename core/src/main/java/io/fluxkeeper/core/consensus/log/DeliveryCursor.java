@@ -9,9 +9,9 @@ import io.fluxkeeper.core.consensus.Input;
 /**
  * Delivers entries and snapshots to the state machine, and tracks how far the log has been delivered.
  *
- * <p>Each input batch has a budget; the rest waits for the next one. Applying tens of thousands of entries at once, as
- * after a DIFF, would delay ping responses beyond the leader's timeout. Also, the changes of one batch go to the state
- * store as a unit, and a small heap must hold several such units.
+ * <p>Each input batch delivers a limited number of entries; the rest wait for the next batch. Applying tens of
+ * thousands of entries at once, as after a DIFF, would delay ping responses beyond the leader's timeout. Also, the
+ * changes of one batch go to the state store as a unit, and even a small heap must hold several such units.
  */
 public final class DeliveryCursor {
 
@@ -27,7 +27,11 @@ public final class DeliveryCursor {
     private int batchEntries;
     private long batchBytes;
 
-    /** @param applied the last entry that the recovered state contains */
+    /**
+     * Creates a cursor that continues after the recovered state.
+     *
+     * @param applied the last entry that the recovered state contains
+     */
     public DeliveryCursor(LogRetention retention, Zxid applied) {
         InMemoryLog history = retention.history();
         Invariant.check(
@@ -58,7 +62,7 @@ public final class DeliveryCursor {
         effects.emit(new Effect.Deliver(entry));
     }
 
-    /** Continues after a snapshot whose journal record is durable. */
+    /** Tells the host to install a snapshot, and moves the cursor to its zxid. Its journal record must be durable. */
     public void install(Input.SnapshotFetched snapshot, Effects effects) {
         effects.emit(Effect.InstallSnapshot.of(snapshot));
         position = snapshot.zxid();

@@ -9,7 +9,7 @@ import java.util.List;
 
 /** Serializes consecutive entries. Only the first entry's previous zxid is written; the others are implied. */
 public final class EntryCodec {
-    /** The zxid, the chain hash and the payload length. */
+    /** The size of an entry's fixed fields: the zxid, the chain hash and the payload length. */
     private static final int ENTRY_BYTES_MIN = 20;
 
     private EntryCodec() {}
@@ -22,7 +22,11 @@ public final class EntryCodec {
         }
     }
 
-    /** @throws MalformedBytesException if the bytes are not valid entries; chain hashes are not verified */
+    /**
+     * Reads what {@link #write} wrote, without verifying the chain hashes.
+     *
+     * @throws MalformedBytesException if the bytes are not valid entries
+     */
     public static List<ReplicatedEntry> read(BinaryReader in) {
         int count = in.readCount(ENTRY_BYTES_MIN);
         Zxid previous = readZxid(in);

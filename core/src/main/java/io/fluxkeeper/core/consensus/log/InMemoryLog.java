@@ -21,10 +21,13 @@ public final class InMemoryLog {
     /** The maximum size of a packed block, not counting its last entry. */
     private static final long BLOCK_BYTES_MAX = 64 << 10;
 
-    /** Even a small log is split into this many blocks, so that trimming one block drops only part of it. */
+    /** The retention limits cover at least this many blocks, so that dropping one block never empties a small log. */
     private static final int BLOCKS_MIN = 4;
 
-    /** A payload kept only in the journal counts as its size divided by this, which bounds the disk space retained. */
+    /**
+     * For the retention limits, a payload that is only in the journal counts as its size divided by this. Such a
+     * payload takes no heap, but counting a fraction bounds the disk space that the log retains.
+     */
     private static final int BLOB_SIZE_DIVISOR = 8;
 
     /** The position before the first entry. */
@@ -35,11 +38,14 @@ public final class InMemoryLog {
     /** The unpacked entries, which follow the packed ones. */
     private final ArrayList<SizedEntry> entries = new ArrayList<>();
 
-    /** A hint for where the next search starts. Any value is correct. */
+    /** The result of the last search, where the next search starts. It affects only speed, never the result. */
     private int lastFound;
 
     /**
-     * A log position, with the approximate cumulative heap size of all entries up to it, which retention limits use.
+     * A log position.
+     *
+     * @param endOffset the approximate total heap size of all entries up to this position, used for the retention
+     *     limits
      */
     record Cursor(Zxid zxid, long chain, long endOffset) {
         Cursor after(ReplicatedEntry entry) {
@@ -53,7 +59,11 @@ public final class InMemoryLog {
 
     private record SizedEntry(ReplicatedEntry entry, long endOffset) {}
 
-    /** @throws Invariant.Broken if the entries are not consecutive */
+    /**
+     * Creates a log with the entries that follow {@code base}.
+     *
+     * @throws Invariant.Broken if the entries are not consecutive
+     */
     public InMemoryLog(Zxid base, long baseChain, List<ReplicatedEntry> entries) {
         this.base = new Cursor(base, baseChain, 0);
         entries.forEach(this::append);
@@ -151,8 +161,8 @@ public final class InMemoryLog {
     }
 
     /**
-     * From now on, packs large entries as blob references. Their payloads are needed only for messages to other peers,
-     * and may be loaded lazily ({@link BlobSource}).
+     * From now on, packs large entries as blob references instead of keeping their payloads in memory. The payloads are
+     * needed only for messages to other peers, so a {@link BlobSource} can load them lazily.
      */
     public void keepBlobsIn(BlobSource journal) {
         packed.keepBlobsIn(journal, last());
@@ -187,8 +197,8 @@ public final class InMemoryLog {
     }
 
     /**
-     * Packs the entries up to {@code position} that fill whole blocks. The block size derives from the retention
-     * limits, which are the same as for {@link #trim}.
+     * Packs the entries up to {@code position} into full blocks, and leaves the remainder unpacked. The block size
+     * derives from the two retention limits; pass the same limits as to {@link #trim}.
      */
     public void pack(Zxid position, int entriesKept, long bytesKept) {
         pack(indexAfter(position), entriesKept, bytesKept, false);
@@ -208,7 +218,11 @@ public final class InMemoryLog {
         }
     }
 
-    /** @param rest whether to pack the remainder into a partial block too, provided that a full block is due */
+    /**
+     * Packs the first {@code deliveredCount} unpacked entries, provided that they fill at least one block.
+     *
+     * @param rest whether to also pack the remainder into a partial block
+     */
     private void pack(int deliveredCount, int entriesKept, long bytesKept, boolean rest) {
         int blockEntries = Math.max(1, Math.min(BLOCK_ENTRIES_MAX, entriesKept / BLOCKS_MIN));
         long blockBytes = Math.min(BLOCK_BYTES_MAX, bytesKept / BLOCKS_MIN);

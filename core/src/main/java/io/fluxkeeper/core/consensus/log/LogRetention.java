@@ -18,7 +18,7 @@ public final class LogRetention {
     private final InMemoryLog history;
     private final int entriesKept;
     private final long bytesKept;
-    /** By snapshot transfer id. */
+    /** The part of the log that each running snapshot transfer needs, by transfer id. */
     private final TreeMap<Long, RetentionPin> pins = new TreeMap<>();
 
     /**
@@ -36,12 +36,16 @@ public final class LogRetention {
     private Zxid lostEntry = Zxid.ZERO;
 
     /**
+     * A request to keep part of the log for another peer.
+     *
      * @param after the log is retained after this position
-     * @param slowsWrites whether writes may be throttled for this peer; false for an observer
+     * @param slowsWrites whether writes may be throttled for that peer; false for an observer
      */
     private record RetentionPin(Zxid after, boolean slowsWrites) {}
 
     /**
+     * Creates the retention policy for a log.
+     *
      * @param checkpointed the zxid of the last checkpoint
      * @param entriesKept the number of entries retained even if no longer needed, up to {@code bytesKept}
      * @param bytesPinnedMax the maximum size of the log while it is retained for other peers
@@ -74,7 +78,9 @@ public final class LogRetention {
         return throttle.hasRoom(bytesAwaited());
     }
 
-    /** Whether writes have outrun the snapshot transfers, which must then be aborted. */
+    /**
+     * Whether the log retained for snapshot transfers has exceeded its size limit, so the transfers must be aborted.
+     */
     public boolean isOutrun() {
         return throttle.isOutrun(bytesPinned());
     }
@@ -93,8 +99,8 @@ public final class LogRetention {
     }
 
     /**
-     * Packs the delivered entries. This happens early, because objects that live for a second or two cost the garbage
-     * collector the most.
+     * Packs the delivered entries right away, because objects that live for a second or two cost the garbage collector
+     * the most.
      */
     public void delivered(Zxid delivered) {
         history.pack(delivered, entriesKept, bytesKept);
@@ -106,7 +112,7 @@ public final class LogRetention {
         trim();
     }
 
-    /** The log keeps deleted blobs on disk, so less of it is retained while disk space is low. */
+    /** Retains less of the log while disk space is low, because retained entries keep deleted blobs on disk. */
     public void diskLow(boolean low) {
         diskLow = low;
     }
@@ -134,15 +140,15 @@ public final class LogRetention {
     /**
      * Retains the log after {@code position} until {@link #snapshotReceived} or {@link #unpin}.
      *
-     * @param slowsWrites whether to throttle writes for this transfer if they have outrun earlier ones
+     * @param slowsWrites whether writes may be throttled for this transfer; see {@link SnapshotThrottle}
      */
     public void pin(long transfer, Zxid position, boolean slowsWrites) {
         pins.put(transfer, new RetentionPin(position, slowsWrites));
     }
 
     /**
-     * Records that a follower has installed the snapshot and was sent the entries up to {@code sent}. The rest is
-     * retained until the follower catches up or is outrun.
+     * Records that a follower has installed the snapshot and was sent the entries up to {@code sent}. Later entries are
+     * retained until the follower catches up or its lag exceeds the size limit.
      */
     public void snapshotReceived(long transfer, PeerId by, Zxid sent) {
         RetentionPin pinned = pins.remove(transfer);
@@ -152,7 +158,8 @@ public final class LogRetention {
     }
 
     /**
-     * Records the last position sent to a follower. It has caught up once its lag is within half of normal retention.
+     * Records the last position sent to a follower. The follower counts as caught up once its lag is at most half of
+     * the normal retention limits.
      */
     public void sent(PeerId to, Zxid position) {
         RetentionPin need = catchingUp.get(to);
@@ -175,7 +182,10 @@ public final class LogRetention {
         ended(pins.remove(transfer));
     }
 
-    /** Trims immediately; otherwise the next transfer would start with this one's backlog. */
+    /**
+     * Trims the log as soon as a peer stops needing it. Otherwise the leftover entries would count against the size
+     * limit of the next transfer.
+     */
     private void ended(@Nullable RetentionPin need) {
         if (need == null) {
             return;

@@ -11,13 +11,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivered entries, which other peers rarely need, serialized many to a byte array. As separate objects they would be
- * numerous and medium-lived, the most expensive case for a garbage collector. Large payloads that the journal retains
- * are stored as blob references.
+ * Stores delivered entries in serialized form, many per byte array. Other peers rarely need these entries. As separate
+ * objects they would be numerous and medium-lived, the most expensive case for a garbage collector. Large payloads that
+ * the journal retains are stored as blob references.
  */
 final class PackedEntries {
     /**
-     * @param bytes usually longer than {@code length}
+     * Consecutive entries, serialized into one array.
+     *
+     * @param bytes a pooled array, of which only the first {@code length} bytes are used
      * @param namedBefore the value of {@link #blobBytes} before this block was added
      */
     private record Block(Zxid before, InMemoryLog.Cursor end, int count, byte[] bytes, int length, long namedBefore) {
@@ -153,7 +155,10 @@ final class PackedEntries {
         return found;
     }
 
-    /** Removes all blocks with entries after {@code position}, and returns the entries up to it that they held. */
+    /**
+     * Removes every block that has an entry after {@code position}. Returns the entries of those blocks that are at or
+     * before {@code position}, so that the caller can keep them.
+     */
     List<ReplicatedEntry> cutAfter(Zxid position) {
         int from = blockAfter(position);
         List<ReplicatedEntry> kept = new ArrayList<>();

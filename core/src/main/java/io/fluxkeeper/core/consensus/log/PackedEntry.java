@@ -24,7 +24,7 @@ record PackedEntry(
         byte[] block,
         int at,
         @Nullable BlobRef name) {
-    /** The zxid, the chain hash and the payload length. */
+    /** The size of an entry's fixed fields: the zxid, the chain hash and the payload length. */
     private static final int HEAD_BYTES = 20;
 
     static int bytesOf(ReplicatedEntry entry, boolean named) {
@@ -40,7 +40,11 @@ record PackedEntry(
         }
     }
 
-    /** @param before the zxid that precedes the block's first entry */
+    /**
+     * Parses all entries of a block.
+     *
+     * @param before the zxid that precedes the block's first entry
+     */
     static List<PackedEntry> readAll(Zxid before, byte[] block, int length) {
         List<PackedEntry> entries = new ArrayList<>();
         BinaryReader in = new BinaryReader(block, 0, length);

@@ -1,26 +1,32 @@
 package io.fluxkeeper.core.consensus.log;
 
 /**
- * Throttles writes while a leader retains its log for snapshot transfers. Transfers are aborted when the retained log
- * reaches its size limit. Writes that outran one transfer would outrun every retry too, so retries get more time by
- * throttling writes. Only a few retries do, so that a slow peer cannot slow the ensemble forever.
+ * Throttles writes while a leader retains its log for snapshot transfers. A transfer is aborted (<em>outrun</em>) when
+ * the retained log reaches its size limit. At the same write rate every retry would be outrun too, so the leader
+ * throttles writes during retries. Only a few retries are throttled, so that a slow peer cannot slow the ensemble
+ * forever.
  */
 final class SnapshotThrottle {
-    /** The minimum ticks to fill the second half of the limit in the first throttled transfer. Doubles per retry. */
+    /**
+     * During the first throttled transfer, the log takes at least this many ticks to grow from half of its limit to the
+     * limit. The time doubles with each retry.
+     */
     static final int SLOW_TICKS = 200;
 
     /** The maximum number of consecutive transfers that throttle writes. */
     static final int SLOWED_MAX = 3;
 
-    /** The count resets after this long (ten minutes) without an outrun or throttled transfer. */
+    /** {@link #counted} is reset after this long (ten minutes) without an aborted or throttled transfer. */
     static final int FORGET_TICKS = 12_000;
 
     private final long bytesMax;
 
-    /** The number of recent transfers that were outrun or throttled writes. */
+    /** The number of recent transfers that exceeded the size limit or caused writes to be throttled. */
     private int counted;
 
-    /** The tick of the last increment. Concurrent transfers are outrun in the same tick and count as one. */
+    /**
+     * The tick at which {@link #counted} last rose. Concurrent transfers are aborted in the same tick and count once.
+     */
     private long countedAt;
 
     private long now;
@@ -34,12 +40,16 @@ final class SnapshotThrottle {
     /** The retained size above which writes must wait for the next tick. */
     private long bytesNow = Long.MAX_VALUE;
 
-    /** @param bytesMax the size limit of the retained log */
+    /** Creates a throttle for a retained log of at most {@code bytesMax} bytes. */
     SnapshotThrottle(long bytesMax) {
         this.bytesMax = bytesMax;
     }
 
-    /** @param bytesKept the size of the log retained for transfers; 0 if there are none */
+    /**
+     * Sets how large the retained log may grow until the next tick.
+     *
+     * @param bytesKept the size of the log retained for transfers; 0 if there are none
+     */
     void tick(long tick, long bytesKept) {
         now = tick;
         if (now - countedAt > FORGET_TICKS) {

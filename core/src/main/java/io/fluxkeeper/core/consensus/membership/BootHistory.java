@@ -8,7 +8,7 @@ import java.util.List;
  * directory that lacks this boot was cloned or rolled back, and may have lost writes that the peer acknowledged.
  *
  * @param newest the number of the latest boot; 0 before the first
- * @param votesSince the boot in which this peer got its current vote; earlier boots are ignored
+ * @param votesSince the boot in which this peer last became a voter; earlier boots are ignored
  * @param nonces the random bits of the most recent boots, newest first
  */
 public record BootHistory(long newest, long votesSince, List<Integer> nonces) {
@@ -17,7 +17,9 @@ public record BootHistory(long newest, long votesSince, List<Integer> nonces) {
     /** The number of boots recorded. An older boot that another peer remembers cannot be verified. */
     private static final int KEPT = 16;
 
-    /** How far a peer that regains its vote skips ahead, past any boot numbers that its lost data may have used. */
+    /**
+     * A peer that regains its vote skips this many boot numbers, so that it reuses none from before it lost its data.
+     */
     private static final long NEW_VOTE_STEP = 1_000;
 
     public BootHistory {
@@ -44,7 +46,7 @@ public record BootHistory(long newest, long votesSince, List<Integer> nonces) {
         return new Boot(newest, nonces.isEmpty() ? 0 : nonces.get(0));
     }
 
-    /** Whether a boot that another peer saw is missing from this history. Ignores boots before the current vote. */
+    /** Whether a boot that another peer saw is missing from this history. Ignores boots before {@link #votesSince}. */
     public boolean isMissing(Boot seen) {
         if (seen.number() < votesSince) {
             return false;

@@ -22,16 +22,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Bootstraps a new ensemble, and keeps a peer that has lost its data from voting.
  *
- * <p>The <em>founders</em> bootstrap the ensemble. They are all configured peers, or those that the operator names with
- * {@code --found} because the others are unavailable; the others still get some time to report an existing ensemble. An
- * empty founder takes part only after every other founder has reported, since this boot, that it is not a voter of an
- * ensemble. This is safe because, if the peer was a voter before its disk was wiped, the leader that it acknowledged is
- * still a voter and says so. With {@code --found}, the operator vouches that the unnamed peers have no ensemble yet. A
- * peer that is not a founder waits for the bootstrap and joins as a learner.
+ * <p>The <em>founders</em> are the peers that bootstrap the ensemble. By default, all configured peers are founders. If
+ * some are unavailable, the operator names the founders with {@code --found}, and thereby vouches that the unnamed
+ * peers have no ensemble yet. The unnamed peers still get some time to report an existing ensemble. A peer that is not
+ * a founder waits for the bootstrap and joins as a learner.
+ *
+ * <p>A founder with an empty disk takes part only after every other founder has reported, since this boot, that it is
+ * not a voter of any ensemble. So a wiped voter cannot bootstrap a second ensemble: the leader whose entries it
+ * acknowledged is still a voter and reports that.
  *
  * <p>A restore is a bootstrap with an {@link InitialState}: each founder is empty or has the same backup, and the
  * latest restore among them wins. A restored peer never joins an existing ensemble, because that would discard either
- * its data or theirs.
+ * the backup or the ensemble's data.
  */
 public final class Bootstrap {
     private final Ensemble ensemble;
@@ -57,7 +59,10 @@ public final class Bootstrap {
     }
 
     /**
-     * @param founders at least a quorum, so that they can admit a learner and any two sets of founders overlap
+     * Starts from the membership status recovered from disk.
+     *
+     * @param founders the peers that bootstrap the ensemble; at least a quorum, so that they can admit a learner and
+     *     any two sets of founders overlap
      * @param freshEnsembleId a random id for the ensemble, used if this peer is the one to propose it
      */
     public Bootstrap(
@@ -81,7 +86,7 @@ public final class Bootstrap {
         this.freshEnsembleId = freshEnsembleId;
     }
 
-    /** Call before {@link #start}. */
+    /** Records the backup that this data directory was restored from, if any. Call before {@link #start}. */
     public void restoredWith(@Nullable InitialState state) {
         restored = state;
     }
@@ -105,7 +110,7 @@ public final class Bootstrap {
      *
      * @param reason another reason to append; may be empty
      * @param quorum the quorum that a leader needs
-     * @param newestPeerNote a sentence ending that names the connected peer with the newest data
+     * @param newestPeerNote supplies a closing clause that names the connected peer with the newest data
      */
     public @Nullable String note(String reason, Quorum quorum, Supplier<String> newestPeerNote) {
         if (membership == Membership.NONE && !ensemble.foreign().allowsBootstrap()) {
@@ -133,8 +138,9 @@ public final class Bootstrap {
     }
 
     /**
-     * Explains the deadlock in which too many peers are learners: only a leader can restore their votes, and electing
-     * one needs those votes. Empty if a quorum may still vote; peers that have not reported count as voters.
+     * Explains the deadlock in which too many peers are learners: only a leader can promote them to voters, but no
+     * leader can be elected without their votes. Empty if a quorum may still vote. Peers that have not reported their
+     * status count as voters.
      */
     private String missingVotes(Quorum quorum, Supplier<String> newestPeerNote) {
         List<PeerId> learners = quorum.voters().stream().filter(this::isLearner).toList();
@@ -300,7 +306,10 @@ public final class Bootstrap {
                 .orElse(null);
     }
 
-    /** Explains why a restored backup blocks the bootstrap; null if it does not. For a peer without an ensemble. */
+    /**
+     * Explains why a restored backup blocks the bootstrap; null if none does. Call only while this peer has no
+     * ensemble.
+     */
     private @Nullable String backupConflict() {
         List<PeerId> elsewhere = heard.entrySet().stream()
                 .filter(peer -> excludesOwnBackup(peer.getValue()))

@@ -15,7 +15,11 @@ public final class ContinuityCheck {
 
     private ContinuityCheck() {}
 
-    /** @param isSafe tests the epoch or ballot that proposed a configuration; see {@link RolePeer#precedesAnyLoss} */
+    /**
+     * Whether neither this peer nor any connected peer shows a sign of unsafe recovery or rollback.
+     *
+     * @param isSafe tests the epoch or ballot that proposed a configuration; see {@link RolePeer#precedesAnyLoss}
+     */
     public static boolean isUnbroken(LinkedPeer peer, LongPredicate isSafe) {
         // A peer whose forced configuration was overruled has lost its vote, and may hold the only copy of the writes
         // made under that configuration.

@@ -17,7 +17,7 @@ public final class DuplicateIdGuard {
         this.timeoutTicks = timeoutTicks;
     }
 
-    /** @return whether this peer must leave its role */
+    /** Records a report from peer {@code by}, and returns whether this peer must leave its current role. */
     public boolean onReport(PeerId by, boolean serves, long now) {
         if (serves && now >= timeoutTicks) {
             return false;
@@ -28,7 +28,10 @@ public final class DuplicateIdGuard {
         return isNew;
     }
 
-    /** Clears the report once the reporting peer accepts this peer's link, since the other process has then left it. */
+    /**
+     * Clears the report once the reporting peer accepts a link from this peer, which shows that the duplicate process
+     * is no longer connected there.
+     */
     public void linkedWith(PeerId peer) {
         if (peer.equals(reportedBy)) {
             reportedBy = null;

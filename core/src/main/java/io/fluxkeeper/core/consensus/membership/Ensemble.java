@@ -11,8 +11,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The desired members of the ensemble, as one peer sees them: those in its {@code --ensemble} flag, until an operator
- * stores a member list in the tree. Confined to the replica's thread.
+ * The desired members of the ensemble, as one peer sees them. They come from the peer's {@code --ensemble} flag until
+ * an operator stores a member list in the tree. Confined to the replica's thread.
  */
 public final class Ensemble {
     private final PeerId self;
@@ -25,12 +25,18 @@ public final class Ensemble {
     private boolean atListedAddress = true;
     private final ForeignContacts foreign = new ForeignContacts();
 
-    /** @throws IllegalArgumentException if {@code self} is not among {@code peers} */
+    /**
+     * Creates an ensemble whose peers have no known addresses.
+     *
+     * @throws IllegalArgumentException if {@code self} is not among {@code peers}
+     */
     public Ensemble(PeerId self, Collection<PeerId> peers) {
         this(self, peers, Collections.emptyNavigableMap());
     }
 
     /**
+     * Creates the ensemble that {@code --ensemble} describes.
+     *
      * @param addresses the peers' addresses, as {@code HOST:PEERPORT:CLIENTPORT}
      * @throws IllegalArgumentException if {@code self} is not among {@code peers}
      */
@@ -66,8 +72,8 @@ public final class Ensemble {
     }
 
     /**
-     * Whether this peer cannot reach any other: it knows none, or its {@code --ensemble} names none and the member
-     * list's addresses must not be used.
+     * Whether this peer cannot reach any other peer. Either it knows no other peer, or it knows them only from the
+     * member list and must not contact them because it is not running at its listed address.
      */
     boolean isIsolated() {
         return others().isEmpty() || startedWith.size() == 1 && !atListedAddress;

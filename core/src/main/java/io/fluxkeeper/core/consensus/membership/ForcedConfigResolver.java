@@ -4,8 +4,8 @@ import io.fluxkeeper.core.PeerId;
 
 /**
  * Decides which configuration wins when two peers meet and one may have a forced configuration (from unsafe recovery).
- * A forced configuration is provisional until a majority commits a new one: it yields to an ordinary configuration that
- * is serving.
+ * A forced configuration is provisional until a majority commits a new one. Until then, it loses to an ordinary
+ * configuration whose peers are serving.
  *
  * @param self this peer
  * @param ours this peer's configuration
@@ -33,8 +33,8 @@ record ForcedConfigResolver(PeerId self, JointConfig ours, boolean serves, long 
     }
 
     /**
-     * Whether our configuration is forced and obsolete: an ordinary configuration is serving, or the peer that forced
-     * ours has abandoned it.
+     * Whether our configuration is forced and obsolete. It is obsolete if the sender serves under an ordinary
+     * configuration, or if the sender forced our configuration and has since abandoned it.
      */
     private boolean isOursObsolete(PeerId from, MembershipState peerState, JointConfig theirs) {
         VoterSet settled = ours.committed();
@@ -47,8 +47,9 @@ record ForcedConfigResolver(PeerId self, JointConfig ours, boolean serves, long 
 
     /**
      * Whether to trust a report of a forced configuration. A second-hand report may be stale, because the configuration
-     * may have been overruled since. So it is trusted only from the peer that forced it, or after a majority has
-     * followed that peer and it has started a membership change to make them voters.
+     * may have been overruled since. A report is therefore trusted in two cases only: it comes from the peer that
+     * forced the configuration, or that peer has gained a majority of followers and started a membership change to make
+     * them voters.
      */
     private boolean isCredible(PeerId from, MembershipState peerState, JointConfig theirs) {
         VoterSet forced = theirs.committed();

@@ -7,14 +7,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks peers of other ensembles whose connections to or from this peer were recently rejected. A connecting peer that
- * is not in this peer's configuration <em>claims</em> this peer: its ensemble has a member with this id at this
- * address. Confined to the replica's thread.
+ * Tracks peers of other ensembles whose connections to or from this peer were recently rejected. A peer <em>claims</em>
+ * this peer if it connects without being in this peer's configuration: the other ensemble then lists this peer's id and
+ * address as a member. Confined to the replica's thread.
  */
 public final class ForeignContacts {
     private record Contact(long ensembleId, boolean claims, long expiresAt) {}
 
-    /** At most one entry for each possible id. */
+    /** The latest contact with each peer. Its size is bounded by the number of valid peer ids. */
     private final Map<PeerId, Contact> contacts = new TreeMap<>();
 
     private long now;
@@ -25,7 +25,11 @@ public final class ForeignContacts {
         bootstrapNotBefore = now + ticks;
     }
 
-    /** @param ticks how long until the contact expires, unless it is repeated */
+    /**
+     * Records a rejected connection with a peer of another ensemble.
+     *
+     * @param ticks how long until the contact expires, unless it is repeated
+     */
     public void met(PeerId peer, long ensembleId, boolean claims, int ticks) {
         contacts.put(peer, new Contact(ensembleId, claims, now + ticks));
     }

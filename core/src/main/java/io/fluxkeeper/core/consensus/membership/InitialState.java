@@ -6,8 +6,9 @@ import io.fluxkeeper.core.consensus.log.RecoveredLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The restored backup that an ensemble is bootstrapped from. It is encoded in the ensemble id, so that empty founders
- * persist it together with their membership. Such ids are even and have bit 62 set; all other ids are odd or small.
+ * Identifies the restored backup that an ensemble is bootstrapped from. It is encoded in the ensemble id, so that
+ * founders without the backup persist it too, along with their membership. Such ids are even and have bit 62 set; all
+ * other ids are odd or small.
  *
  * @param fingerprint identifies the backup
  * @param epoch the epoch of the last entry that the restore wrote, which depends on the time of the restore
@@ -44,7 +45,10 @@ public record InitialState(int fingerprint, long epoch) {
         return RESTORED | epoch << EPOCH_AT | (long) fingerprint << FINGERPRINT_AT | (random & RANDOM_MASK);
     }
 
-    /** Whether a peer with {@code other} can follow a leader with this state: the same backup, restored no later. */
+    /**
+     * Whether a peer restored to {@code other} can follow a leader restored to this state. Both must have the same
+     * backup, and the follower's restore must not be later than the leader's.
+     */
     public boolean supersedes(InitialState other) {
         return fingerprint == other.fingerprint && epoch >= other.epoch;
     }

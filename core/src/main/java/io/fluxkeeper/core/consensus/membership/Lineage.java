@@ -7,10 +7,13 @@ public enum Lineage {
     /** The snapshot lacks changes that were committed here, so it must not be installed. */
     LACKS_CHANGES,
     /**
-     * The snapshot's change log does not reach back far enough, but its tree matches this peer's latest changes. That
-     * is sufficient if the ensemble cannot have lost committed changes.
+     * The snapshot's change log does not reach back to this peer's last change, but the snapshot's tree matches this
+     * peer's latest changes. That is sufficient if the ensemble cannot have lost committed changes.
      */
     CONSISTENT,
-    /** The snapshot's change log does not reach back far enough, and its tree proves nothing either. */
+    /**
+     * The snapshot's change log does not reach back to this peer's last change, and comparing the trees is
+     * inconclusive.
+     */
     UNKNOWN
 }

@@ -16,9 +16,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A peer's membership state. It is the first message in the log lane and is resent whenever it changes, so it arrives
- * before any promise or acknowledgement that depends on it. All of its content is durable at the sender. Early releases
- * do not support it.
+ * A peer's membership state. It is the first message on a link's {@code LOG} channel and is resent whenever it changes,
+ * so it arrives before any promise or acknowledgement that depends on it. All of its content is durable at the sender.
+ * Early releases do not support this message.
  *
  * @param boots the sender's boot history
  * @param votes whether the sender is a voter
@@ -41,7 +41,7 @@ public record MembershipState(
         LogPosition position,
         boolean acceptsLoss)
         implements PeerMessage {
-    /** A sanity limit on uncommitted configurations. Each extra one requires a leader that failed mid-change. */
+    /** A sanity limit on uncommitted configurations. They pile up only when leaders fail during a membership change. */
     private static final int PROPOSED_MAX = 1_000;
 
     public MembershipState {

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
  * change (joint consensus) there are several voter sets, and a quorum needs a majority of each.
  */
 public final class Quorum {
-    /** In {@link #highest}, the value of a voter that has none, and the result if too few voters have one. */
+    /**
+     * Means "unknown" in {@link #highest}: passed for a voter without a value, and returned if no quorum has a value.
+     */
     public static final long NONE = -1;
 
     private final List<SortedSet<PeerId>> sets = new ArrayList<>();

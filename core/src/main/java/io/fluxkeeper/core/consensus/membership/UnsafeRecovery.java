@@ -7,9 +7,10 @@ import io.fluxkeeper.core.consensus.log.LogPosition;
 import java.util.Map;
 
 /**
- * Unsafe recovery ({@code --accept-loss}). If this peer or a connected one was started with the flag, and no leader
- * appears within a timeout, the connected peer with the newest data forces a configuration with itself as the only
- * voter. An empty peer does so only if it is isolated, and no peer does while another is serving.
+ * Unsafe recovery ({@code --accept-loss}). It starts when this peer or a connected one was started with the flag, and
+ * no leader appears within a timeout. The connected peer with the newest data then forces a configuration with itself
+ * as the only voter. A peer without data forces one only if it can reach no other peer. No peer forces one while a
+ * connected peer is serving.
  */
 public final class UnsafeRecovery {
     private final LinkedPeer peer;
@@ -17,7 +18,11 @@ public final class UnsafeRecovery {
     private boolean accepted;
     private long leaderSeenAt;
 
-    /** @param accepted whether {@code --accept-loss} is in effect at this peer */
+    /**
+     * Creates the unsafe recovery state for this boot.
+     *
+     * @param accepted whether {@code --accept-loss} is in effect at this peer
+     */
     public UnsafeRecovery(LinkedPeer peer, boolean accepted, int timeoutTicks) {
         this.peer = peer;
         this.accepted = accepted;
@@ -69,7 +74,9 @@ public final class UnsafeRecovery {
         return (!isEmpty || peer.ensemble.isIsolated()) && newest().peer().equals(peer.self());
     }
 
-    /** A sentence ending that names the connected peer whose data would survive; empty if all are empty. */
+    /**
+     * A closing clause for a message, naming the connected peer whose data would survive; empty if no peer has data.
+     */
     public String newestPeerNote() {
         Holder most = newest();
         Zxid last = most.position().last();

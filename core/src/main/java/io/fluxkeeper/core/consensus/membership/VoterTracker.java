@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks the voting configuration (joint during a membership change), and the peers whose votes are ignored because
- * their data directory was cloned or rolled back. Knowledge from connected peers is merged in, and is persisted before
- * this peer sends any message that depends on it.
+ * their data directory was cloned or rolled back. The tracker merges in what connected peers report, and persists the
+ * result before this peer sends any message that depends on it.
  */
 public final class VoterTracker {
     private final Ensemble ensemble;
@@ -33,7 +33,10 @@ public final class VoterTracker {
         /** Persists the membership state, then sends it to all connected peers. */
         void persistMembership(PersistedMembership memory);
 
-        /** Peer {@code by} has seen a boot that this data directory lacks, so it was cloned or rolled back. */
+        /**
+         * Called when peer {@code by} has seen a boot that this data directory lacks: the directory was cloned or
+         * rolled back.
+         */
         void onRollbackDetected(PeerId by);
 
         /** The forced configuration that this peer created or followed was overruled by a message from {@code to}. */
@@ -65,7 +68,10 @@ public final class VoterTracker {
         return received.get(peer);
     }
 
-    /** Whether the peer's vote may count: its boot history includes the last boot that this peer saw of it. */
+    /**
+     * Whether the given peer's vote may count. It may not if that peer's boot history lacks the last boot seen here,
+     * which means that its data directory was cloned or rolled back.
+     */
     public boolean trusts(PeerId peer) {
         MembershipState peerState = received.get(peer);
         Boot met = persisted.met().get(peer);
@@ -73,8 +79,8 @@ public final class VoterTracker {
     }
 
     /**
-     * Whether this peer may follow that one. False if their committed configurations differ and either is forced. Null
-     * until that peer has sent its configuration.
+     * Whether this peer may follow the given peer. False if their committed configurations differ and either is forced.
+     * Null until the given peer has sent its configuration.
      */
     public @Nullable Boolean mayLead(PeerId peer) {
         MembershipState peerState = received.get(peer);
@@ -124,7 +130,7 @@ public final class VoterTracker {
         change(persisted.withMemberList(), callbacks);
     }
 
-    /** Whether the state has a member list that the replica has not passed on yet. */
+    /** Whether a member list is stored, but the replica has not yet passed it to consensus since startup. */
     boolean awaitsMemberList() {
         return persisted.hasMemberList() && !ensemble.hasMemberList();
     }

@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * The Paxos acceptor, active in every role. One promise covers all slots, and each slot follows the rules of
- * {@link SlotAcceptor}. Its responses are sent only after the journal records behind them are durable.
+ * {@link SlotAcceptor}. A response is sent only after the journal records that it depends on are durable.
  */
 final class Acceptor {
     private final PaxosPeer peer;
@@ -19,8 +19,9 @@ final class Acceptor {
     }
 
     /**
-     * Phase 1b. A learner does not respond, because it has forgotten its promises. Nor does a peer that has a live
-     * leader; otherwise a peer that is cut off only from the leader would depose it again and again.
+     * Phase 1b. A non-voting peer does not promise, because it may have forgotten its earlier promises. A peer with a
+     * live leader does not promise either, except in a leader transfer. Otherwise a candidate that is cut off only from
+     * the leader would depose that leader again and again.
      *
      * @return whether this peer has promised the ballot
      */
@@ -78,7 +79,8 @@ final class Acceptor {
     }
 
     /**
-     * Sends a Nack and returns true if the ballot is below the promised one. Its proposer must give up or go higher.
+     * Sends a Nack and returns true if the ballot is below the promised one. The proposer must then give up or retry
+     * with a higher ballot.
      */
     boolean rejectIfLower(PeerId from, Ballot ballot) {
         if (!peer.log.promised().isAbove(ballot)) {

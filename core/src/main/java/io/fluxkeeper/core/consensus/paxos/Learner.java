@@ -33,8 +33,8 @@ final class Learner {
         peer.log.decide(last, ballot);
         OptionalLong ours = peer.log.history().chainAt(last);
         if (ours.isPresent() && ours.getAsLong() != chain && !peer.bootstrap.isVoter()) {
-            // After an unsafe recovery, this peer joined before the leader had decided enough to detect the divergence.
-            // The leader will detect it on the next join.
+            // After an unsafe recovery, a non-voter can join before the leader has decided enough slots to notice that
+            // their logs diverge. The leader will notice when this peer rejoins.
             return "this peer's log differs from the leader's at or before " + last;
         }
         Invariant.check(

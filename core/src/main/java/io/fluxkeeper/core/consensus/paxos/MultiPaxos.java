@@ -28,6 +28,8 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
     private final Map<PeerId, PaxosMessage.Heartbeat> early = new TreeMap<>();
 
     /**
+     * Creates a peer that starts without a leader.
+     *
      * @param recovered the state recovered from this peer's disk
      * @param founders the peers that must agree to bootstrap the ensemble; at least a quorum
      * @param freshEnsembleId a random positive id for the ensemble, used if this peer is the one to propose it

@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks which journal batches are durable, and thus which slots and snapshots, and the age of the oldest pending
- * batch.
+ * Tracks which journal batches are durable, and derives which slots and snapshots are durable. Also reports the age of
+ * the oldest pending batch.
  */
 final class PaxosDurability {
     private record Written(long batch, Zxid slot) {}
@@ -19,7 +19,7 @@ final class PaxosDurability {
 
     /** The batches that are not durable yet, oldest first. */
     private final ArrayDeque<Mark> marks = new ArrayDeque<>();
-    /** The slot records in those batches, oldest first. */
+    /** The slot records in the batches that are not durable yet, oldest first. */
     private final ArrayDeque<Written> written = new ArrayDeque<>();
     /** For each slot with a pending record, the batch of its latest record. */
     private final TreeMap<Zxid, Long> waiting = new TreeMap<>();

@@ -19,7 +19,11 @@ final class PaxosFollower extends Follower {
     /** Whether the follower is waiting for a snapshot. It sends a new Join after installing it. */
     boolean awaitsSnapshot;
 
-    /** @param held the follower's last decided slot; zero if its log has diverged */
+    /**
+     * Starts tracking a follower that has sent a Join.
+     *
+     * @param held the follower's last decided slot; zero if its log has diverged
+     */
     PaxosFollower(PeerId id, PaxosMessage.Join join, Zxid held, Zxid target, long now) {
         super(id, join.voter(), held, now);
         this.target = target;

@@ -46,7 +46,10 @@ final class PaxosFollowing implements PaxosRole {
         INSTALLING,
         /** The leader has confirmed that this follower has caught up. */
         SERVING,
-        /** Backing off after a failure until a retry or, if the logs have diverged, until the leader changes. */
+        /**
+         * Backing off after a failure. Lasts until the next retry or, if the logs have diverged, until the leader
+         * changes.
+         */
         RESTING
     }
 
@@ -144,7 +147,8 @@ final class PaxosFollowing implements PaxosRole {
     }
 
     /**
-     * Stops following until the leader changes. It lacks entries committed here, which only an operator may discard.
+     * Stops following until the leader changes. The current leader lacks entries that this peer has committed, and only
+     * an operator may discard those entries.
      */
     private void stopAsDiverged(Zxid leaderAt) {
         backoffUntil(Long.MAX_VALUE, peer.divergedNote(leader, leaderAt));

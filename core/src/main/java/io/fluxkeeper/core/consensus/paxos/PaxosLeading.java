@@ -65,8 +65,8 @@ final class PaxosLeading extends LeaderRole<PaxosFollower> implements PaxosRole 
     }
 
     /**
-     * Decides the slots that a quorum has accepted under this ballot. The leader counts only for values that are
-     * durable on its own disk.
+     * Decides the slots that a quorum has accepted under this ballot. The leader counts toward the quorum only for
+     * values that are durable on its own disk.
      */
     private void advance() {
         long held = quorumHighest(

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * A Multi-Paxos peer's durable state: its promise, the values accepted for undecided slots, and the log of decided
  * slots. The only Multi-Paxos class that emits Persist and Deliver.
  *
- * <p>Slots are numbered with consecutive zxids. Decided slots are chained into a {@link InMemoryLog}, which is the same on
- * all peers. A <em>run</em> is the gap-free sequence of slots accepted under the current leader's ballot.
+ * <p>Slots are numbered with consecutive zxids. Decided slots are chained into an {@link InMemoryLog}, which is the
+ * same on all peers. A <em>run</em> is the gap-free sequence of slots accepted under the current leader's ballot.
  */
 final class PaxosLog implements BroadcastLog {
     private final PaxosLimits limits;
@@ -37,12 +37,12 @@ final class PaxosLog implements BroadcastLog {
     private final LogRetention retention;
     private final DeliveryCursor delivery;
 
-    /** Persistent. Values with a lower ballot are rejected. */
+    /** The highest ballot promised, which is persisted. Values with a lower ballot are rejected. */
     private Ballot promised;
     /** The last decided slot recorded in the journal. It may lag, because decisions are written with a later batch. */
     private Zxid decidedWritten;
 
-    /** The ballot of the current run. */
+    /** The ballot under which this peer is currently accepting consecutive slots. */
     private Ballot run = Ballot.NONE;
 
     private Zxid runEnd;
@@ -187,7 +187,7 @@ final class PaxosLog implements BroadcastLog {
         persist(new DurableRecord.Promised(ballot.number()));
     }
 
-    /** Starts a run: values of this ballot are accepted in slot order, beginning after the last decided slot. */
+    /** Starts accepting values of this ballot in slot order, beginning after the last decided slot. */
     void beginRun(Ballot ballot) {
         Invariant.check(
                 ballot.equals(promised),
@@ -203,7 +203,7 @@ final class PaxosLog implements BroadcastLog {
         return lastAcceptedBallot;
     }
 
-    /** The last slot up to which every slot is decided or accepted under the run's ballot. */
+    /** The last slot up to which every slot is decided or accepted under the current ballot. */
     Zxid runEnd() {
         return runEnd;
     }
@@ -214,7 +214,7 @@ final class PaxosLog implements BroadcastLog {
         return first == null || first.isAfter(runEnd) ? runEnd : AcceptedTail.previous(first);
     }
 
-    /** Records the accepted value for the run's next slot. */
+    /** Records the accepted value for the slot after {@link #runEnd}. */
     void accept(Zxid slot, SlotAcceptor<byte[]> accepted) {
         SlotAcceptor.Vote<byte[]> vote = accepted.vote();
         if (vote == null || !vote.ballot().equals(run) || !run.equals(promised)) {
@@ -308,7 +308,7 @@ final class PaxosLog implements BroadcastLog {
                 openBatch() == batch, "a snapshot installation was split over batches %d and %d", batch, openBatch());
     }
 
-    /** The values after {@code position}, first decided ones and then the run's; null if they have been trimmed. */
+    /** The decided or accepted values after {@code position}, up to {@link #runEnd}; null if they have been trimmed. */
     @Nullable List<Value> valuesAfter(Zxid position, long bytesMax) {
         if (decided().isAfter(position)) {
             if (history.chainAt(position).isEmpty()) {
@@ -332,10 +332,17 @@ final class PaxosLog implements BroadcastLog {
         return values;
     }
 
-    /** @param size the approximate size on the wire, in bytes */
+    /**
+     * A slot's value, as sent to a follower.
+     *
+     * @param size the approximate size on the wire, in bytes
+     */
     record Value(Zxid slot, byte[] payload, int size) {}
 
-    /** Piggybacks the decided position on a journal batch that is written anyway, so a restart can apply more. */
+    /**
+     * Adds the decided position to the open journal batch if that batch is written anyway. A restart can then apply
+     * more entries without waiting for a leader.
+     */
     void piggybackDecided() {
         if (durability.lastWritten() == openBatch()) {
             writeDecided();

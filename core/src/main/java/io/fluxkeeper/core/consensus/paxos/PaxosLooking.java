@@ -91,7 +91,10 @@ final class PaxosLooking implements PaxosRole {
         }
     }
 
-    /** Denies a peer that lacks entries decided here. It could win, but would have to fetch them first. */
+    /**
+     * Denies the pre-vote of a candidate that lacks entries decided here. Such a candidate could win safely, but would
+     * have to fetch those entries before it could lead.
+     */
     private boolean grants(PaxosMessage.Probe theirs) {
         return peer.mayElect() && !peer.log.decided().isAfter(theirs.last());
     }

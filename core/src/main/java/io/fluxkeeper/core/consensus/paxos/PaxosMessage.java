@@ -189,7 +189,9 @@ public sealed interface PaxosMessage extends PeerMessage {
         }
     }
 
-    /** Starts a snapshot transfer to a peer that the log cannot catch up. For a candidate, the session number is 0. */
+    /**
+     * Starts a snapshot transfer to a peer that cannot catch up from the log. For a candidate, the session number is 0.
+     */
     record Snap(PaxosFollowerSession session, long transfer, Zxid zxid, long chain, long digest)
             implements PaxosMessage {
         @Override
@@ -300,7 +302,8 @@ public sealed interface PaxosMessage extends PeerMessage {
     }
 
     /**
-     * Promotes a learner to voter, after a quorum of other peers has confirmed the leader since the learner caught up.
+     * Promotes a learner to voter. Sent once the learner has caught up and a quorum of other peers has then confirmed
+     * the leader.
      */
     record Admit(PaxosFollowerSession session) implements PaxosMessage {
         @Override

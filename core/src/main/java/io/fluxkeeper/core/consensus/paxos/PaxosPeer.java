@@ -37,7 +37,11 @@ final class PaxosPeer extends LinkedPeer {
 
     /** Switches roles. After a switch, the calling role is no longer active and must return immediately. */
     interface RoleChange {
-        /** @param delayTicks the ticks to wait before this peer starts a pre-vote */
+        /**
+         * Leaves the current role and starts a leader election.
+         *
+         * @param delayTicks the ticks to wait before this peer starts a pre-vote
+         */
         void startElection(String note, long delayTicks);
 
         void propose(boolean takeOver);
@@ -116,7 +120,10 @@ final class PaxosPeer extends LinkedPeer {
         seen = Ballot.max(seen, ballot);
     }
 
-    /** A ballot that this peer has never used: it exceeds the peer's promise, which is durable before any use. */
+    /**
+     * A ballot that this peer has never used. It is higher than the peer's promise, and the peer durably promises every
+     * ballot before using it.
+     */
     Ballot unusedBallot() {
         return Ballot.max(seen, log.promised()).nextOf(self());
     }

@@ -10,16 +10,21 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Outgoing snapshot transfers, in any role: from a leader to a follower, or from any peer to a candidate whose ballot
- * it has promised. There is at most one per receiver. The log after the snapshot is retained, within a time and size
- * limit, until the receiver has rejoined and caught up.
+ * Outgoing snapshot transfers, in any role. A leader sends snapshots to its followers, and any peer may send one to the
+ * candidate whose ballot it has promised. There is at most one transfer per receiver. The log after the snapshot is
+ * retained, within a time and size limit, until the receiver has rejoined and caught up.
  */
 final class PaxosSnapshotTransfers {
     private final PaxosPeer peer;
     private final TreeMap<PeerId, OutgoingSnapshot> outgoing = new TreeMap<>();
     private long transfers;
 
-    /** @param pinned the snapshot's position; null until the host has pinned it */
+    /**
+     * One snapshot transfer.
+     *
+     * @param bond the receiver's session
+     * @param pinned the snapshot's zxid; null until the host has pinned the snapshot
+     */
     private record OutgoingSnapshot(
             long transfer,
             PaxosFollowerSession bond,
@@ -65,7 +70,10 @@ final class PaxosSnapshotTransfers {
                         snapshot.bond(), pinned.transfer(), pinned.zxid(), pinned.chain(), pinned.digest()));
     }
 
-    /** The host has unpinned the snapshot. The log after the snapshot is retained independently of that. */
+    /**
+     * Handles the host's release of a snapshot. Aborts the transfer only if the snapshot was never pinned; otherwise
+     * the log stays retained for the receiver.
+     */
     void released(long transfer) {
         Map.Entry<PeerId, OutgoingSnapshot> found = of(transfer);
         if (found != null && found.getValue().pinned() == null) {
@@ -81,7 +89,10 @@ final class PaxosSnapshotTransfers {
                 && !snapshot.pinned().isAfter(decided);
     }
 
-    /** Ends the transfer when its receiver rejoins. The log after {@code decided} is retained until it catches up. */
+    /**
+     * Ends the transfer when its receiver rejoins. The log after {@code decided} is retained until the receiver catches
+     * up.
+     */
     void onRejoined(PeerId by, Zxid decided) {
         OutgoingSnapshot snapshot = outgoing.get(by);
         if (snapshot != null) {

@@ -107,8 +107,8 @@ final class Proposer implements PaxosRole {
     }
 
     /**
-     * Sends phase 1a to all peers without a complete promise. It waits for this peer's own promise to be durable, which
-     * guarantees that the ballot is never reused.
+     * Sends phase 1a to all peers whose promise is not complete. The messages leave only after this peer's own promise
+     * is durable, which guarantees that the ballot is never reused.
      */
     private void sendPrepares() {
         preparedAt = peer.now();
@@ -146,7 +146,9 @@ final class Proposer implements PaxosRole {
         }
     }
 
-    /** Once a quorum's promises are complete, fetches the entries that any of them has decided, then starts leading. */
+    /**
+     * Once a quorum has sent complete promises, fetches the decided entries that this peer lacks, then starts leading.
+     */
     private void leadWhenComplete() {
         TreeMap<PeerId, Report> complete = complete();
         if (source != null

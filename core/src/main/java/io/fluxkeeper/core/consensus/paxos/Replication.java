@@ -23,7 +23,7 @@ final class Replication {
     void begin(PaxosFollower follower) {
         boolean known = peer.log.valuesAfter(follower.sent(), 0) != null;
         boolean tooMuch = peer.log.history().bytesAfter(follower.sent()) > peer.limits.diffBytesMax();
-        // Do not send a second snapshot in a row: after it, the follower would lag just as far again.
+        // Do not send a second snapshot in a row: the follower would lag just as far after installing it.
         if (!known || tooMuch && !peer.snapshots.hasInstalled(follower.id(), follower.sent())) {
             startSnapshotTransfer(follower);
         } else {
@@ -67,7 +67,10 @@ final class Replication {
         }
     }
 
-    /** Sends the decided position, capped at the last slot sent. The message follows the values in the same lane. */
+    /**
+     * Sends the decided position, capped at the last slot sent. The message uses the same ordered channel as the
+     * values, so it cannot overtake them.
+     */
     private void sendDecided(PaxosFollower follower) {
         if (follower.awaitsSnapshot) {
             return;

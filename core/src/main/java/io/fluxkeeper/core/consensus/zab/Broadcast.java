@@ -59,7 +59,7 @@ final class Broadcast {
         }
         if (leading.isQuorum(ZabFollower::isSynced)) {
             established = true;
-            peer.log.commit(initialLast); // before the status change, on which waiting reads request their read index
+            peer.log.commit(initialLast); // commit first: waiting reads take their read index on the status change
             peer.statusChanged();
             advance();
             for (ZabFollower follower : leading.followers()) {
@@ -94,7 +94,10 @@ final class Broadcast {
         advance();
     }
 
-    /** Commits the entries that are durable on a quorum. The leader counts only for entries durable on its own disk. */
+    /**
+     * Commits the entries that are durable on a quorum. The leader counts toward the quorum only for entries that are
+     * durable on its own disk.
+     */
     private void advance() {
         if (!established) {
             return;

@@ -48,9 +48,9 @@ final class Discovery {
     }
 
     /**
-     * Restarts the election if a quorum has joined but cannot complete discovery. That happens when too many followers
-     * promised this epoch in a session that broke before their ACKEPOCH arrived, since a repeated promise does not
-     * count. Without a new epoch they would wait forever.
+     * Restarts the election if a quorum has joined but cannot complete discovery. A follower that promised this epoch
+     * and then lost its link before its ACKEPOCH arrived can only repeat the promise, and a repeated promise does not
+     * count. With too many such followers, discovery would wait forever for a quorum.
      */
     private void restartIfStuck() {
         if (!done && leading.isQuorum(follower -> true) && !leading.isQuorum(this::canCount)) {

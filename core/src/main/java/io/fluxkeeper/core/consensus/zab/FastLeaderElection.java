@@ -40,7 +40,11 @@ final class FastLeaderElection implements ZabRole {
     /** The tick since which a quorum has agreed with this peer's vote; -1 if no quorum does. */
     private long quorumSince = -1;
 
-    /** @param preferred the successor to vote for first, after a leader transfer; null to vote for this peer */
+    /**
+     * Creates the role for one election.
+     *
+     * @param preferred the successor to vote for first, after a leader transfer; null to vote for this peer
+     */
     FastLeaderElection(ZabPeer peer, @Nullable PeerId preferred, boolean yields) {
         this.peer = peer;
         this.yields = yields;
@@ -198,7 +202,10 @@ final class FastLeaderElection implements ZabRole {
                 && candidate.id().equals(id);
     }
 
-    /** Excludes observers and a leader that was just removed: they never vote, so there is no point in waiting. */
+    /**
+     * The connected voters. Observers and a leader that was just removed never vote, so the election must not wait for
+     * them.
+     */
     private Set<PeerId> reachableVoters() {
         Set<PeerId> reachable = new TreeSet<>(peer.linked());
         reachable.removeIf(id -> !peer.bootstrap.isVoter(id) || !peer.voterTracker.isVoter(id));

@@ -48,7 +48,9 @@ final class FollowerSynchronization {
         return null;
     }
 
-    /** Returns false if the log cannot be truncated to that entry, after sending the leader an alternative. */
+    /**
+     * Starts staging after a TRUNC. If the log cannot be truncated to that entry, sends TruncRefused and returns false.
+     */
     boolean begin(ZabMessage.Trunc trunc) {
         if (history().contains(trunc.to(), trunc.chain())
                 && !peer.log.committed().isAfter(trunc.to())) {
@@ -59,7 +61,10 @@ final class FollowerSynchronization {
         return false;
     }
 
-    /** Offers the nearest earlier entry as the truncation point, unless it precedes the base or the commit position. */
+    /**
+     * Sends TruncRefused, offering the nearest earlier entry as the truncation point. Offers none if that entry
+     * precedes the log's base or the commit position.
+     */
     private void refuse(ZabMessage.Trunc trunc) {
         Zxid held = history().floor(trunc.to());
         OptionalLong chain = held == null ? OptionalLong.empty() : history().chainAt(held);
@@ -139,7 +144,7 @@ final class FollowerSynchronization {
 
     /**
      * Reports progress to the leader. The first report is always sent, because it also confirms a TRUNC. Reports stop
-     * after NEWLEADER; otherwise the leader could send more than one window beyond it.
+     * after NEWLEADER, so that the leader sends at most one more window of entries to stage.
      */
     void sendProgress(ZabFollowerSession session) {
         if (stage != null

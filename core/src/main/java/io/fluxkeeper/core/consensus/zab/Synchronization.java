@@ -45,9 +45,11 @@ final class Synchronization {
     }
 
     /**
-     * The last position at which both logs may match: the follower's last entry, or else the leader's closest entry
-     * before it, which the follower must confirm. Null if the follower needs a snapshot, because it lags behind the
-     * retained log or has a different entry with the same zxid (corruption).
+     * The last position at which both logs may match. This is the follower's last entry if the leader has it too.
+     * Otherwise it is the leader's closest earlier entry, which the follower must confirm.
+     *
+     * @return null if the follower needs a snapshot, because it lags behind the retained log or has a different entry
+     *     with the same zxid (corruption)
      */
     private @Nullable Zxid matchPoint(Zxid last, long chain) {
         OptionalLong here = history().chainAt(last);
@@ -62,7 +64,9 @@ final class Synchronization {
         follower.syncFrom(position, peer.log.last());
     }
 
-    /** The follower lacks the proposed truncation point. Retries from the position that it reported instead. */
+    /**
+     * The follower lacks the proposed truncation point. Retries from the earlier position that the follower reported.
+     */
     void truncRefused(ZabFollower follower, ZabMessage.TruncRefused refused) {
         if (follower.phase != Phase.TRUNC_OFFERED) {
             return;
@@ -126,7 +130,10 @@ final class Synchronization {
         startAt(follower, pinned.zxid());
     }
 
-    /** The host has unpinned the snapshot. The log after the snapshot is retained independently of that. */
+    /**
+     * Handles the host's release of a snapshot. Drops the follower only if the snapshot was never pinned; otherwise the
+     * log stays retained for the follower.
+     */
     void snapshotReleased(long transfer) {
         ZabFollower follower = byTransfer(transfer);
         if (follower != null && follower.phase == Phase.STATE_ORDERED) {

@@ -23,6 +23,8 @@ public final class Zab extends RolePeer<ZabRole> {
     }
 
     /**
+     * Creates a peer that starts with a leader election.
+     *
      * @param recovered the state recovered from this peer's disk
      * @param founders the peers that must agree to bootstrap the ensemble; at least a quorum
      * @param freshEnsembleId a random positive id for the ensemble, used if this peer is the one to propose it
@@ -102,7 +104,8 @@ public final class Zab extends RolePeer<ZabRole> {
         @Override
         public void startElection(String reason, @Nullable PeerId favour) {
             note(reason);
-            // Yield for one election only: the next one may need this peer's log.
+            // A slow peer lets others win only the first election after it stops serving. If that election fails, the
+            // next one may need this peer's log.
             boolean yields = health().isSlow() && current().isServing();
             become(new FastLeaderElection(peer, favour, yields));
         }

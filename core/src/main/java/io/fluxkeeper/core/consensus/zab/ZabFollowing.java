@@ -51,7 +51,10 @@ final class ZabFollowing implements ZabRole {
         SYNCED,
         /** UPTODATE received. */
         SERVING,
-        /** Backing off after a failure until a retry or, if the logs have diverged, until the leader changes. */
+        /**
+         * Backing off after a failure. Lasts until the next retry or, if the logs have diverged, until the leader
+         * changes.
+         */
         RESTING
     }
 
@@ -196,7 +199,10 @@ final class ZabFollowing implements ZabRole {
         }
     }
 
-    /** Retries a few times, because a leader's checkpoint may briefly lag behind its log. */
+    /**
+     * Rejects a snapshot that is older than this peer's state. Retries a few times before assuming divergence, because
+     * a leader's checkpoint may briefly lag behind its log.
+     */
     private void rejectOlderSnapshot(Zxid offered) {
         if (++peer.olderSnapshots > OLDER_SNAPSHOTS_MAX) {
             stopAsDiverged(offered);
@@ -249,7 +255,8 @@ final class ZabFollowing implements ZabRole {
     }
 
     /**
-     * Stops following until the leader changes. It lacks entries committed here, which only an operator may discard.
+     * Stops following until the leader changes. The current leader lacks entries that this peer has committed, and only
+     * an operator may discard those entries.
      */
     private void stopAsDiverged(Zxid leaderAt) {
         backoffUntil(Long.MAX_VALUE, peer.divergedNote(leader, leaderAt));
@@ -364,7 +371,7 @@ final class ZabFollowing implements ZabRole {
         if (!isCurrentSession(from, commit.session()) || !expects(Phase.SERVING, "COMMIT")) {
             return;
         }
-        // A COMMIT always follows its entries in the same lane.
+        // A COMMIT cannot overtake its entries, because both use the same ordered channel.
         if (commit.last().isAfter(peer.log.last())) {
             giveUp("gap: COMMIT of " + commit.last() + " after " + peer.log.last());
             return;
@@ -372,7 +379,7 @@ final class ZabFollowing implements ZabRole {
         commit(commit.last());
     }
 
-    /** UPTODATE may report commits of entries that are still in flight. */
+    /** Commits only up to the end of the local log, because UPTODATE may cover entries that are still in flight. */
     private void commit(Zxid committed) {
         leaderCommitted = Zxid.max(leaderCommitted, committed);
         peer.log.commit(Zxid.min(leaderCommitted, peer.log.last()));
@@ -411,8 +418,9 @@ final class ZabFollowing implements ZabRole {
     }
 
     /**
-     * After a leader transfer, the old leader votes for its successor, which has the whole log and free disk space.
-     * This peer votes the same way if its own disk is low, or if it would otherwise beat the successor by id alone.
+     * Starts an election after the leader has stepped down. In a leader transfer, the old leader votes for its
+     * successor, which has the whole log and free disk space. This peer votes for the successor too if this peer is low
+     * on disk space, or would otherwise win only by its higher id.
      */
     private void leaderLeft(@Nullable Candidate successor) {
         String note = "leader " + leader + " has stepped down";

@@ -27,7 +27,11 @@ final class ZabLeading extends LeaderRole<ZabFollower> implements ZabRole {
     /** The tick of the last progress toward becoming established. */
     private long progressAt;
 
-    /** @param waiting FOLLOWERINFO messages that arrived before this peer knew that it had won the election */
+    /**
+     * Creates the role for a peer that has won the election.
+     *
+     * @param waiting FOLLOWERINFO messages that arrived before this peer knew that it had won
+     */
     ZabLeading(ZabPeer peer, PeerHealth health, Map<PeerId, ZabMessage.FollowerInfo> waiting) {
         super(peer, health, peer.timing.ofLeader());
         this.peer = peer;

@@ -68,9 +68,9 @@ public record ZabLimits(
     }
 
     /**
-     * The maximum size of a DIFF; beyond it, the leader sends a snapshot. It leaves room in the staging area for the
-     * window that follows NEWLEADER. It is also at most half of {@code historyBytesPinnedMax}, which scales with the
-     * heap, because the follower holds the whole DIFF in memory until it is in the journal.
+     * The maximum size of a DIFF; a follower that lags by more gets a snapshot. The limit leaves room in the follower's
+     * staging area for the entries that follow NEWLEADER. The follower holds the whole DIFF in memory until it is in
+     * the journal, so the limit is also at most half of {@code historyBytesPinnedMax}, which scales with the heap.
      */
     long diffBytesMax() {
         return Math.min(stageBytesMax - 2L * windowBytes, historyBytesPinnedMax / 2);

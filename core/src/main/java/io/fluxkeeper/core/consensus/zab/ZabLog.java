@@ -24,7 +24,10 @@ final class ZabLog implements BroadcastLog {
     private final InMemoryLog history;
     /** The batches that are not durable yet, oldest first. */
     private final ArrayDeque<Mark> marks = new ArrayDeque<>();
-    /** Snapshots whose SnapshotInstalled record is not durable yet, oldest first. Delivery pauses while there are any. */
+    /**
+     * Snapshots whose SnapshotInstalled record is not durable yet, oldest first. Delivery pauses until the queue is
+     * empty.
+     */
     private final ArrayDeque<Install> installs = new ArrayDeque<>();
 
     private final LogRetention retention;
@@ -34,7 +37,7 @@ final class ZabLog implements BroadcastLog {
     private long acceptedEpoch;
     /** Persistent; f.a in the paper: the epoch of the last leader that this peer synchronized with. */
     private long currentEpoch;
-    /** Not hard state: the journal records it as a hint, and the leader sends the current value. */
+    /** The commit position. It is not hard state: the journal records it only as a hint, and the leader resends it. */
     private Zxid committed;
     /** The last durable entry. A truncation lowers it immediately, before the truncation itself is durable. */
     private Zxid durable;
@@ -43,7 +46,11 @@ final class ZabLog implements BroadcastLog {
     private long tick;
     private Effects effects;
 
-    /** @param last the log's last durable entry once this batch is durable */
+    /**
+     * A journal batch that is not durable yet.
+     *
+     * @param last the entry up to which the log is durable once this batch is
+     */
     private record Mark(long batch, Zxid last, long tick) {}
 
     private record Install(long batch, Input.SnapshotFetched state) {}
@@ -228,9 +235,9 @@ final class ZabLog implements BroadcastLog {
     }
 
     /**
-     * Caps the durable position, including that of pending batches, at a truncation point. Otherwise an earlier batch
-     * that completes later would mark the replacement entries as durable, since their zxids can be lower than the
-     * truncated ones.
+     * Lowers the durable position, and the positions of pending batches, to a truncation point. The replacement entries
+     * can have lower zxids than the truncated ones, so a batch written before the truncation could otherwise mark them
+     * as durable too early.
      */
     private void limitDurable(Zxid position) {
         durable = Zxid.min(durable, position);

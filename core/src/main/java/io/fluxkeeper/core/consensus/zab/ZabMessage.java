@@ -254,7 +254,8 @@ public sealed interface ZabMessage extends PeerMessage {
     }
 
     /**
-     * Promotes a learner to voter, after a quorum of other peers has confirmed the leader since the learner caught up.
+     * Promotes a learner to voter. Sent once the learner has caught up and a quorum of other peers has then confirmed
+     * the leader.
      */
     record Admit(ZabFollowerSession session) implements ZabMessage {
         @Override
@@ -263,9 +264,7 @@ public sealed interface ZabMessage extends PeerMessage {
         }
     }
 
-    /**
-     * Leader transfer: the leader is stepping down, and the receiver, which has the whole log, should run for election.
-     */
+    /** Leader transfer: the leader is stepping down. The receiver has the whole log and should start an election. */
     record TakeOver(ZabFollowerSession session) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {

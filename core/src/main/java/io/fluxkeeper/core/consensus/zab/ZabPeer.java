@@ -52,7 +52,11 @@ final class ZabPeer extends LinkedPeer {
 
     /** Switches roles. After a switch, the calling role is no longer active and must return immediately. */
     interface RoleChange {
-        /** @param preferred the peer to vote for first; null for this peer */
+        /**
+         * Leaves the current role and starts a leader election.
+         *
+         * @param preferred the peer to vote for first; null for this peer
+         */
         void startElection(String note, @Nullable PeerId preferred);
 
         void follow(PeerId leader);
@@ -113,10 +117,10 @@ final class ZabPeer extends LinkedPeer {
     }
 
     /**
-     * Returns an epoch higher than any reported. The first one after a restart skips a random number of epochs:
-     * otherwise a peer whose data was rolled back would reuse zxids for different transactions, and anyone who had seen
-     * the originals could not detect it. A new ensemble starts with epoch 1, and a restored one with the epoch after
-     * the restore's.
+     * Returns an epoch higher than any reported. The first call after a restart skips a random number of epochs.
+     * Otherwise a peer whose data was rolled back would reuse zxids for different transactions, and peers and clients
+     * could not tell those from the originals. A new ensemble skips none and starts with epoch 1; a restored ensemble
+     * starts with the epoch after the one that the restore wrote.
      */
     long nextEpoch() {
         long next = Math.max(epochSeen, log.acceptedEpoch()) + 1;
