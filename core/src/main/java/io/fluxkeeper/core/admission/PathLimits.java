@@ -16,7 +16,7 @@ public final class PathLimits {
     public static final int CHARACTERS_MAX = 16_384;
     public static final int LEVELS_MAX = 1_024;
 
-    /** Every write is checked against all quotas above it, so their nesting has to be bounded more tightly. */
+    /** Lower than {@link #LEVELS_MAX}, because every write is checked against all quotas above its path. */
     public static final int QUOTA_LEVELS_MAX = 64;
 
     /** The levels that a quota znode adds: {@code /zookeeper/quota} before the path, and the limits znode after it. */

@@ -9,7 +9,7 @@ final class PendingCosts {
     long ephemerals;
     long replyBytes;
 
-    /** The largest such cost of any write. Reset to 0 when no pending write has one. */
+    /** The largest {@link Cost#perEphemeralChild} seen. Reset to 0 once no pending write has such a cost. */
     long perEphemeralChild;
 
     private int withLongAcls;

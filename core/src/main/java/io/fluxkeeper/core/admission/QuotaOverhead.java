@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes quotas limit memory too. As in ZooKeeper, quotas count only znodes and data, so very long paths and ACLs could
- * fill the tree within any quota. Their excess size therefore counts against both hard limits: as bytes, and as one
- * znode per KiB.
+ * fill the tree without exceeding any quota. Their <em>excess</em>, the heap they take beyond an ordinary znode's
+ * overhead, therefore counts against both hard limits: as bytes, and as one znode per KiB.
  */
 final class QuotaOverhead {
     private static final int BYTES_PER_ZNODE = 1_024;

@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps sessions within their share of the heap, and keeps one connection or one address from opening all of them. */
 final class SessionBudget {
-    /** The heap per session, including its expiry timer, its attachment, and small uncharged replies. */
+    /** The heap per session, including its expiry timer, its attachment, and a small reply table. */
     static final int SESSION_BYTES = 1_536;
 
     /**
-     * The last sixteenth of the capacity is denied to an address that holds half of it. A limit per connection is not
-     * enough, because sessions outlive their connections.
+     * A client address that holds half of the session capacity may not use the last sixteenth. A limit per connection
+     * is not enough, because sessions outlive their connections.
      */
     private static final int ADDRESS_RESERVE_DIVISOR = 16;
 
@@ -36,7 +36,10 @@ final class SessionBudget {
         this.attachedOn = attachedOn;
     }
 
-    /** Why the client may not open a session; null if it may, or if {@code sessionsMax} will reject it when applied. */
+    /**
+     * Returns why the client may not open a session; otherwise null. Also returns null if only {@code sessionsMax} is
+     * exceeded, since that limit is checked when the request is applied.
+     */
     @Nullable String violation(Writer writer, StateMachine state) {
         int sessionsMax = state.settings().sessionsMax();
         long capacity = Math.min(sessionsMax, fitInHeap);
@@ -60,7 +63,11 @@ final class SessionBudget {
                 : null;
     }
 
-    /** @param sign 1 when the request is admitted, -1 when it is answered */
+    /**
+     * Counts a pending request to open a session.
+     *
+     * @param sign 1 when the request is admitted, -1 when it is answered
+     */
     void opening(long connection, int sign) {
         opening += sign;
         count(openingByConnection, connection, sign);

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.function.LongToIntFunction;
 
 /**
- * Decides whether the tree may grow. Ordinary writes stop at {@code treeBytesMax}. Beyond it lies a reserve that keeps locks,
- * elections and administration working while the tree is full.
+ * Decides whether the tree may grow. Ordinary writes stop at {@code treeBytesMax}. A reserve above that limit keeps
+ * locks, elections and administration working while the tree is full.
  */
 final class TreeBudget {
     enum Decision {
@@ -23,13 +23,13 @@ final class TreeBudget {
         FULL
     }
 
-    /** This many bytes may be pending regardless of what other peers admit at the same time. */
+    /** Pending writes may add this many bytes even if that exceeds this peer's share of the free space. */
     private static final long PENDING_BYTES_MIN = 64 << 10;
 
-    /** The most that one write may take from the reserve; also a connection's total, excluding ephemeral znodes. */
+    /** The most reserve bytes that one write may use. Also the limit per connection, not counting ephemeral znodes. */
     private static final long DRAW_BYTES_MAX = 8 << 10;
 
-    /** Once a quarter of the reserve is used, only connections with fewer ephemeral znodes than this get another. */
+    /** Once a quarter of the reserve is used, a connection with this many ephemeral znodes may not create another. */
     private static final int FEW_EPHEMERALS = 16;
 
     /** The limit on the tree's heap size; 0 for no limit. */
@@ -44,7 +44,9 @@ final class TreeBudget {
     /** The same per client address, since a client can open one connection after another. */
     private final Map<String, Long> drawnByAddress = new HashMap<>();
 
-    /** Connections with a pending write that uses the reserve. Only one each is allowed, so that usage is exact. */
+    /**
+     * Connections with a pending write that uses the reserve. Each may have only one, so that the accounting is exact.
+     */
     private final Set<Long> drawing = new HashSet<>();
 
     TreeBudget(long bytesMax, LongToIntFunction ephemeralsOfConnection) {
@@ -58,14 +60,19 @@ final class TreeBudget {
     }
 
     /**
-     * Whether pending writes of this size fit. Every peer admits writes, so each may use only its share of free space.
+     * Whether pending writes of this size fit into the tree. All peers admit writes concurrently, so each peer may use
+     * only its share of the free space.
      */
     boolean fits(long treeBytes, long bytes, int peers) {
         long free = bytesMax - treeBytes;
         return bytesMax == 0 || (bytes <= free && (bytes <= PENDING_BYTES_MIN || bytes <= free / peers));
     }
 
-    /** @param inSession whether the write belongs to a session, as those of locks and elections do */
+    /**
+     * Decides whether to admit a write that enlarges the tree.
+     *
+     * @param inSession whether the write belongs to a session, as the writes of locks and elections do
+     */
     Decision decide(Writer writer, boolean inSession, TreeGrowth growth, long treeBytes, long pending, int peers) {
         long bytes = growth.bytes();
         // A single pending write may exceed this peer's share; otherwise large writes would never fit.
@@ -143,7 +150,9 @@ final class TreeBudget {
         return operation instanceof Operation.SetAcl || operation.target().startsWith("/zookeeper/");
     }
 
-    /** Whether the operation may create a recipe's znode: an ephemeral znode, or an empty parent for one. */
+    /**
+     * Whether the operation creates a znode that a lock or election may need: an ephemeral znode, or an empty parent.
+     */
     private static boolean createsDirectory(Operation operation) {
         return operation instanceof Operation.Create create
                 && (create.mode().isEphemeral()

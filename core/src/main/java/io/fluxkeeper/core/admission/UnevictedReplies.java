@@ -8,8 +8,8 @@ import io.fluxkeeper.core.protocol.WriteStamp;
 import java.util.List;
 
 /**
- * Bounds the recorded replies of an ensemble whose semantics version cannot evict them yet. At the limit, a session may
- * only make small writes, one at a time, since each such write frees the previous reply.
+ * Bounds the recorded replies while the ensemble's semantics version does not support evicting them. At the limit, a
+ * session may only make small writes, one at a time, since each such write acknowledges and frees the previous reply.
  */
 final class UnevictedReplies {
     private static final int SMALL_BYTES_MAX = 1_024;

@@ -29,7 +29,11 @@ public sealed interface Verdict {
         static final Cost NEW_SESSION = new Cost(0, 0, 0, 0, 0, false);
     }
 
-    /** @param path empty if the rejection concerns no single path */
+    /**
+     * The request is rejected.
+     *
+     * @param path the offending path; empty if the rejection concerns no single path
+     */
     record Rejection(ErrorCode code, String path, String message) implements Verdict {
 
         /** Whether the client may retry. If not, a sequenced write still consumes its cxid. */

@@ -28,11 +28,14 @@ public final class WriteAdmission {
 
         List<SessionId> sessionsOf(long connection);
 
-        /** Reports a rejection that an operator should know about. Called for every one, without rate limiting. */
+        /**
+         * Reports a rejection that an operator should know about. Called for every such rejection, without rate
+         * limiting.
+         */
         void limitReached(String limit, String message);
     }
 
-    /** An upper bound for the cost of a single setData. It saves the most common write a lookup and an allocation. */
+    /** An upper bound for the cost of one setData, the most common write. Using it saves a lookup and an allocation. */
     private static final Cost ONE_SET = new Cost(BlobRef.LENGTH_MIN, 0, 0, 0, 0, false);
 
     private static final Rejection RETRY = new Rejection(
@@ -64,7 +67,11 @@ public final class WriteAdmission {
         return null;
     }
 
-    /** @param operations all operations that the write may execute */
+    /**
+     * Admits or rejects a write to the tree.
+     *
+     * @param operations all operations that the write may execute
+     */
     public Verdict write(
             long connection, List<Identity> identities, @Nullable WriteStamp stamp, List<Operation> operations) {
         StateMachine state = peer.state();

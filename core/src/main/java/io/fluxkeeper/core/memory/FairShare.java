@@ -11,7 +11,7 @@ public final class FairShare {
     /** The reserve is a budget divided by this number. */
     private static final int RESERVE_DIVISOR = 8;
 
-    /** The reserve has room for this many clients, each at its maximum. */
+    /** The reserve has room for this many clients that each hold {@link #smallHolding}. */
     private static final int RESERVE_CLIENTS = 128;
 
     private FairShare() {}

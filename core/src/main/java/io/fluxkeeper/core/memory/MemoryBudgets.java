@@ -25,7 +25,7 @@ public record MemoryBudgets(long heap) {
     /** The budget for past ACLs, which watches must check. */
     public static final long ACL_HISTORY = 4 * MIB;
 
-    /** The budget for the names of children created or deleted while a listing is pinned. */
+    /** The budget for the child names that paginated listings record so that all their pages reflect the same zxid. */
     public static final long PINNED_NAMES = 6 * MIB;
 
     /** MVStore's page cache. */
@@ -37,7 +37,9 @@ public record MemoryBudgets(long heap) {
     /** Subtracted from the tree's budget to cover the budgets that do not shrink with the heap. */
     private static final long TREE_DEDUCTION = 64 * MIB;
 
-    /** Read once: under the parallel collector, {@link Runtime#maxMemory} changes as the survivor spaces are resized. */
+    /**
+     * Read once: under the parallel collector, {@link Runtime#maxMemory} changes as the survivor spaces are resized.
+     */
     private static final MemoryBudgets OF_THIS_JVM =
             new MemoryBudgets(Runtime.getRuntime().maxMemory());
 
@@ -57,7 +59,7 @@ public record MemoryBudgets(long heap) {
         return (treeBytes + TREE_DEDUCTION + 2) / 3 * 8;
     }
 
-    /** Room beyond the tree's budget, for locks and administration. */
+    /** The reserve above the tree's budget, which keeps locks and administration working while the tree is full. */
     public static long treeReserve(long treeBudget) {
         return Math.min(8 * MIB, treeBudget / 8);
     }

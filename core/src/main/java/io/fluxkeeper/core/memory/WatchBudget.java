@@ -58,7 +58,7 @@ public final class WatchBudget {
 
         private Account() {}
 
-        /** @return false if the budget has no room for this connection; nothing is charged then */
+        /** Charges the bytes to this connection. Returns false, and charges nothing, if the budget has no room. */
         public boolean tryCharge(long bytes) {
             long before = addAndGet.applyAsLong(bytes) - bytes;
             if (!FairShare.admits(max, before, held, bytes)) {

@@ -50,7 +50,7 @@ final class Applier {
     /** Entries committed in earlier input batches and not yet applied. */
     private List<ReplicatedEntry> due = new ArrayList<>();
 
-    /** Whether the last slice left entries unapplied. */
+    /** Whether the last call of {@link #executeDue} left entries unapplied. */
     private boolean backlog;
 
     private boolean storeBehind;
@@ -99,7 +99,7 @@ final class Applier {
         return backlog && storeBehind;
     }
 
-    /** Applies one slice of the entries committed in earlier input batches. */
+    /** Applies the entries committed in earlier input batches, until the dirty rows reach {@link #SLICE_BYTES}. */
     void executeDue(List<ReplicaEffect> effects) {
         if (waitsForStore()) {
             return;

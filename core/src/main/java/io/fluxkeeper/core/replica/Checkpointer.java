@@ -31,8 +31,8 @@ final class Checkpointer {
     private Zxid flushedZxid;
 
     /**
-     * The last flushed state. Null if blocks must not be flushed ahead of it, because older releases would treat them
-     * as corruption.
+     * The metadata of the last flushed state. Null if change log blocks must not be flushed ahead of the rows, for
+     * example because older releases would treat such blocks as corruption.
      */
     private @Nullable StateMeta flushedMeta;
 

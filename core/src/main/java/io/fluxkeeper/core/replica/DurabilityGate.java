@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbers journal batches, and holds each peer message until the records it acknowledges are on disk. Each lane is
- * FIFO: a message that could be sent at once does not overtake one that is waiting.
+ * Numbers journal batches, and holds each peer message until the records it acknowledges are on disk. Each {@link Lane}
+ * of a link is FIFO: a message that could be sent at once does not overtake one that is waiting.
  */
 public final class DurabilityGate {
     private record Waiting(PeerMessage message, long batch, long read) {}
@@ -118,7 +118,11 @@ public final class DurabilityGate {
         send(to, link, message, when, 0);
     }
 
-    /** @param read the number of the blob read that fills the message's payloads; 0 for none */
+    /**
+     * Queues a message; drops it if the link is down.
+     *
+     * @param read the number of the blob read that fills the message's payloads; 0 for none
+     */
     void send(PeerId to, long link, PeerMessage message, Effect.When when, long read) {
         LinkQueues queues = queuesOf(to, link);
         if (queues == null) {

@@ -95,14 +95,17 @@ public final class Replica {
 
     private List<ReplicaEffect> effects = List.of();
     private @Nullable Zxid trimmable;
-    /** The newest checkpoint. It may turn out damaged, so the journal is trimmed only up to the previous one. */
+    /**
+     * The zxid of the newest checkpoint. In case it proves damaged, the journal is trimmed only up to the checkpoint
+     * before it.
+     */
     private @Nullable Zxid stored;
 
     private long heldBackBatch;
     private boolean storeBehind;
 
     /**
-     * @param state the loaded state, at the zxid that the broadcast was given as applied
+     * @param state the loaded state; its zxid must be the applied zxid that the broadcast was created with
      * @param lastBatch the number of the last batch in the journal; 0 for none
      */
     public Replica(ReplicaConfig config, AtomicBroadcast broadcast, StateMachine state, long lastBatch) {
@@ -218,7 +221,7 @@ public final class Replica {
         }
     }
 
-    /** Whether the host must run another batch even without input: applying and watch fan-out work in slices. */
+    /** Whether the host must run another batch even without input, because some work is spread over several batches. */
     public boolean hasMoreToDo() {
         return applier.hasDueEntries() || watches.hasMoreToDo() || context.broadcast.hasMoreToDo();
     }
@@ -247,7 +250,7 @@ public final class Replica {
         return context.state.quotasExceeded();
     }
 
-    /** The replica's current figures. Call only on the thread that calls {@link #handle}. */
+    /** Returns the replica's current metrics. Call only on the thread that calls {@link #handle}. */
     public ReplicaView view() {
         return new ReplicaView(
                 context.status,
@@ -293,14 +296,14 @@ public final class Replica {
     }
 
     /**
-     * Returns a warning if this peer has met another ensemble, or a running peer is not at its listed address;
-     * otherwise null.
+     * Returns a warning if this peer has had contact with another ensemble, or a running peer is not at its listed
+     * address; otherwise null.
      */
     public @Nullable String membershipWarning() {
         return members.warning();
     }
 
-    /** How many peers of other ensembles this one has met recently. */
+    /** The number of peers of other ensembles that this peer has had contact with recently. */
     public int foreignPeers() {
         return context.config.ensemble().foreign().count();
     }

@@ -95,7 +95,10 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
         }
     }
 
-    /** Rejects a member list that gives a running peer a wrong address. A missing permission is reported first. */
+    /**
+     * Rejects a member list that gives a running peer a wrong address. The check is skipped for a client that may not
+     * change the members, so that the client gets the permission error instead.
+     */
     private boolean rejectsAddresses(
             Caller caller, @Nullable WriteStamp stamp, @Nullable Attachment attachment, List<Operation> operations) {
         String conflict = members.addressConflict(operations);

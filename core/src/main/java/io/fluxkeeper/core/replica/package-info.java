@@ -4,7 +4,8 @@
  * requests. The simulator runs these same classes.
  *
  * <p>For checkpointing, see {@link io.fluxkeeper.core.replica.Checkpointer}. For session expiry, see
- * {@link io.fluxkeeper.core.replica.session.SessionProcessor} and {@link io.fluxkeeper.core.replica.session.SessionExpiry}.
+ * {@link io.fluxkeeper.core.replica.session.SessionProcessor} and
+ * {@link io.fluxkeeper.core.replica.session.SessionExpiry}.
  */
 @NullMarked
 package io.fluxkeeper.core.replica;

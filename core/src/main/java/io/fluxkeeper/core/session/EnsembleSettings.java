@@ -8,10 +8,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits that all peers must apply identically, and that are therefore part of the replicated state. {@link SettingDefinition}
- * defines their allowed ranges.
+ * Limits that all peers must apply identically, and that are therefore part of the replicated state.
+ * {@link SettingDefinition} defines their allowed ranges.
  *
- * @param semanticsVersion the version of the rules that {@code apply} follows; older releases must not apply entries
+ * @param semanticsVersion the version of the rules that {@code apply} follows; a release that does not support it must
+ *     not apply entries
  * @param sessionTimeoutMillisMin a shorter requested timeout is raised to this
  * @param sessionTimeoutMillisMax a longer requested timeout is lowered to this
  * @param sessionsMax the most live sessions; another one fails with {@code LIMIT_REACHED}
@@ -178,7 +179,8 @@ public record EnsembleSettings(
     }
 
     /**
-     * Returns why this release cannot use a state with these settings, as a phrase starting with "has"; null if it can.
+     * Returns null if this release can use a state with these settings; otherwise the reason, as a phrase that starts
+     * with "has".
      *
      * @param known the newest semantics version that this release supports
      */

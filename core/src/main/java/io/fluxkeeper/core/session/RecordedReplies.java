@@ -15,11 +15,11 @@ import java.util.zip.Inflater;
 /**
  * The in-memory form of recorded replies, and their memory accounting.
  *
- * <p>Data from earlier releases can contain error replies with arbitrarily long paths. These are kept compressed, so
- * that such data still loads in the same heap. Rows and digest are unaffected.
+ * <p>Data from earlier releases can contain error replies with arbitrarily long paths. Such replies are kept compressed
+ * ("packed"), so that the data still loads without a larger heap. Stored rows and the digest use the uncompressed form.
  */
 public final class RecordedReplies {
-    /** Both constants are part of the semantics of {@link io.fluxkeeper.core.SemanticsVersion#REPLY_EVICTION}. */
+    /** Affects which replies are evicted, as does the next constant: changing either needs a new semantics version. */
     private static final int BYTES_PER_REPLY = 32;
 
     private static final int UNCHARGED_BYTES_MAX = 512;
@@ -38,14 +38,19 @@ public final class RecordedReplies {
     /** The kind byte of a packed reply. No real reply uses it. */
     private static final byte PACKED = -1;
 
-    /** Larger than the error reply for any path within the current limits. */
+    /**
+     * Only replies of at least this size are packed. An error reply for a path within the current limits is smaller.
+     */
     private static final int PACKED_BYTES_MIN = 256 << 10;
 
     private static final int BUFFER_BYTES = 16 << 10;
 
     private RecordedReplies() {}
 
-    /** The bytes that a session's replies count against the total limit. Small tables are free and never evicted. */
+    /**
+     * The bytes that a session's replies count against the total limit; 0 for a small reply table, which is never
+     * evicted.
+     */
     static long charge(long replies, long bytes) {
         long total = bytes + replies * BYTES_PER_REPLY;
         return total > UNCHARGED_BYTES_MAX ? total : 0;

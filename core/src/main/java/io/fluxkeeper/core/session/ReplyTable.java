@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A session's encoded replies for the consecutive cxids {@code first} to {@code last}, in a ring buffer indexed by
- * cxid. Every applied write is recorded, and acknowledged replies are dropped from the front. A write cannot
- * acknowledge itself, so the last reply always stays, and the stored rows thereby record the session's last cxid.
+ * cxid. The reply to every applied write is recorded, and acknowledged replies are dropped from the front. Only a later
+ * write can acknowledge a reply, so the last reply always stays, and its stored row records the session's last cxid.
  */
 final class ReplyTable {
     private static final int CAPACITY_MIN = 8;
@@ -59,7 +59,7 @@ final class ReplyTable {
         return RecordedReplies.charge(count(), bytes);
     }
 
-    /** Whether the replies up to the oldest kept one were evicted before the client acknowledged them. */
+    /** Whether unacknowledged replies were evicted. If so, the oldest kept reply is an eviction marker. */
     boolean wasEvicted() {
         return count() > 0 && RecordedReplies.isEvictionMarker(at(first));
     }

@@ -26,9 +26,9 @@ public record Session(
     }
 
     /**
-     * Compares in constant time.
+     * Whether one of the given hashes is the session's password hash. Compares in constant time.
      *
-     * @param hashes one or more concatenated hashes, of which one must match
+     * @param hashes one or more concatenated hashes
      */
     boolean hasPassword(byte[] hashes) {
         int length = passwordHash.length;

@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
  * {@link Sink} modify the table and report each changed row to the sink. Not thread-safe.
  */
 public final class SessionTable {
-    /** Smaller replies are not counted as dirty bytes: most are acknowledged before a flush, and they have a limit. */
+    /**
+     * Smaller replies do not count as dirty bytes: most are acknowledged before a flush, and their total is bounded.
+     */
     private static final int LARGE_REPLY_BYTES = 256 << 10;
 
     private EnsembleSettings settings;
@@ -118,8 +120,8 @@ public final class SessionTable {
     }
 
     /**
-     * The reply to an applied, unacknowledged write of a live or recently ended session; otherwise null. If the reply
-     * was evicted, returns {@code OUTCOME_UNKNOWN}.
+     * Returns the recorded reply to a write of a live or recently ended session; null if the write was not applied, or
+     * its reply has been acknowledged. If the reply was evicted, returns {@code OUTCOME_UNKNOWN}.
      */
     public @Nullable WriteReply recordedReply(SessionId id, long cxid) {
         LiveSession found = live.get(id);
@@ -243,8 +245,8 @@ public final class SessionTable {
     }
 
     /**
-     * Enforces {@link EnsembleSettings#replyBytesTotalMax} by evicting the replies of the sessions that have not written for the
-     * longest time. It frees a quarter of the limit at once, because it has to look at every session.
+     * Enforces {@link EnsembleSettings#replyBytesTotalMax} by evicting the replies of the sessions that wrote least
+     * recently. Each eviction scans every session, so it frees a quarter of the limit at once.
      */
     public void evictReplies(Sink sink) {
         if (replyBytes <= replyBytesTotalMax) {
@@ -269,7 +271,7 @@ public final class SessionTable {
         }
     }
 
-    /** Replaces the last reply with a marker, because that row records the session's last cxid. */
+    /** Evicts a session's replies. The last reply becomes a marker, because its row records the session's last cxid. */
     private void evict(LiveSession session, Sink sink) {
         ReplyTable replies = session.replies;
         replyBytes -= replies.charge();
@@ -310,7 +312,10 @@ public final class SessionTable {
         }
     }
 
-    /** Reports the reply rows added and removed since the last call. Most replies are both, and never become rows. */
+    /**
+     * Reports the reply rows added and removed since the last call. Most replies are added and removed between two
+     * calls, and never reach the store.
+     */
     public void flushReplyRows(Sink sink) {
         for (LiveSession session : dirtySessions) {
             session.replies.flushRows(session.session().id(), sink);

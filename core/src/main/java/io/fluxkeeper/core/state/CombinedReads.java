@@ -27,7 +27,11 @@ final class CombinedReads {
         this.who = who;
     }
 
-    /** @param bytesMax the size limit for all results together; a read that does not fit is rejected */
+    /**
+     * Executes a multi-read.
+     *
+     * @param bytesMax the size limit for all results together; a read that does not fit is rejected
+     */
     ServerReply all(ClientRequest.MultiRead request, int bytesMax) {
         List<ReadResult> results = new ArrayList<>(request.reads().size());
         ReadAllowance allowance = new ReadAllowance(state, bytesMax, who);

@@ -18,14 +18,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code --accept-loss} can salvage from a standalone peer's damaged state file and journal. A peer of an ensemble
- * instead starts first, so that it can also use the other peers' copies ({@code LossyRepair}).
+ * The state and log entries that {@code --accept-loss} can salvage from a standalone peer's damaged state file and
+ * journal. A member of an ensemble salvages after startup instead, so that it can also use the other peers' copies
+ * ({@code LossyRepair}).
  *
  * @param entries the log entries after the state; their chain hashes are not valid
  */
 record DamagedHistory(PartialState.Written state, List<ReplicatedEntry> entries) {
 
     /**
+     * Salvages the intact rows, and the log entries that follow them.
+     *
      * @param givenUp the state file that this startup found damaged; empty if there is none, or if the damage was found
      *     in an earlier run as part of an ensemble
      * @return null if nothing can be salvaged
@@ -52,7 +55,10 @@ record DamagedHistory(PartialState.Written state, List<ReplicatedEntry> entries)
         }
     }
 
-    /** Includes undecided Multi-Paxos votes, since a peer that continues alone would decide them. */
+    /**
+     * Returns the consecutive log entries after the state. Includes Multi-Paxos entries that are accepted but not yet
+     * chosen, since a peer that continues alone would choose them.
+     */
     private static List<ReplicatedEntry> entriesAfter(StateMeta state, FileSystemPort files, PeerId self)
             throws IOException {
         JournalRecovery journal = JournalRecovery.read(files, self, false, true);

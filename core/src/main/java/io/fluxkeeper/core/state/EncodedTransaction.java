@@ -10,7 +10,7 @@ public final class EncodedTransaction {
     private byte[] bytes;
     private boolean taken;
 
-    /** @param bytes received from another peer; this object takes ownership of the array */
+    /** @param bytes a transaction received from another peer; this object takes ownership of the array */
     public EncodedTransaction(byte[] bytes) {
         this.bytes = bytes;
     }

@@ -42,7 +42,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
     /** Omits the exception's details: they differ between peers, and the reply is part of the replicated state. */
     private static final String DEFECT = "a defect of the server met this request; nothing was applied";
 
-    /** Only the origin knows the password. */
+    /** An empty placeholder: only the peer that received the request knows the session's password. */
     private static final byte[] NO_PASSWORD = {};
 
     private final ZnodeTree tree;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * their identities would take longer than the rest of a small transaction.
  */
 final class IdentityCache {
-    /** The number of cache slots; a power of two. Each slot keeps the last writer that hashed to it. */
+    /** The number of cache slots; a power of two. Each slot keeps the last identity list that hashed to it. */
     private static final int KEPT_MAX = 1 << 8;
 
     /** Identity lists longer than this many bytes are not cached. */
@@ -23,7 +23,7 @@ final class IdentityCache {
     /** Shared between threads without locking. Entries are immutable, and a lost update is only a cache miss. */
     private final @Nullable Seen[] slots = new Seen[KEPT_MAX];
 
-    /** @param in must have nothing left but the identities */
+    /** Decodes a list of identities, which must be all that remains in the reader. */
     List<Identity> read(BinaryReader in) {
         int length = in.remaining();
         if (length > BYTES_MAX) {

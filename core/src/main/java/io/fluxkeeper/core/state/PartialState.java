@@ -74,7 +74,9 @@ public final class PartialState {
     }
 
     /**
-     * @param meta has a different chain hash than the original, so that no peer confuses the two states
+     * The salvaged state file.
+     *
+     * @param meta its metadata; the chain hash differs from the original's, so that no peer confuses the two states
      * @param losses describes what was lost, for the operator
      */
     public record Written(String file, StateMeta meta, String losses) {}
@@ -84,6 +86,8 @@ public final class PartialState {
     }
 
     /**
+     * Writes a new state file from the intact rows.
+     *
      * @param meta the metadata of the damaged state
      * @param version the semantics version to assume if that setting is lost
      */
@@ -163,7 +167,10 @@ public final class PartialState {
         return znodes;
     }
 
-    /** Recreates lost parents. If ACLs are in use, they deny all access, so that a lost ACL does not become open. */
+    /**
+     * Recreates lost parent znodes. If any znode has an ACL, the recreated parents deny all access, so that losing an
+     * ACL does not expose anything.
+     */
     private void addMissingParents(TreeMap<String, Znode> znodes) {
         boolean hasAcls = znodes.values().stream().anyMatch(znode -> znode.acl() != null);
         Znode placeholder = Znode.placeholder(hasAcls ? List.of(new Acl(0, Identity.ANYONE)) : null);

@@ -177,8 +177,8 @@ public final class PeerRecovery {
     }
 
     /**
-     * Durably records this startup in the persisted membership, and returns that. If no membership is stored, the
-     * configured peers become the members.
+     * Durably records this startup in the persisted membership, and returns the updated membership. If no membership is
+     * stored, the configured peers become the members.
      */
     private PersistedMembership begin(Options options) throws IOException {
         SortedSet<PeerId> configured = options.ensemble();
@@ -218,8 +218,8 @@ public final class PeerRecovery {
     }
 
     /**
-     * Rejects a damaged restore, which would bootstrap an ensemble without the backup. Only a restore leaves an
-     * accepted epoch without a membership.
+     * Refuses to start on a damaged restore, which would bootstrap an ensemble without the backup's data. A restored
+     * directory is the only kind that has an accepted epoch but no membership.
      */
     private void refuseDamagedRestore() throws DataDirectoryException {
         if (journal.membership() == Membership.NONE

@@ -6,9 +6,9 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Identity;
 import java.util.List;
 
-/** Executes the reads of one request within one limit on the size of their results, and so on the work they cause. */
+/** Executes the reads of one request under a shared limit on the size of their results, which also bounds the work. */
 public final class ReadAllowance {
-    /** A result of this size is no larger than the error that would replace it. */
+    /** A result up to this size is always returned, because the error that would replace it is no smaller. */
     private static final int ALWAYS_RETURNED_BYTES = 128;
 
     private final StateMachine state;
@@ -31,7 +31,7 @@ public final class ReadAllowance {
         this.listingBytesMax = bytesMax;
     }
 
-    /** The result, or {@code REPLY_TOO_LARGE} if it does not fit into what the earlier reads have left. */
+    /** Returns the read's result, or {@code REPLY_TOO_LARGE} if the result exceeds the remaining allowance. */
     public ServerReply read(ClientRequest.ReadRequest request) {
         boolean listing = request instanceof ClientRequest.Children;
         ServerReply reply = state.read(request, listing ? Math.min(left, listingBytesMax) : left, who);

@@ -12,9 +12,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks whether a snapshot's tree can be a descendant of this peer's tree. A history that lacks any of this peer's
- * changes lacks the latest ones, so only the znodes that they touched are compared. Each must be unchanged, or have a
- * stat that is explained by a later change.
+ * Checks whether a snapshot's tree could have evolved from this peer's tree. If the snapshot lacks any of this peer's
+ * changes, it also lacks the latest ones, so only recently changed znodes are compared. Each of these znodes must be
+ * unchanged in the snapshot, or have a stat that a later change explains.
  */
 final class RecentChangesCheck {
 
@@ -28,7 +28,11 @@ final class RecentChangesCheck {
         this.fetched = fetched;
     }
 
-    /** @param paths the paths changed by this peer's latest transactions */
+    /**
+     * Whether the snapshot passes the check.
+     *
+     * @param paths the paths changed by this peer's latest transactions
+     */
     boolean passes(Set<String> paths) {
         Map<ZnodePath, Set<ZnodePath>> deletedByParent = new HashMap<>();
         for (String text : paths) {
@@ -53,14 +57,19 @@ final class RecentChangesCheck {
     }
 
     /**
-     * The snapshot's stat for the path, if that znode is old enough that this peer must have it too; otherwise null.
+     * Returns the znode's stat in the snapshot; null if the snapshot lacks the znode, or the znode was created after
+     * this peer's last applied transaction.
      */
     private @Nullable Stat survivor(ZnodePath path) {
         Znode znode = fetched.get(path.value());
         return znode == null || znode.stat().czxid().isAfter(ownApplied) ? null : znode.stat();
     }
 
-    /** @param childrenGone how many of the znode's children exist on this peer but not in the snapshot */
+    /**
+     * Whether the znode in the snapshot could be a later version of this peer's znode.
+     *
+     * @param childrenGone how many of the znode's children exist on this peer but not in the snapshot
+     */
     private boolean continues(ZnodePath path, int childrenGone) {
         Znode znode = own.get(path.value());
         Stat after = survivor(path);
@@ -72,7 +81,7 @@ final class RecentChangesCheck {
         boolean dataContinues = after.mzxid().isAfter(ownApplied)
                 ? after.version() - before.version() > 0
                 : after.mzxid().equals(before.mzxid()) && after.mtime() == before.mtime();
-        // cversion counts creates and deletes, numChildren their difference.
+        // cversion counts child creates plus deletes; numChildren is creates minus deletes.
         int deletes = ((after.cversion() - before.cversion()) - (after.numChildren() - before.numChildren())) / 2;
         boolean childrenContinue = deletes >= childrenGone
                 && (after.pzxid().isAfter(ownApplied) || after.pzxid().equals(before.pzxid()));

@@ -44,7 +44,9 @@ final class StateLoader implements StateMachine.Loader {
 
     private final int knows;
 
-    /** Null until its first row. Its limits come from the settings, which are loaded before it. */
+    /**
+     * Null until the first change log row is loaded. The log's limits come from the settings, which are loaded earlier.
+     */
     private @Nullable ChangeLog changes;
 
     private long digest;
@@ -73,7 +75,8 @@ final class StateLoader implements StateMachine.Loader {
         if (table == StateTable.CHANGES && changes == null) {
             beginChanges();
         }
-        // A change log block is hashed per transaction as it is restored. A blob is covered by its reference.
+        // A change log block is hashed later, per transaction. A blob is covered by the hash of the row that references
+        // it.
         long hash = table == StateTable.CHANGES || table == StateTable.VALUES
                 ? 0
                 : RowHash.ofRow(RowHash.ofKey(table, key), value, value.length);
@@ -88,7 +91,7 @@ final class StateLoader implements StateMachine.Loader {
             }
         } catch (UnknownFormatException e) {
             unknown = where(table, key) + e.getMessage();
-        } catch (MalformedBytesException | IllegalArgumentException e) { // the latter: an invalid number or path
+        } catch (MalformedBytesException | IllegalArgumentException e) { // e.g. an invalid number or path
             firstError = firstError != null ? firstError : where(table, key) + e.getMessage();
         }
     }

@@ -184,7 +184,7 @@ public final class StateMachine {
         ServerReply denied = path == null ? null : checkRead(path, request.permission(), identities);
         String used = path == null ? null : QuotaPaths.usedIn(path.value());
         if (denied == null && used != null) {
-            denied = checkRead(new ZnodePath(used), Acl.ADMIN, identities); // usage also counts unreadable znodes
+            denied = checkRead(new ZnodePath(used), Acl.ADMIN, identities); // quota usage includes unreadable znodes
         }
         ServerReply reply = denied == null ? request.readBy(new Reader(identities), replyBytesMax) : denied;
         return reply instanceof ServerReply.Access access && sessions.enforcesAcls()
@@ -266,7 +266,10 @@ public final class StateMachine {
         return users != null && users.numChildren() > 0;
     }
 
-    /** Returns an error if the client lacks the permission on the znode; null if it has it, or the znode is absent. */
+    /**
+     * Returns an error if the client lacks the permission on the znode; null if access is allowed or the znode is
+     * absent.
+     */
     public @Nullable ServerReply checkRead(ZnodePath path, int permission, List<Identity> identities) {
         if (Users.isWithin(path.value())
                 && semanticsVersion() >= SemanticsVersion.USERS
@@ -453,7 +456,7 @@ public final class StateMachine {
     /**
      * Notes that a checkpoint covers everything up to this zxid.
      *
-     * @param bytesKept how much of the change log to keep in memory anyway
+     * @param bytesKept how many bytes of the change log to keep in memory even though the store has them
      */
     public void committed(Zxid zxid, long bytesKept) {
         changes.committed(zxid, bytesKept);

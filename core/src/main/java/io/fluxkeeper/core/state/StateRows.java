@@ -65,7 +65,7 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
         return digest;
     }
 
-    /** The number of buffered row changes, excluding the growing block. */
+    /** The number of buffered row changes, excluding the newest change log block. */
     int count() {
         return changes.size() + full.size();
     }
@@ -104,7 +104,7 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
     List<StateChange> takeChanges() {
         blockGrown();
         List<StateChange> taken = changes;
-        taken.addAll(0, takeFull()); // first, since later changes may delete them
+        taken.addAll(0, takeFull()); // blocks go first: later changes may delete them
 
         changes = new ArrayList<>(taken.size() + taken.size() / 8 + 8); // expect a similar number next time
         bytes = 0;
@@ -178,7 +178,11 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
         remove(StateTable.ENDED, key, hash(RowHash.ofKey(StateTable.ENDED, key), session::writeTo));
     }
 
-    /** @param before null for a new setting */
+    /**
+     * Records a changed setting.
+     *
+     * @param before the previous value; null for a new setting
+     */
     void settingChanged(String name, @Nullable Long before, long after) {
         long hashBefore =
                 before == null ? 0 : hash(RowHash.ofKey(StateTable.SETTINGS, name), out -> out.writeLong(before));
@@ -237,7 +241,7 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
         BinaryReader in = new BinaryReader(block);
         in.skip(Long.BYTES);
         long hash = 0;
-        for (int from = 0; in.remaining() > 0; from = in.position()) { // the first includes the block header
+        for (int from = 0; in.remaining() > 0; from = in.position()) { // the first hash includes the block header
             in.skip(in.readCount(1));
             hash += hashOfChanges(key, block, from, in.position() - from);
         }
@@ -249,7 +253,10 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
         return HEX.toHexDigits(value);
     }
 
-    /** @return the row's hash, which the caller keeps so that an update need not re-encode the old row */
+    /**
+     * Records a row change and returns the row's hash. The caller keeps the hash, so that an update need not re-encode
+     * the old row.
+     */
     private long put(StateTable table, String key, boolean added, long hashBefore, StateValue value) {
         long hash = hashed(table, key, hashBefore, value);
         changed(new StateChange(table, key, value, hashedBytes, added));

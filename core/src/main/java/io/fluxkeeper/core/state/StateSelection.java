@@ -27,8 +27,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Step 5 of startup in {@code core/docs/internals/storage.md}: chooses and loads the state file. On damage or a mismatch with the
- * journal, decides what history remains and whether the peer loses its vote.
+ * Step 5 of startup in {@code core/docs/internals/storage.md}: chooses and loads the state file. On damage or a
+ * mismatch with the journal, decides what history remains and whether the peer loses its vote.
  */
 final class StateSelection {
 
@@ -48,7 +48,7 @@ final class StateSelection {
     private StateMachine state;
     /** The blob references in the most recently loaded rows. */
     private BlobRefCollector named = new BlobRefCollector();
-    /** False once a problem is found that other peers' copies of rows and entries cannot fix. */
+    /** False once a problem is found that cannot be fixed by copying rows and log entries from other peers. */
     private boolean repairable = true;
     /** Whether this startup has discarded the history. */
     private boolean emptied;
@@ -85,7 +85,7 @@ final class StateSelection {
         return state;
     }
 
-    /** Whether the selected store is not the one that the journal named. */
+    /** Whether the selected store differs from the state file that the journal named before this startup. */
     boolean replacesListed(StateStore selected) {
         return !selected.fileName().equals(listed);
     }
@@ -221,7 +221,7 @@ final class StateSelection {
         }
     }
 
-    /** Rebuilds the state from the journal if that is complete; otherwise leaves it to the other peers. */
+    /** Rebuilds the state from the journal if the journal has the whole history; otherwise resets the history. */
     private StateStore rebuild(String why) throws IOException {
         if (!journal.base().equals(Zxid.ZERO)) {
             return resetHistory(why);
@@ -237,8 +237,8 @@ final class StateSelection {
     }
 
     /**
-     * Discards the journal's entries. If only the journal is damaged, or loss is accepted, history restarts at the
-     * newest intact checkpoint, since no other peer may have that much. Otherwise it restarts empty.
+     * Discards the journal's entries. If only the journal is damaged, or loss is accepted, the history restarts at the
+     * newest intact checkpoint, which may be newer than any other peer's data. Otherwise the history restarts empty.
      */
     private StateStore resetHistory(String why, boolean journalAtFault) throws IOException {
         closeStore();
@@ -280,14 +280,17 @@ final class StateSelection {
     }
 
     /**
-     * Under Zab, a snapshot that was received but never installed may be from an epoch that this peer has not joined.
+     * Whether this peer may continue from that state. Under Zab, a snapshot that was received but never installed may
+     * be from an epoch that this peer has not joined.
      */
     private boolean fitsEpochs(StateMeta meta) {
         return journal.ensembleId() != 0
                 && (consensus != Algorithm.ZAB || meta.applied().epoch() <= journal.currentEpoch());
     }
 
-    /** Copies the journal before this startup truncates it, so that it can be repaired with other peers' copies. */
+    /**
+     * Copies the damaged journal before this startup truncates it, so that the copy can be repaired from other peers.
+     */
     void keepDamagedJournal() throws IOException {
         DamagedJournal copy = new DamagedJournal(files);
         if (journal.membership() != Membership.LEARNER || !repairable) {
@@ -298,8 +301,8 @@ final class StateSelection {
     }
 
     /**
-     * The state file that this startup has abandoned; empty for none. The journal may not name it, if the journal is
-     * damaged or an earlier startup was interrupted.
+     * The name of the state file that this startup has abandoned; empty for none. If the journal is damaged or an
+     * earlier startup was interrupted, this may not be the file that the journal named.
      */
     String abandonedFile(StateStore opened) throws IOException {
         List<String> others = new ArrayList<>(stores.names());

@@ -27,8 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record Transaction(long timeMillis, Origin origin, Body body) {
     /**
+     * Identifies the request that a transaction came from.
+     *
      * @param peer the peer that the client is connected to
-     * @param incarnation identifies that peer's run, so that it never answers requests from before a restart
+     * @param incarnation identifies that peer's run, so that the peer never answers requests from before a restart
      * @param number the request's number in that run; 0 if no client made the request
      */
     public record Origin(PeerId peer, long incarnation, long number) {}
@@ -153,7 +155,11 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
         }
     }
 
-    /** @param passwordHash the hash of the generated password, combined with the user or certificate if there is one */
+    /**
+     * Opens a new session.
+     *
+     * @param passwordHash the hash of the generated password, combined with the user or certificate if there is one
+     */
     public record OpenSession(int timeoutMillis, byte[] passwordHash) implements Body {
         @Override
         public <R> R handledBy(Handler<R> handler) {
@@ -162,6 +168,8 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
     }
 
     /**
+     * Attaches an existing session to a connection.
+     *
      * @param passwordHash the hash of the client's password; since {@link SemanticsVersion#USERS}, followed by one hash
      *     for each user or certificate that the client has authenticated as
      */

@@ -91,7 +91,7 @@ public final class TransactionCodec {
         return encoded.length > KIND_AT && (encoded[KIND_AT] & 0xff) > REFUSED_WRITE;
     }
 
-    /** The semantics version needed to apply this transaction and later ones. Call only if {@link #isNew}. */
+    /** The semantics version needed to apply the log from this transaction on. Call only if {@link #isNew} is true. */
     public static int semanticsVersionOf(byte[] encoded) {
         Body body = decode(encoded).body();
         if (body instanceof DeleteContainer) {

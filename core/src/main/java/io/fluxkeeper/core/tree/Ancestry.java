@@ -26,7 +26,7 @@ public final class Ancestry {
         return end < 0 ? path : path.substring(0, end);
     }
 
-    /** Every prefix of an existing path exists too, so a binary search finds the longest. */
+    /** Returns the deepest existing entry on the path. All ancestors of a znode exist, so a binary search finds it. */
     private static ZnodeTree.@Nullable Entry deepest(ZnodeTree tree, String path) {
         ZnodeTree.Entry exact = tree.entry(path);
         if (exact != null) {

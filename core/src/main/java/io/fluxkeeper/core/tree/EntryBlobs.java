@@ -8,7 +8,7 @@ import java.util.function.ObjIntConsumer;
 
 /** Creates the blob references of one log entry. The decoder reports the offset of each value to this class. */
 public final class EntryBlobs implements ObjIntConsumer<byte[]> {
-    /** Execution reads the znodes under this prefix, so their data always stays on the heap. */
+    /** Applying a transaction reads the znodes under this prefix, so their data always stays on the heap. */
     private static final String SYSTEM_PREFIX = "/zookeeper/";
 
     private final Zxid zxid;

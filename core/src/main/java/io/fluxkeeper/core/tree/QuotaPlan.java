@@ -12,8 +12,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks one transaction against the quotas, including the changes and limits that it has planned so far. The limits of
- * all ancestors apply; otherwise a client that may create a znode could escape a quota by setting a larger one below.
+ * Checks one transaction against the quotas, including the changes and limits that it has planned so far. A <em>limited
+ * path</em> is a path that has a quota. The limits of all ancestors apply; otherwise a client could escape a quota by
+ * setting a larger quota on a znode below it.
  */
 final class QuotaPlan {
     /**

@@ -19,7 +19,7 @@ public final class Quotas {
     /** A subtree with more than one eighth of all znodes is counted by a full scan instead of a walk. */
     private static final int WALK_LIMIT_DIVISOR = 8;
 
-    /** Keyed by the limited path. */
+    /** Keyed by the path that has the quota. */
     private final Map<String, Quota> byPath = new HashMap<>();
 
     /** The same quotas, indexed for ancestor lookups. */

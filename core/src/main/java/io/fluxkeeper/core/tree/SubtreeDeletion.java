@@ -30,7 +30,7 @@ final class SubtreeDeletion {
     /**
      * Plans to delete as much of the subtree as the transaction's limits allow.
      *
-     * @return null if the writer lacks permission to delete one of those znodes
+     * @return the result; null if the writer lacks permission to delete a znode in that part of the subtree
      */
     OperationResult.@Nullable SubtreeDeleted delete(Operation.DeleteSubtree delete) {
         ReverseSubtreeIterator end =

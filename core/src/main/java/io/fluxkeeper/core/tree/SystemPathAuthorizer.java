@@ -52,7 +52,7 @@ final class SystemPathAuthorizer {
         return why;
     }
 
-    /** Returns the limited path that a znode below {@link QuotaPaths#TOP} refers to. */
+    /** Returns the path whose quota is described by this znode below {@link QuotaPaths#TOP}. */
     private static String subjectOf(String path) {
         String subject = QuotaPaths.isLimits(path) ? QuotaPaths.limitedBy(path) : QuotaPaths.usedIn(path);
         return subject == null ? path.substring(QuotaPaths.TOP.length()) : subject;
@@ -65,7 +65,9 @@ final class SystemPathAuthorizer {
                         || !create.mode().isSequential() && (create.data() == null || create.data().length == 0));
     }
 
-    /** Setting a quota requires ADMIN on the limited znode or, if it does not exist, on its nearest ancestor. */
+    /**
+     * Setting a quota requires ADMIN on the znode that gets the quota or, if that is missing, on its nearest ancestor.
+     */
     private @Nullable String checkAdmin(String limited) {
         String existing = QuotaPaths.canHaveQuota(limited) ? plan.nearest(limited) : ROOT;
         return access.checkPermission(Acl.ADMIN, existing, aclOf(existing));

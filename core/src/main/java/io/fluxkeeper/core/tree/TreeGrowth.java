@@ -61,7 +61,7 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
         return this;
     }
 
-    /** One for each operation that enlarges the tree. */
+    /** One part for each operation that enlarges the tree. */
     public List<Part> parts() {
         return parts;
     }
@@ -87,7 +87,10 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
         return ephemerals;
     }
 
-    /** The bytes that the longest ACL in the write adds for each ephemeral child of its znode. */
+    /**
+     * The heap that each ephemeral child would add under the longest ACL in this write. A child's delete record
+     * includes its parent's ACL.
+     */
     public long perEphemeralChild() {
         return perEphemeralChild;
     }
@@ -167,7 +170,7 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
         return bytes > 0 && parts.add(new Part(operation, bytes, znodes, Math.max(0, excess)));
     }
 
-    /** Execution refuses a write with more missing parents than the maximum, so those need no estimate. */
+    /** Stops counting at {@link TreePlan#PARENTS_MAX}, since a write with more missing parents is rejected anyway. */
     private boolean isNewParent(String path) {
         return parents.size() <= TreePlan.PARENTS_MAX && tree.get(path) == null && parents.add(path);
     }

@@ -244,9 +244,10 @@ public final class TreePlan {
     }
 
     /**
-     * Visits the paths that the plan has touched and the tree does not have.
+     * Visits the planned paths that do not exist in the tree.
      *
-     * @param from the result of the previous call, or 0: the paths visited then are skipped
+     * @param from 0 to visit all such paths, or the result of an earlier call to skip the paths that it visited
+     * @return the value of {@code from} for the next call
      */
     int forEachNewPath(int from, Consumer<String> visitor) {
         for (Planned slot : planned.subList(from, planned.size())) {
@@ -590,7 +591,10 @@ public final class TreePlan {
         return data == null ? 0 : data.length;
     }
 
-    /** If the plan has not changed the parent, takes it from the znode's entry, which saves a lookup. */
+    /**
+     * Returns the parent's ACL. If the plan has not changed the parent, follows the entry's parent link to save a
+     * lookup.
+     */
     private @Nullable List<Acl> parentAcl(String path, Planned slot) {
         if (slot.entry != null && planned.size() == 1) {
             ZnodeTree.Entry parent = slot.entry.parent();
@@ -600,7 +604,11 @@ public final class TreePlan {
         return parent == null ? null : parent.acl();
     }
 
-    /** @param written the data that this change writes; null if it writes none */
+    /**
+     * Adds a change to the list for the change log.
+     *
+     * @param written the data that this change writes; null if it writes none
+     */
     private void changed(
             ChangeType type,
             ZnodePath path,

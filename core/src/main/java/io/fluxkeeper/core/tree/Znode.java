@@ -143,7 +143,9 @@ public final class Znode {
                 container ? CONTAINER : ttlMillis == null ? 0 : -ttlMillis);
     }
 
-    /** Returns a copy with new data. The version wraps to 0, because clients cannot expect a negative version. */
+    /**
+     * Returns a copy with new data. The version wraps to 0, because a conditional write cannot name a negative version.
+     */
     Znode withData(byte @Nullable [] newData, Zxid zxid, long timeMillis) {
         int next = version == Integer.MAX_VALUE ? 0 : version + 1;
         return new Znode(
@@ -193,7 +195,7 @@ public final class Znode {
         return withChildren(zxid, creates, numChildren - 1);
     }
 
-    /** Stands in for a znode whose row is lost, so that its descendants can stay. */
+    /** Returns an empty znode to replace one whose row is lost, so that its descendants can be kept. */
     public static Znode placeholder(@Nullable List<Acl> acl) {
         return new Znode(new byte[0], acl, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
     }
@@ -219,7 +221,9 @@ public final class Znode {
                 ephemeralOwner);
     }
 
-    /** Returns the data, which must not be a blob (see {@link #blobRef}). {@link ZnodeDataSource} can also read blobs. */
+    /**
+     * Returns the data, which must not be a blob (see {@link #blobRef}). {@link ZnodeDataSource} can also read blobs.
+     */
     public byte @Nullable [] data() {
         if (data instanceof BlobRef name) {
             throw new Invariant.Broken(name + " must be read from the journal, not from the heap");

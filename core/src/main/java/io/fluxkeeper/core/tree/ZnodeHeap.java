@@ -26,9 +26,10 @@ final class ZnodeHeap {
     private static final int OWNER_INDEX_BYTES = 64;
 
     /**
-     * Ending a session deletes all its ephemeral znodes in one transaction. The change log records each znode's path,
-     * ACL and parent ACL, and that record is copied on its way to the store. {@code ephemeralsMax} bounds the total for
-     * records of ordinary size; larger records are charged in advance.
+     * How many copies of an ephemeral znode's delete record are in memory when its session ends. The record holds the
+     * znode's path, ACL and parent ACL, and one transaction deletes all of the session's ephemeral znodes.
+     * {@code ephemeralsMax} bounds the total for records of ordinary size. The extra size of a larger record is charged
+     * for as long as the znode exists.
      */
     private static final int DELETION_COPIES = 3;
 

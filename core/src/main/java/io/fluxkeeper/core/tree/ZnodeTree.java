@@ -39,7 +39,7 @@ public final class ZnodeTree {
     /** The sorted paths of empty containers that have had at least one child. */
     private final TreeSet<String> emptiedContainers = new TreeSet<>();
 
-    /** The TTL znodes that are due to expire, the earliest first. */
+    /** The TTL znodes without children, ordered by expiry time. */
     private final TreeSet<Expiry> expiries = new TreeSet<>();
 
     /** The number of znodes with an ACL. While it is 0, permission checks can be skipped. */
@@ -74,8 +74,8 @@ public final class ZnodeTree {
     }
 
     /**
-     * A node of the tree: the current znode and its sorted child names (null if there are none). The same entry is kept
-     * for as long as its path exists between transactions, and so is the parent's entry.
+     * A node of the tree: the current znode and its sorted child names (null if there are none). An entry, and its link
+     * to the parent entry, are reused until a transaction leaves the path deleted.
      */
     static final class Entry {
         /** The canonical string instance of the path. Lookups with it need no hashing or character comparison. */
@@ -444,7 +444,7 @@ public final class ZnodeTree {
      * Counts the descendants of a znode. This takes constant time for the root; other subtrees are walked until the
      * count exceeds {@code max}.
      *
-     * @param shown whether a znode's children are counted; ignored if {@code top} is the root
+     * @param shown tests whether a znode's children are counted; ignored if {@code top} is the root
      * @return the count, or some number above {@code max} if there are more than that
      */
     public int descendants(String top, int max, Predicate<Znode> shown) {

@@ -16,12 +16,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An index of the ACLs that paths had in the past. It is derived from the change log, which would otherwise have to be
- * read to its end for each query. It is not replicated state.
+ * An index of the ACLs that paths had in the past. Without it, each query would have to read the change log to its end.
+ * The index is derived from the change log and is not replicated state.
  *
- * <p>Together with the current tree, two kinds of change reveal every ACL that has protected a znode since an earlier
- * change at or below it: an ACL change records the old and the new ACL, and a delete records the parent's ACL. A parent
- * is never deleted before its children.
+ * <p>Two kinds of change are indexed: an ACL change records the old and the new ACL, and a delete records the parent's
+ * ACL. A parent is never deleted before its children, so these records and the current tree give every ACL that has
+ * applied along a path since any earlier change to that path.
  *
  * <p>The index is bounded. If a query needs evicted entries, the result is marked incomplete, and the stream sends the
  * current state instead.

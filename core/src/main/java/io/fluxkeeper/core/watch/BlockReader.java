@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class BlockReader {
     private static final ChangeType[] TYPES = ChangeType.values();
 
-    /** A flag in the change count: the transaction's header includes its {@link HistoryHash} hash. */
+    /** A flag in the change count: the transaction's header includes its {@link HistoryHash}. */
     static final int WITH_HISTORY = 1 << 31;
 
     /** A zxid and a change count. */
@@ -244,7 +244,7 @@ final class BlockReader {
         return HistoryHash.after(before, zxid, deleted);
     }
 
-    /** Returns the {@link HistoryHash} hash at the position. The reader must be at the start of the block. */
+    /** Returns the {@link HistoryHash} at the position. The reader must be at the start of the block. */
     int historyUpTo(ChangePosition position, int before) {
         int history = before;
         while (nextTransaction() && !position.precedes(new Zxid(zxid), 0)) {

@@ -18,9 +18,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One turn of a cursor. It first sends the changes after the cursor's position. If the cursor is also sending the
- * current state, it sends more znodes only when no change is left. Everything sent earlier is therefore up to date
- * whenever a znode is read, so the cursor needs no pinned version: only a position and a path.
+ * One turn (a bounded amount of work) of a <em>cursor</em>: a subscription that is behind and reads the change log at
+ * its own pace. The turn first sends the changes after the cursor's position. A cursor that is also sending the current
+ * state sends more znodes only when no change is left. All znodes sent earlier are therefore up to date whenever
+ * another znode is read, so the cursor needs no snapshot of the tree, only a position and a path.
  */
 final class CatchUp {
     /** The approximate size limit for the items of one turn. The last transaction may exceed it. */
@@ -223,7 +224,11 @@ final class CatchUp {
         return true;
     }
 
-    /** @return false if reading stopped at a change that cannot be sent now or that requires a reset */
+    /**
+     * Sends the block's matching changes after the cursor's position.
+     *
+     * @return false if reading stopped at a change that cannot be sent now or that requires a reset
+     */
     private boolean read(BlockReader block, int historyBefore) {
         int history = historyBefore;
         ChangePosition from = subscription.position;
@@ -244,7 +249,9 @@ final class CatchUp {
         return true;
     }
 
-    /** Each matching change is held until the next match is found, so that the last one can be flagged. */
+    /**
+     * Each matching change is held back until the next match is found, so that the transaction's last item is flagged.
+     */
     private boolean readTransaction(BlockReader block, int fromOrdinal, int before, int history) {
         int waitingAt = -1;
         int waitingOrdinal = -1;
@@ -372,8 +379,9 @@ final class CatchUp {
     }
 
     /**
-     * Skips the subtree of any znode that the client may not read. All ancestors of the last znode are checked each
-     * time, because a resuming client can claim any path as the last one it received.
+     * Returns the path of the next znode to send, skipping the subtree of any znode that the client may not read. All
+     * ancestors of the last znode sent are checked each time, because a resuming client can claim any path as the last
+     * one it received.
      */
     private @Nullable String nextZnodeToSend(String top) {
         String last = subscription.shown;

@@ -34,7 +34,7 @@ public final class ChangeBlock {
     /** The number of changes in the last transaction. */
     private int lastCount;
 
-    /** The {@link HistoryHash} hash before the first transaction. */
+    /** The {@link HistoryHash} before the first transaction. */
     private final int historyBefore;
 
     private int count;
@@ -50,7 +50,7 @@ public final class ChangeBlock {
     /** The bytes of a sealed block; null while the block is open, and after its bytes are evicted from memory. */
     private byte @Nullable [] bytes;
 
-    /** Built when the block is read a second time, since a single reader gains nothing from it. */
+    /** The Bloom filter of the changed paths. Built on the second read, since a single reader gains nothing from it. */
     private @Nullable PathBloomFilter filter;
 
     private boolean wasRead;
@@ -183,6 +183,8 @@ public final class ChangeBlock {
     }
 
     /**
+     * Appends a transaction.
+     *
      * @param history the history hash after this transaction; {@link HistoryHash#UNKNOWN} to omit it
      * @return the offset of the appended bytes; 0 for the first transaction, whose bytes include the block header
      */

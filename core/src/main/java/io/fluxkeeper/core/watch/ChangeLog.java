@@ -42,7 +42,7 @@ public final class ChangeLog {
     /** {@link #truncate} keeps this fraction of the log, 1 MiB by default, so that open watches do not fall behind. */
     private static final int TRUNCATED_DIVISOR = 128;
 
-    /** Two blocks, because the newest may be nearly empty. */
+    /** How many blocks {@link #recentPaths} reads. The newest block alone may be nearly empty. */
     private static final int RECENT_BLOCKS = 2;
 
     /** Keyed by the zxid of each block's first transaction. */
@@ -66,7 +66,7 @@ public final class ChangeLog {
     /** The last transaction in the log; zero if the log is empty. */
     private Zxid last = Zxid.ZERO;
 
-    /** The {@link HistoryHash} hash after the last transaction. */
+    /** The {@link HistoryHash} after the last transaction. */
     private int history = HistoryHash.BEGINNING;
 
     /** The history hash computed from the newest block alone. The next block starts from this value. */
@@ -75,7 +75,7 @@ public final class ChangeLog {
     /** The transaction whose history hash is captured while the log is restored; null if there is none. */
     private @Nullable Zxid mark;
 
-    /** The {@link HistoryHash} hash at {@link #mark}; null if this log does not contain that transaction. */
+    /** The {@link HistoryHash} at {@link #mark}; null if this log does not contain that transaction. */
     private @Nullable Integer historyAtMark;
 
     /** Receives the changes to the log's rows. */
@@ -105,7 +105,7 @@ public final class ChangeLog {
         this.bytesMax = bytesMax;
     }
 
-    /** The log contains every change after this transaction. */
+    /** The transaction just before the oldest retained change; zero if no change has been dropped. */
     Zxid oldest() {
         return blocks.isEmpty() ? Zxid.ZERO : blocks.firstEntry().getValue().previous();
     }
@@ -124,7 +124,10 @@ public final class ChangeLog {
         return Arrays.copyOf(Objects.requireNonNull(block.bytes()), block.length());
     }
 
-    /** Whether the log contains every change after the position. It has no changes of {@link #oldest} itself. */
+    /**
+     * Whether the log contains every change after the position. The changes of {@link #oldest} itself are not in the
+     * log.
+     */
     boolean reachesBackTo(ChangePosition position) {
         Zxid oldest = oldest();
         return oldest.equals(Zxid.ZERO) || position.compareTo(ChangePosition.after(oldest)) >= 0;
@@ -138,7 +141,7 @@ public final class ChangeLog {
     /**
      * Appends a transaction, which must have at least one change, and evicts old blocks.
      *
-     * @param entry the logged request, from which the {@link HistoryHash} hash is computed; null before
+     * @param entry the logged request, from which the {@link HistoryHash} is computed; null before
      *     {@link io.fluxkeeper.core.SemanticsVersion#HISTORY_IN_CHANGES}
      */
     public void append(Zxid zxid, byte @Nullable [] entry, List<Change> changes, Hash hash, Sink sink) {
@@ -302,7 +305,11 @@ public final class ChangeLog {
         return block;
     }
 
-    /** @param evicted the transaction that precedes the first block if older blocks were evicted; otherwise zero */
+    /**
+     * Resets the history hashes for a new block, and returns the hash before its first transaction.
+     *
+     * @param evicted the transaction that precedes the first block if older blocks were evicted; otherwise zero
+     */
     private int historyBeforeNext(Zxid evicted) {
         boolean oldest = blocks.isEmpty();
         history = !oldest ? historyOfBlock : evicted.equals(Zxid.ZERO) ? HistoryHash.BEGINNING : HistoryHash.UNKNOWN;
@@ -328,7 +335,10 @@ public final class ChangeLog {
         return changes;
     }
 
-    /** Updates the totals and seals a full block. The rule must be deterministic, so that all peers cut alike. */
+    /**
+     * Updates the totals and seals a full block. The rule is deterministic, so all peers have the same block
+     * boundaries.
+     */
     private void added(ChangeBlock block, int changes, long moreBytes) {
         last = block.last();
         count += changes;
@@ -363,14 +373,16 @@ public final class ChangeLog {
         return last;
     }
 
-    /** Prepares {@link #lineageSince} for a log that ends at the given zxid. Call before restoring the first row. */
+    /**
+     * Sets the last zxid of the log that {@link #lineageSince} will compare with. Call before restoring the first row.
+     */
     public void mark(Zxid lastOfOther) {
         mark = lastOfOther;
     }
 
     /**
-     * Whether this log has every change of the other log. It must have been restored with the other's last zxid as its
-     * mark.
+     * Whether this log has every change of the other log. Before this log is restored, {@link #mark(Zxid)} must be
+     * called with the other log's last zxid.
      */
     public Lineage lineageSince(ChangeLog other) {
         if (other.last.equals(Zxid.ZERO)) {

@@ -18,7 +18,7 @@ public final class EventBatch {
     private final List<WatchedEvent> events = new ArrayList<>();
     private long bytes;
 
-    /** @return the index of the event */
+    /** Adds the event and returns its index. */
     int add(WatchedEvent event) {
         events.add(event);
         bytes += EVENT_BYTES + WatchBudget.bytesOf(event.path());

@@ -22,14 +22,18 @@ final class HistoryHash {
     /** The hash cannot be computed: the transaction does not store it, and the previous block was evicted. */
     static final int UNKNOWN = 0;
 
-    /** The seed before the first change, and for the per-block hash from which the next block starts. */
+    /** The initial hash of an empty log. Also the initial value of the hash that is computed from one block alone. */
     static final int BEGINNING = -1;
 
     private static final long SPREAD = 0x9e37_79b9_7f4a_7c15L;
 
     private HistoryHash() {}
 
-    /** @param entry the log entry of the transaction */
+    /**
+     * Computes the hash to store with a transaction.
+     *
+     * @param entry the log entry of the transaction
+     */
     static int after(int before, Zxid zxid, byte[] entry) {
         return folded(ChainHash.extend(before, zxid, entry));
     }
@@ -52,7 +56,11 @@ final class HistoryHash {
         return after(before, zxid.value(), deleted);
     }
 
-    /** @param content the transaction's timestamp or, if it only deletes, a hash of the deleted paths */
+    /**
+     * Computes the hash for a transaction that does not store it.
+     *
+     * @param content the transaction's timestamp or, if it only deletes, a hash of the deleted paths
+     */
     static int after(int before, long zxid, long content) {
         if (before == UNKNOWN) {
             return UNKNOWN;

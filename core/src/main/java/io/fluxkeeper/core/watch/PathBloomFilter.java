@@ -42,7 +42,7 @@ final class PathBloomFilter {
 
     /** Returns false only if no change matches. True may be a false positive. */
     boolean mayMatch(WatchFilter interest) {
-        boolean itself = has(interest.pathHash(), ITSELF); // its ACL also affects a watch on its children
+        boolean itself = has(interest.pathHash(), ITSELF); // the watched znode's ACL also affects a child watch
         boolean below = interest.scope() != WatchScope.ZNODE && has(interest.pathHash(), BELOW);
         return itself || below;
     }

@@ -9,9 +9,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the watch items that are emitted but not yet written to a socket, per connection and in total. An item is only
- * created when there is room for it. Until then its subscription waits as a position in the change log, so no burst can
- * lose events.
+ * Limits the watch items that are emitted but not yet written to a socket, per connection and in total. An item is
+ * created only when there is room for it. Until then the subscription only keeps its position in the change log, so a
+ * burst of changes loses no events.
  */
 final class SendBudget {
     /** Well below the backlog at which the server starts rejecting a connection's requests. */
@@ -45,11 +45,12 @@ final class SendBudget {
     private final long max;
     private final int stallTicks;
 
-    /** Accounts that exceed their allowance. */
+    /** The accounts with more unsent bytes than {@link ItemSize#ALLOWANCE_BYTES}, which every connection may have. */
     private final Set<Account> holders = new LinkedHashSet<>();
 
     /**
-     * Accounts waiting for others to release bytes. Proven readers go first, so that stalled clients cannot delay them.
+     * The accounts that wait for budget and whose clients are known to read. They go before {@link #waitingOthers}, so
+     * that stalled clients cannot delay them.
      */
     private final Set<Account> waitingReaders = new LinkedHashSet<>();
 
@@ -153,7 +154,10 @@ final class SendBudget {
         }
     }
 
-    /** A connection at its own limit waits only for itself, and must not hold up the queue. */
+    /**
+     * A connection at its per-connection limit leaves the queue: it waits for its own client, and must not block
+     * others.
+     */
     private void updateQueue(Account account) {
         if (account.blocked.isEmpty() || account.unsent >= CONNECTION_BYTES_MAX) {
             queueOf(account).remove(account);
@@ -186,7 +190,7 @@ final class SendBudget {
             return null;
         }
         Subscription subscription = first.blocked.iterator().next();
-        queueOf(first).remove(first); // its other subscriptions go to the end of the queue
+        queueOf(first).remove(first); // the account moves to the end of the queue
         unblock(subscription);
         resumed = first;
         return subscription;
@@ -201,7 +205,10 @@ final class SendBudget {
         add(account, -account.unsent);
     }
 
-    /** @return the connections to close because they have stopped reading while others wait for their budget */
+    /**
+     * Advances the clock, and returns the connections to close because they have stopped reading while other
+     * connections wait for the budget.
+     */
     List<Account> tick(long now) {
         tick = now;
         List<Account> stalled = new ArrayList<>(0);

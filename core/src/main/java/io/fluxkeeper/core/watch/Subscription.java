@@ -62,19 +62,19 @@ final class Subscription {
     /** Whether the stream is sending the state: znodes in path order, plus changes to those already sent. */
     boolean sendingState;
 
-    /** The path of the last znode sent; null if none has been sent yet. */
+    /** The path of the last znode sent as part of the state; null if none has been sent yet. */
     @Nullable String shown;
 
     /** The bytes charged to the watch budget for {@link #shown}. */
     long shownBytesCharged;
 
-    /** Whether the server reports when items have been sent. Only then do they count towards the {@link SendBudget}. */
+    /** Whether the host reports sent items. Only then do the items count against the {@link SendBudget}. */
     boolean flowControlled;
 
     /** Whether the subscription is blocked in the {@link SendBudget}. */
     boolean awaitsBudget;
 
-    /** The size of the item for which there was no room. */
+    /** The size of the last item that did not fit into the {@link SendBudget}. */
     long bytesWanted;
 
     /** The budget reserved for items that have not been emitted yet. */
@@ -95,7 +95,7 @@ final class Subscription {
     /** The zxid that this peer must reach because the client has already seen it; null if not waiting. */
     @Nullable Zxid awaitedState;
 
-    /** The zxid of the last item sent; a bookmark must be above it. */
+    /** The zxid of the last item sent. A bookmark is sent only for a higher zxid. */
     Zxid lastSent;
 
     Subscription(

@@ -7,8 +7,8 @@ import io.fluxkeeper.core.znode.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a change appears to one stream under access control. A stream sends a change only if, from the change until now,
- * its client has been allowed to read the znode and every ancestor up to the watched path.
+ * How a change appears to one stream under access control. A stream sends a change only if its client has had read
+ * access to the znode, and to every ancestor up to the watched path, ever since the change.
  */
 enum Visibility {
     HIDDEN(null),

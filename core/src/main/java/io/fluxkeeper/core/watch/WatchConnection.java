@@ -18,7 +18,7 @@ final class WatchConnection {
 
     final SendBudget.Account unsent;
 
-    /** Charged for the paths at which the connection's observations have paused. */
+    /** The connection's share of the watch budget, charged for the path that each paused observation keeps. */
     final WatchBudget.Account memory;
 
     WatchConnection(long number, WatchBudget budget) {

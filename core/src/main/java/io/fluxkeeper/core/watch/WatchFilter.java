@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param depth the number of levels below the path; only used for the scope {@code SUBTREE}
  * @param types the matching event types; null for all
- * @param prefix the path in UTF-8; empty for the root, so that every descendant continues with a slash
+ * @param prefix the path in UTF-8; empty for the root, so that a descendant's path is always the prefix followed by a
+ *     slash
  * @param pathHash the {@link PathBloomFilter} hash of the prefix
  */
 record WatchFilter(

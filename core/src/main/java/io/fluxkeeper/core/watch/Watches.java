@@ -34,18 +34,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * All watches and observations on this peer. A subscription that has demand and is up to date is <em>live</em>: it is
  * indexed by path and receives changes immediately. Any other subscription is a <em>cursor</em> over the change log
- * ({@link CatchUp}), which uses constant memory and catches up in slices when demand arrives. Nothing is ever queued
- * for a slow subscriber.
+ * ({@link CatchUp}), which uses constant memory and catches up in bounded steps when demand arrives. Nothing is ever
+ * queued for a slow subscriber.
  *
- * <p>A stream delivers every matching change after {@code Started} or {@code Exact} exactly once, in zxid order, with
- * the changes of a transaction together and none from before its start. It can resume on any peer from the position of
- * the last item.
+ * <p>A stream delivers every matching change after {@code Started} or {@code Exact} exactly once and in zxid order, and
+ * no earlier change. The changes of one transaction are delivered together. A stream can resume on any peer from the
+ * position of its last item.
  */
 public final class Watches {
     /** The maximum number of bookmarks per connection in one bookmark interval. */
     private static final int BOOKMARKS_MAX = 1_000;
 
-    /** The fixed cost of a watch covers this many bytes of the path at which an observation pauses. */
+    /** A paused observation keeps the path of the last znode sent. Only bytes beyond this length are charged for it. */
     private static final int SHOWN_BYTES_FREE = 256;
 
     private final Bounds bounds;
@@ -140,8 +140,8 @@ public final class Watches {
             ClientRequest.StreamRequest request,
             List<Identity> who,
             boolean flowControlled) {
-        // Operators are exempt: the peer itself watches the user accounts, and clients must not be able to prevent
-        // that.
+        // Operators are exempt from the limit: the peer watches the user accounts as an operator, and clients must not
+        // be able to block that watch.
         if (!FairShare.admits(bounds.subscriptionsMax(), byId.size(), sizeOf(connectionNumber), 1)
                 && !AccessRules.isSuper(who)) {
             output.end(
@@ -248,7 +248,9 @@ public final class Watches {
     }
 
     /**
-     * Records the {@link ItemSize} of items written to the socket. A value of 0 reports progress within a large item.
+     * Records that items were written to the socket.
+     *
+     * @param bytes their {@link ItemSize}; 0 reports progress within a large item
      */
     public void itemsSent(long connectionNumber, long bytes) {
         WatchConnection connection = connections.get(connectionNumber);
@@ -270,7 +272,7 @@ public final class Watches {
     }
 
     /**
-     * Sets back-pressure. While a connection is congested, its subscriptions, including new ones, are paused cursors.
+     * Turns back-pressure on or off. While a connection is congested, all its subscriptions pause, including new ones.
      */
     public void congested(long connectionNumber, boolean congested) {
         WatchConnection connection = connection(connectionNumber);
@@ -355,7 +357,10 @@ public final class Watches {
         stalled.forEach(this::endStalled);
     }
 
-    /** Requests the commit point, which tells whether this peer is lagging or a client has seen another history. */
+    /**
+     * If a client has seen a zxid that this peer has not applied, requests the ensemble's commit point. The commit
+     * point shows whether this peer is lagging or the client has seen another history.
+     */
     private void checkClientsAhead() {
         if (awaitingCommitPoint.isEmpty() && !aheadOfState.isEmpty()) {
             awaitingCommitPoint = new ArrayList<>();
@@ -559,8 +564,9 @@ public final class Watches {
     }
 
     /**
-     * Adds the data to a change if necessary: an ACL change can reveal a znode whose data is a blob on disk. Returns
-     * null if a cursor has to take over, because the data is too large for an item or cannot be loaded now.
+     * Returns the change with its data, loading a blob if necessary: an ACL change can reveal a znode whose data is on
+     * disk. Returns null if the data is too large for an item or cannot be loaded now; the subscription must then
+     * become a cursor.
      */
     private @Nullable Change withData(Change change) {
         BlobRef name = change.blobRef();
@@ -601,7 +607,7 @@ public final class Watches {
         send(subscription, items);
     }
 
-    /** @return the number of changes and znodes examined, at least 1 */
+    /** Runs one turn of the cursor, and returns the number of changes and znodes examined, at least 1. */
     private int runCursor(Subscription subscription, int visitsMax) {
         if (!subscription.mayRead()) {
             pages.leave(subscription);

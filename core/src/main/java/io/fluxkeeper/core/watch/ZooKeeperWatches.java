@@ -113,7 +113,7 @@ public final class ZooKeeperWatches {
         return owned == null ? Set.of() : owned.keys;
     }
 
-    /** @return false if the watch budget has no room for the watch */
+    /** Adds a watch. Returns false if the watch budget has no room for it. */
     public boolean add(long connection, WatchKind subject, String path) {
         Key key = new Key(subject, path);
         ConnectionWatches owned = byConnection.computeIfAbsent(
@@ -140,7 +140,7 @@ public final class ZooKeeperWatches {
         return subjects.stream().anyMatch(subject -> keys.contains(new Key(subject, path)));
     }
 
-    /** @return whether any watch was removed */
+    /** Removes the connection's watches of these kinds on the path, and returns whether there were any. */
     public boolean remove(long connection, Set<WatchKind> subjects, String path) {
         boolean found = false;
         for (WatchKind subject : subjects) {
@@ -180,9 +180,8 @@ public final class ZooKeeperWatches {
     }
 
     /**
-     * Fires the watches for an applied transaction, change by change.
-     *
-     * @param tree must already contain the transaction, and so must {@code log}
+     * Fires the watches for an applied transaction, change by change. Both {@code tree} and {@code log} must already
+     * contain the transaction.
      */
     public void applied(List<Change> changes, ZnodeTree tree, ChangeLog log) {
         if (size == 0) {
@@ -235,7 +234,7 @@ public final class ZooKeeperWatches {
             recursive.forEachAlong(path, (connections, top) -> watching.addAll(connections));
             return watching;
         }
-        Map<Long, Integer> deepestWatch = new LinkedHashMap<>(); // the deepest has the fewest ACLs to pass
+        Map<Long, Integer> deepestWatch = new LinkedHashMap<>(); // the deepest watch needs the fewest ACL checks
         recursive.forEachAlong(path, (connections, top) -> connections.forEach(each -> deepestWatch.put(each, top)));
         if (!deepestWatch.isEmpty()) {
             PathAcls acls = PathAcls.since(change, tree, log.acls());
@@ -267,7 +266,9 @@ public final class ZooKeeperWatches {
         return byKey.getOrDefault(new Key(subject, path), Set.of());
     }
 
-    /** Notifies only clients that may read the znode. As in ZooKeeper, the others still lose their one-shot watch. */
+    /**
+     * Notifies the clients that may read the znode. As in ZooKeeper, other clients lose their one-shot watch silently.
+     */
     private void fire(Set<Long> connections, WatchedEvent event, @Nullable List<Acl> acl) {
         for (long connection : connections) {
             if (acl == null || readers.mayRead(connection, event.path(), acl)) {
@@ -340,7 +341,7 @@ public final class ZooKeeperWatches {
         }
         for (WatchedEvent event : missed) {
             Znode znode = tree.get(event.path());
-            List<Acl> gone = Users.isWithin(event.path()) ? Users.ACL : null; // hide which users do not exist, too
+            List<Acl> gone = Users.isWithin(event.path()) ? Users.ACL : null; // also hide which users do not exist
             fire(Set.of(connection), event, znode == null ? gone : znode.acl());
         }
         return room;

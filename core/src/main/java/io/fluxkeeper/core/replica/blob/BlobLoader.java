@@ -42,10 +42,10 @@ public final class BlobLoader implements ReplicaProcessor {
     private final HeldEffects connections;
     private final HeldEffects subscriptions;
 
-    /** The blob read that all output to clients must wait for. */
+    /** The number of the blob read that all output to clients must wait for. */
     private long awaitedByAll;
 
-    /** The last evicted entry reported to the host; null while the log history holds all payloads in memory. */
+    /** The last log entry reported to the host as trimmed from memory; null until large values are stored as blobs. */
     private @Nullable Zxid forgotten;
 
     public BlobLoader(ReplicaContext context, Consumer<ReplicaEffect> out) {
@@ -127,14 +127,14 @@ public final class BlobLoader implements ReplicaProcessor {
         return subscriptions.countOf(subscription) > 0;
     }
 
-    /** The blob read that a newly built peer message must wait for; 0 for none. */
+    /** Returns the number of the blob read that a newly built peer message must wait for; 0 for none. */
     public long awaitedBy(PeerMessage message) {
         return message.lane() == PeerMessage.Lane.LOG ? forPeers.takeAwaited() : 0;
     }
 
     /**
-     * Handles a failed blob read. Responses built with its array cannot be withdrawn individually, so their connections
-     * are closed. A client that retries gets an explanatory error.
+     * Handles a failed blob read. Responses that contain the unfilled array cannot be withdrawn individually, so their
+     * connections are closed. A client that retries gets an error that explains the damage.
      *
      * @param cancel receives the subscriptions that were ended
      */

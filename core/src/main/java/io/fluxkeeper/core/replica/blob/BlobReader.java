@@ -36,7 +36,7 @@ public final class BlobReader {
         });
     }
 
-    /** Never waits for the disk. */
+    /** Queues a read. Never waits for the disk. */
     public void add(ReplicaEffect.ReadBlob read) {
         Pending next = new Pending(read, values.holds().hold(read.name().zxid()));
         synchronized (pending) {
@@ -54,7 +54,11 @@ public final class BlobReader {
         }
     }
 
-    /** @return whether a read has completed; false if none is pending, or the first is waiting for a repair */
+    /**
+     * Performs the oldest pending read.
+     *
+     * @return whether a read completed; false if none is pending, or the oldest is waiting for a repair
+     */
     public boolean readNext() throws IOException {
         Pending first = first();
         if (first == null) {

@@ -39,7 +39,11 @@ public final class BlobRepair implements ReplicaProcessor {
     /** How often connected peers are asked again for lost blobs, since they may have repaired their copies. */
     static final int RETRY_MILLIS = 30_000;
 
-    /** @param unasked the blobs not yet requested from this source; some may have been repaired since */
+    /**
+     * A peer that can supply blobs.
+     *
+     * @param unasked the blobs not yet requested from that peer; some may have been repaired in the meantime
+     */
     private record Source(long link, ArrayDeque<BlobRef> unasked) {}
 
     private final ReplicaContext context;
@@ -101,7 +105,9 @@ public final class BlobRepair implements ReplicaProcessor {
         fetching = false;
     }
 
-    /** A snapshot marks the blobs that its sender had lost. Replaces those marks with the ones for this disk. */
+    /**
+     * A snapshot marks the blobs that its sender had lost. Replaces those marks with the blobs that this peer has lost.
+     */
     @Override
     public void stateReplaced() {
         context.state.tree().values().setLost(lost);
@@ -146,7 +152,10 @@ public final class BlobRepair implements ReplicaProcessor {
         return new ArrayList<>(batch);
     }
 
-    /** Without a quorum this peer serves no clients, so waiting for more peers costs nothing. */
+    /**
+     * Whether the damaged blobs may be declared lost: all peers are connected, or a quorum is and the links are stable.
+     * Without a quorum this peer serves no clients, so waiting for more peers costs nothing.
+     */
     private boolean hasAskedEnoughPeers() {
         if (links.keySet().containsAll(context.config.ensemble().others())) {
             return true;
@@ -159,7 +168,8 @@ public final class BlobRepair implements ReplicaProcessor {
     }
 
     /**
-     * Declares the damaged blobs lost. The host reports each blob's final condition, since it may have been repaired.
+     * Declares the damaged blobs lost. The host then reports each blob's condition, since a blob may just have been
+     * repaired.
      */
     private void declareLost() {
         Set<BlobRef> names = new TreeSet<>(damaged);

@@ -24,7 +24,11 @@ final class HeldEffects {
         this.out = out;
     }
 
-    /** @param read the number of the blob read that fills the effect's arrays; 0 for none */
+    /**
+     * Sends the effect, or queues it until its blobs are loaded.
+     *
+     * @param read the number of the blob read that fills the effect's arrays; 0 for none
+     */
     void send(long receiver, ReplicaEffect effect, long read) {
         if (read <= filled && countOf(receiver) == 0) {
             out.accept(effect);

@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Dry run for ACLs. While ACLs are not enforced, reports what they would deny to this peer's clients or hide from them,
- * so that an operator can see the effect before enabling enforcement.
+ * Dry run for ACLs. While ACLs are not enforced, reports the requests that enforcement would deny and the znodes that
+ * it would hide, so that an operator can see the effect before enabling it.
  */
 public final class AclDryRun {
     /** The most distinct denials (by client, permission and path) to remember. Further ones are reported as repeats. */

@@ -15,8 +15,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authorizes administrative actions on all ports. Operators may perform all of them; other clients may perform some, as
- * long as the ensemble is open. The client's peer decides before anything is logged.
+ * Authorizes administrative actions on all ports. Operators may perform every action. Other clients may perform some
+ * while the ensemble is open, which means that it has no users, no enforced restriction on the root znode, and no
+ * configured access restrictions. The peer that the client is connected to decides, before anything is logged.
  */
 public final class OperatorPolicy {
     private static final String EXPOSED_PEER_PORT = "access control is in use, but the peer port accepts connections"
@@ -37,7 +38,7 @@ public final class OperatorPolicy {
         ACCESS_USERS("read or change /zookeeper/users", Reserved.ALWAYS),
         CHANGE_ACL_ENFORCEMENT("change enforceAcls", Reserved.ALWAYS),
         WRITE_CONFIG("write /zookeeper/config", Reserved.ALWAYS),
-        /** A new member copies every znode and has an operator token, so it would bypass even a single ACL. */
+        /** A new member receives every znode and an operator token, so adding a member would bypass any ACL. */
         CHANGE_MEMBERS("change its members", Reserved.ONCE_ACCESS_CONTROL_IS_USED),
         CHANGE_SETTINGS("change settings", Reserved.ONCE_CLOSED),
         TRANSFER_LEADERSHIP("hand over leadership", Reserved.ONCE_CLOSED),
@@ -115,7 +116,10 @@ public final class OperatorPolicy {
         return closed == null && current.enforcesAcls() && hasAcls(current.tree()) ? "this ensemble has ACLs" : closed;
     }
 
-    /** Data imported from ZooKeeper has an ACL on {@code /zookeeper/config} even if no user has ever set one. */
+    /**
+     * Whether any znode other than {@code /zookeeper/config} has an ACL. In data imported from ZooKeeper, that znode
+     * has an ACL even if no user has ever set one.
+     */
     private static boolean hasAcls(ZnodeTree tree) {
         Znode config = tree.get(WriteAuthorizer.CONFIG);
         return tree.aclCount() > (config == null || config.acl() == null ? 0 : 1);

@@ -11,7 +11,7 @@ import io.fluxkeeper.core.replica.maintenance.QuotaMonitor;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.state.Transaction;
 
-/** What all components of a replica share: the state, the peer's role in the ensemble, and the current time. */
+/** The context that all components of a replica share: the state, the peer's role, and the current time. */
 public final class ReplicaContext {
     public final ReplicaConfig config;
     public final AtomicBroadcast broadcast;

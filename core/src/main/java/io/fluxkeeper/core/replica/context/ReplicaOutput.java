@@ -15,7 +15,11 @@ public interface ReplicaOutput {
     /** Replies to a read, after the connection's earlier reads and once the reply's blobs are loaded. */
     void answer(Caller to, ServerReply reply);
 
-    /** @param applied the newest zxid that the client may be shown */
+    /**
+     * Replies to a ZooKeeper client, after all earlier output to its connection.
+     *
+     * @param applied the newest zxid that the client may be shown
+     */
     void replyInOrder(long connection, ReplyHandle handle, ServerReply reply, Zxid applied);
 
     /** Sends a message to a peer over that link, without waiting for the journal to sync. */

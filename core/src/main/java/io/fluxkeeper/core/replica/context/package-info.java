@@ -1,4 +1,4 @@
-/** What all processors of one replica share. */
+/** The state and interfaces that all processors of one replica share. */
 @NullMarked
 package io.fluxkeeper.core.replica.context;
 

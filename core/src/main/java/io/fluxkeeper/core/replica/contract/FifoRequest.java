@@ -65,13 +65,17 @@ public sealed interface FifoRequest {
 
     /** A request that this peer answers locally, once all earlier requests have been answered. */
     sealed interface LocalRequest extends FifoRequest {
-        /** @return null if the connection must be closed instead */
+        /**
+         * Answers this request.
+         *
+         * @return the reply; null if the connection must be closed instead
+         */
         <C> @Nullable ServerReply answeredBy(Answerer<C> answerer, C client);
 
         /**
-         * Whether the response may be large enough to wait for the response budget.
+         * Whether the response may be so large that the request has to wait for the response budget.
          *
-         * @param read decides the same for a single read
+         * @param read tests whether the response to a single read may be that large
          */
         boolean mayBeLarge(Predicate<ClientRequest.ReadRequest> read);
 
@@ -129,7 +133,11 @@ public sealed interface FifoRequest {
         }
     }
 
-    /** @param multi whether the reply lists a result for each operation */
+    /**
+     * Changes the tree.
+     *
+     * @param multi whether the reply lists a result for each operation
+     */
     record Write(List<Operation> operations, boolean multi) implements Logged {
         public Write {
             operations = List.copyOf(operations);
@@ -160,6 +168,8 @@ public sealed interface FifoRequest {
     }
 
     /**
+     * A single read, optionally with a watch.
+     *
      * @param watched the kind of watch to register with the read; null for none
      * @param watchAbsent whether to register the watch even if the znode does not exist
      */
@@ -205,7 +215,11 @@ public sealed interface FifoRequest {
         EPHEMERALS
     }
 
-    /** @param path a znode's path, or the path prefix for {@code EPHEMERALS} */
+    /**
+     * A query that has no equivalent in the native API.
+     *
+     * @param path a znode's path, or the path prefix for {@code EPHEMERALS}
+     */
     record LookUp(Subject subject, String path) implements LocalRequest {
         @Override
         public <C> ServerReply answeredBy(Answerer<C> answerer, C client) {
@@ -219,7 +233,7 @@ public sealed interface FifoRequest {
     }
 
     /**
-     * A setACL while ACLs cannot be changed yet. It succeeds only if the znode already has that ACL.
+     * A setACL under a semantics version that cannot change ACLs. It succeeds only if the znode already has that ACL.
      *
      * @param acl null for the open ACL
      * @param version the expected ACL version, or -1 for any

@@ -9,13 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The wire format of a peer frame: messages of several families, back to back. Two concatenated frames form a valid
- * frame, so a sender may merge frames that are queued on a slow link.
+ * The wire format of a peer frame: a sequence of messages, which may belong to different codecs. Two concatenated
+ * frames form a valid frame, so a sender may merge frames that are queued on a slow link.
  */
 public final class PeerFrameCodec {
     private final List<PeerMessageCodec> families;
 
-    /** @param families the codecs; no two may own the same tag */
+    /** @param families one codec per family of messages; no two codecs may use the same tag */
     public PeerFrameCodec(List<PeerMessageCodec> families) {
         for (int tag = 0; tag <= 0xff; tag++) {
             int owned = tag;

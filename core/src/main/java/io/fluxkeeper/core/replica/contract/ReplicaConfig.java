@@ -12,8 +12,8 @@ import io.fluxkeeper.core.memory.MemoryBudgets;
  * @param tickMillis the length of a tick, used to convert session timeouts and flush intervals
  * @param bounds the limits on the replica's queues
  * @param version the software version, shown in the status
- * @param upgradesNewEnsemble whether the first leader of a new ensemble raises the semantics version to the newest that all peers
- *     support; a new ensemble has no data that an older release must read
+ * @param upgradesNewEnsemble whether the first leader of a new ensemble raises the semantics version to the newest that
+ *     all peers support; a new ensemble has no data that an older release must read
  * @param checkpoints when dirty rows are flushed to the store
  * @param access this peer's access control settings
  */
@@ -138,7 +138,11 @@ public record ReplicaConfig(
                     bytes);
         }
 
-        /** @param memory the size of the memory that holds unread responses */
+        /**
+         * Returns the default budget for unread responses.
+         *
+         * @param memory the size of the memory that holds unread responses
+         */
         public static long answerShare(long memory) {
             return new MemoryBudgets(memory).responses();
         }

@@ -120,7 +120,7 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** Answer a request. Everything it depends on is durable. */
+    /** Send a reply. Everything that the reply depends on is already durable. */
     record Reply(ReplyHandle handle, ServerReply reply) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -165,8 +165,8 @@ public sealed interface ReplicaEffect {
     }
 
     /**
-     * Load a blob. Place a hold on it at once, so that compaction keeps it; fill the array after all earlier reads;
-     * then report {@code BlobsRead}. If the blob is damaged, wait for its repair. If it is lost, report
+     * Load a blob. The host must protect the blob from compaction at once, fill the array after all earlier reads, and
+     * then report {@code BlobsRead}. If the blob is damaged, wait for its repair. If the blob is lost, report
      * {@code ReadFailed}.
      */
     record ReadBlob(long number, BlobRef name, byte[] into) implements ReplicaEffect {
@@ -187,7 +187,7 @@ public sealed interface ReplicaEffect {
     /**
      * No reachable peer has these blobs, so reads must stop waiting for them.
      *
-     * @param description names the znodes whose data they are
+     * @param description lists the affected znodes, for the operator
      */
     record DeclareBlobsLost(Set<BlobRef> names, String description) implements ReplicaEffect {
         @Override
@@ -289,7 +289,7 @@ public sealed interface ReplicaEffect {
     }
 
     /**
-     * A request succeeded that ACLs would deny if they were enforced. For logs and metrics.
+     * Reports a request that succeeded only because ACLs are not enforced. For logs and metrics.
      *
      * @param who the client's identities, without secrets
      * @param what the missing permission and its path
@@ -362,7 +362,7 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** These peers' states differ from the leader's at that zxid, and no quorum agrees on one. For logs and alerts. */
+    /** These peers' states differ from the leader's at that zxid, and no digest has a quorum. For logs and alerts. */
     record StatesDiffer(Zxid zxid, List<PeerId> peers) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {

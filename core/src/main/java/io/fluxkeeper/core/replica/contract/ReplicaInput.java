@@ -159,7 +159,7 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** The subscriber requests that many more items. */
+    /** The subscriber requests {@code items} more items. */
     record Demanded(long subscription, long items) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
@@ -184,7 +184,8 @@ public sealed interface ReplicaInput {
     }
 
     /**
-     * The connection's unsent bytes rose above the high-water mark, or fell back. Its streams pause while congested.
+     * The connection's unsent bytes rose above the high-water mark, or fell again. Streams pause while their connection
+     * is congested.
      */
     record ConnectionCongested(long connection, boolean congested) implements ReplicaInput {
         @Override
@@ -194,8 +195,9 @@ public sealed interface ReplicaInput {
     }
 
     /**
-     * The socket has accepted watch items of this {@link io.fluxkeeper.core.protocol.ItemSize}; 0 for part of a large
-     * item.
+     * Watch items have been written to the socket.
+     *
+     * @param bytes their {@link io.fluxkeeper.core.protocol.ItemSize}; 0 reports progress within a large item
      */
     record ItemsSent(long connection, long bytes) implements ReplicaInput {
         @Override
@@ -215,7 +217,7 @@ public sealed interface ReplicaInput {
     /**
      * A connection with a peer of another ensemble was rejected.
      *
-     * @param claims whether that peer dialed this one although it is not in this peer's configuration
+     * @param claims whether the foreign peer dialed this peer without being in this peer's configuration
      */
     record ForeignPeer(PeerId peer, long ensembleId, boolean claims) implements ReplicaInput {
         @Override
@@ -248,7 +250,7 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** The arrays of that {@code ReadBlob} and all earlier ones are filled. */
+    /** The {@code ReadBlob} with this number and all earlier ones have filled their arrays. */
     record BlobsRead(long number) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
@@ -256,7 +258,7 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** The blob of that {@code ReadBlob} is lost, so its array stays empty. All earlier reads have completed. */
+    /** The {@code ReadBlob} with this number failed because its blob is lost. All earlier reads have completed. */
     record ReadFailed(long number, BlobRef name) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {

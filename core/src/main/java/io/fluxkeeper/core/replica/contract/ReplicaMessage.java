@@ -9,8 +9,8 @@ import io.fluxkeeper.core.state.EncodedTransaction;
 import java.util.List;
 
 /**
- * A message between a follower's replica and its leader's, outside the consensus protocol. Each uses the live lane and
- * carries its epoch; a message from another epoch is dropped.
+ * A message between a follower's replica and its leader's, outside the consensus protocol. Each message is sent on
+ * {@link PeerMessage.Lane#LIVE} and carries its epoch; a message from another epoch is dropped.
  */
 public sealed interface ReplicaMessage extends PeerMessage {
     /** Calls the handler method for this kind of message. */
@@ -46,11 +46,11 @@ public sealed interface ReplicaMessage extends PeerMessage {
     /**
      * Follower to leader: a client request to propose, like ZooKeeper's {@code Request}.
      *
-     * @param number the request's number at its origin
+     * @param number the number that the follower gave the request
      * @param session the session of a sequenced write; {@link SessionId#NONE} for any other request
-     * @param generation the session's generation at the origin; 0 without a session
-     * @param cxid 0 without a session
-     * @param payload the bytes of a {@link EncodedTransaction}; the leader takes ownership of the array
+     * @param generation the session's generation at the follower; 0 without a session
+     * @param cxid the write's sequence number in its session; 0 without a session
+     * @param payload the bytes of an {@link EncodedTransaction}; the leader takes ownership of the array
      */
     record ForwardedRequest(long epoch, long number, SessionId session, long generation, long cxid, byte[] payload)
             implements ReplicaMessage {
@@ -87,10 +87,10 @@ public sealed interface ReplicaMessage extends PeerMessage {
     }
 
     /**
-     * Leader to follower: acknowledges a {@link Touches}. The follower may confirm those heartbeats once its own state
-     * shows that their sessions were still alive at {@code upTo}.
+     * Leader to follower: acknowledges a {@link Touches}. The follower answers the reported heartbeats once it has
+     * applied {@code upTo}, and so knows whether their sessions were still alive.
      *
-     * @param upTo the end of the leader's log when it renewed the sessions
+     * @param upTo the end of the leader's log when the leader renewed the sessions
      */
     record TouchesCounted(long epoch, long sequence, Zxid upTo) implements ReplicaMessage {
         @Override

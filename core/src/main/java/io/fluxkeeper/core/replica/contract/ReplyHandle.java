@@ -3,7 +3,7 @@ package io.fluxkeeper.core.replica.contract;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ServerReply;
 
-/** Identifies who is waiting for a reply. The replica returns it with the reply, and the host then delivers it. */
+/** Identifies the request that a reply belongs to. The replica passes the handle back to the host with the reply. */
 public interface ReplyHandle {
     /**
      * Receives the request's single reply. Called on the replica's thread, so it must not block.

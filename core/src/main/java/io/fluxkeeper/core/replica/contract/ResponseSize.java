@@ -7,7 +7,9 @@ import io.fluxkeeper.core.protocol.ServerReply;
  * builds the response, and the host releases the same amount after sending it.
  */
 public final class ResponseSize {
-    /** Responses up to this size are not counted: the limit on a connection's requests bounds them well enough. */
+    /**
+     * Responses up to this size are not counted: the limit on outstanding requests per connection bounds their memory.
+     */
     public static final int UNCOUNTED_BYTES_MAX = 1 << 10;
 
     private ResponseSize() {}

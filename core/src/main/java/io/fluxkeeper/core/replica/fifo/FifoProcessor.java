@@ -35,9 +35,9 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Serves ZooKeeper clients, which rely on FIFO order; each connection has a {@link FifoQueue}. A write gets its cxid and is
- * submitted on arrival, which keeps the pipeline full. A read runs once all earlier requests are answered, in the same
- * step that applied the preceding write. Replies are sent only from the head of the queue.
+ * Serves ZooKeeper clients, which rely on FIFO order; each connection has a {@link FifoQueue}. A write gets its cxid
+ * and is submitted on arrival, which keeps the pipeline full. A read runs once all earlier requests are answered, in
+ * the same step that applied the preceding write. Replies are sent only from the head of the queue.
  *
  * <p>ZooKeeper's protocol has no "try again later" error. A write that meets back-pressure is therefore resubmitted on
  * every tick, in order and with the same cxid. A connection that can no longer be served is closed, and its client
@@ -125,13 +125,13 @@ public final class FifoProcessor
         }
     }
 
-    /** Events come before any reply that could show their changes. */
+    /** Sends the connection's pending watch events first, since the reply could reveal their changes. */
     private void reply(QueuedRequest pending, ServerReply reply) {
         events.flush(pending.queue.connection);
         context.output.replyInOrder(pending.queue.connection, pending.input.handle(), reply, context.state.applied());
     }
 
-    /** Sends the events that no reply has flushed. Call after the last step of a batch that can apply transactions. */
+    /** Sends all pending watch events. Call at the end of a batch, after the last transaction has been applied. */
     public void flushEvents() {
         events.flushAll();
     }
@@ -325,7 +325,10 @@ public final class FifoProcessor
         reply(head, answer);
     }
 
-    /** Whether the client has seen a zxid at or after its own attachment, which must come from a different history. */
+    /**
+     * Whether the client has already seen the zxid that attached its session, or a later one. Such a zxid must come
+     * from a different history, such as another ensemble's.
+     */
     private static boolean isFromAnotherHistory(QueuedRequest pending, ServerReply.SessionOpened opened) {
         return pending.input.request() instanceof FifoRequest.Connect connect
                 && !opened.zxid().isAfter(connect.seen());
@@ -339,8 +342,8 @@ public final class FifoProcessor
     }
 
     /**
-     * Called after the transaction's reply. Closes the connection of a session that ended without its client closing
-     * it.
+     * Closes the connection of a session that ended without its client closing it. Called after the transaction's reply
+     * has been sent.
      */
     public void executed(Applied applied) {
         SessionId ended = applied.ended();
@@ -366,13 +369,13 @@ public final class FifoProcessor
                 if (queue.isHeld()) {
                     hold(pending); // the previous write was held again; keep the order
                 } else if (!queue.isEnded()) {
-                    ((FifoRequest.Logged) pending.input.request()).submittedBy(this, pending); // only these are held
+                    ((FifoRequest.Logged) pending.input.request()).submittedBy(this, pending); // held ones are Logged
                 }
             }
         }
     }
 
-    /** Watches and reads referred to the old state, so all clients must reconnect, here or to another peer. */
+    /** Closes all connections, because their watches and reads referred to the old state. The clients reconnect. */
     @Override
     public void stateReplaced() {
         endAll("this peer has installed a snapshot");

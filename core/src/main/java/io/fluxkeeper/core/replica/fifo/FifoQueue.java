@@ -72,7 +72,7 @@ public final class FifoQueue {
     /** The replies up to this cxid have been sent. */
     private long acked;
 
-    /** Whether the first request is waiting for the client to read earlier responses. */
+    /** Whether the first request is waiting for the response budget. */
     boolean awaitsBudget;
 
     private boolean closed;
@@ -103,7 +103,7 @@ public final class FifoQueue {
         if (answer instanceof ServerReply.SessionOpened opened) {
             session = opened.session();
             lastCxid = opened.lastCxid();
-            acked = lastCxid; // replies to an earlier connection are never requested again
+            acked = lastCxid; // replies sent on an earlier connection are never requested again
         }
         if (head.cxid != 0) {
             Invariant.check(
@@ -114,7 +114,7 @@ public final class FifoQueue {
         return answer;
     }
 
-    /** Returns the write's cxid, which is the same on every retry, and the last cxid answered so far. */
+    /** Returns the write's stamp: its cxid, which is the same on every retry, and the last cxid answered so far. */
     WriteStamp stamp(QueuedRequest pending) {
         if (pending.cxid == 0) {
             pending.cxid = ++lastCxid;
@@ -158,7 +158,7 @@ public final class FifoQueue {
         return taken;
     }
 
-    /** Requests that have no cxid yet arrived last. */
+    /** Sorts requests without a cxid last, because they arrived after all requests that have one. */
     private static long order(QueuedRequest pending) {
         return pending.cxid == 0 ? Long.MAX_VALUE : pending.cxid;
     }

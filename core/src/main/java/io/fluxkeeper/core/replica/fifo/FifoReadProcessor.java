@@ -20,9 +20,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the ZooKeeper requests that need no log entry, from the current state and the connection's watches. A watch
- * that exceeds the budget is rejected. ZooKeeper clients ignore errors from {@code setWatches}, so in that case the
- * connection is closed instead: the client must not believe in a watch that was never registered.
+ * Answers the ZooKeeper requests that need no log entry, using the current state and the connection's watches. A watch
+ * that exceeds the memory budget is rejected. ZooKeeper clients ignore errors from {@code setWatches}, so in that case
+ * the connection is closed instead: the client must not rely on a watch that was never registered.
  */
 final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
     /** The size limit for a listing or a multi-read. ZooKeeper has none, and its clients accept 1 to 4 MiB. */
@@ -70,7 +70,7 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
 
     @Override
     public ServerReply lookUp(FifoQueue queue, FifoRequest.LookUp request) {
-        boolean exists = context.state.tree().get(request.path()) != null; // if so, the path is also well-formed
+        boolean exists = context.state.tree().get(request.path()) != null; // an existing path is always well-formed
         if (exists && request.subject() == FifoRequest.Subject.DESCENDANTS) { // needs the same permission as exists
             ZnodePath path = new ZnodePath(request.path());
             context.aclDryRun.checkRead(new ClientRequest.Exists(path, ReadStamp.NONE), queue.identities);
@@ -90,8 +90,8 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
     }
 
     /**
-     * On a znode that the client may not read, a watch is always reported as found. Otherwise a fired watch would
-     * reveal that the znode has changed.
+     * On a znode that the client may not read, a watch is always reported as found. Otherwise the client could tell
+     * from a missing one-shot watch that the znode has changed.
      */
     @Override
     public ServerReply findWatches(FifoQueue queue, FifoRequest.FindWatches request) {

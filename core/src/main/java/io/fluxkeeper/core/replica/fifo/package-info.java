@@ -1,4 +1,4 @@
-/** Requests that must be answered in the order of their connection, as in ZooKeeper's protocol. */
+/** Requests that must be answered in the order in which they arrived on their connection, as in ZooKeeper. */
 @NullMarked
 package io.fluxkeeper.core.replica.fifo;
 

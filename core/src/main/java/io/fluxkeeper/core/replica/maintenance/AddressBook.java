@@ -14,9 +14,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reconciles the three sources of a peer's address: the stored member list, this peer's {@code --ensemble}, and what connected
- * peers announce. A copied data directory contains the original's list, so stored addresses are used only with evidence that the
- * list describes the network that this process runs in. Addresses are {@code HOST:PEERPORT:CLIENTPORT}.
+ * Reconciles the three sources of a peer's address: the stored member list, this peer's {@code --ensemble}, and the
+ * announcements of connected peers. A copied data directory contains the member list of the original ensemble. Stored
+ * addresses are therefore used only if this peer, or a connected peer, runs at its listed address. Addresses are
+ * {@code HOST:PEERPORT:CLIENTPORT}.
  */
 final class AddressBook {
     private static final Pattern HOST_AND_PORTS =
@@ -37,12 +38,12 @@ final class AddressBook {
         announced.put(peer, announcement);
     }
 
-    /** @return whether that peer had announced anything */
+    /** Forgets the peer's announcement, and returns whether there was one. */
     boolean disconnected(PeerId peer) {
         return announced.remove(peer) != null;
     }
 
-    /** The newest list that a connected peer has announced, if it was written after that transaction. */
+    /** The newest member list that a connected peer has announced; null if none was written after {@code known}. */
     @Nullable MemberList announcedListAfter(Zxid known) {
         Zxid newest = known;
         MemberList list = null;
@@ -55,13 +56,13 @@ final class AddressBook {
         return list;
     }
 
-    /** Whether this peer runs where the list says. Without configured addresses, as in simulations, it does. */
+    /** Whether this peer runs at its listed address. Always true without configured addresses, as in simulations. */
     boolean isSelfAtListedAddress(MemberList list) {
         String own = configured.get(self);
         return own == null || isListedAt(list, self, own);
     }
 
-    /** Whether this peer, or a connected one, runs where the list says. */
+    /** Whether this peer, or a connected peer, runs at its listed address. */
     boolean trusts(MemberList list) {
         return isSelfAtListedAddress(list)
                 || announced.entrySet().stream()
@@ -77,7 +78,8 @@ final class AddressBook {
     /**
      * Where to dial a peer; null if no usable address is known.
      *
-     * @param fallback whether to try the second choice, if the list and {@code --ensemble} disagree and both may be used
+     * @param fallback whether to try the second choice, if the list and {@code --ensemble} disagree and both may be
+     *     used
      */
     @Nullable String dialAddress(PeerId peer, @Nullable MemberList list, boolean fallback) {
         String flag = configured.get(peer);
@@ -88,7 +90,10 @@ final class AddressBook {
         return flag == null || isSelfAtListedAddress(list) != fallback ? listed.address() : flag;
     }
 
-    /** The address to give to clients, which would follow the stored ones from a copy to the original; null if unknown. */
+    /**
+     * The address of a peer to give to clients; null if unknown. An untrusted list's addresses are not given out,
+     * because they could send the clients of a copied ensemble to the original one.
+     */
     @Nullable String clientAddress(PeerId peer, @Nullable MemberList list) {
         if (list == null) {
             return configured.get(peer);
@@ -137,7 +142,9 @@ final class AddressBook {
                                 + arguments + "`");
     }
 
-    /** The real addresses of this peer and the connected peers, for those whose listed address differs. */
+    /**
+     * The real addresses of the peers that do not run at their listed address, among this peer and the connected peers.
+     */
     private SortedMap<PeerId, String> misplacedIn(MemberList list) {
         SortedMap<PeerId, String> running = new TreeMap<>();
         announced.forEach((peer, announcement) -> running.put(peer, announcement.address()));
@@ -152,7 +159,10 @@ final class AddressBook {
         return running;
     }
 
-    /** Whether only the hosts differ, and one is a name. Names are not resolved here, since that would block the replica. */
+    /**
+     * Whether the addresses have the same ports and at least one host is a DNS name. Names are not resolved here, since
+     * that would block the replica.
+     */
     private static boolean mayBeAliases(String one, String other) {
         Matcher first = HOST_AND_PORTS.matcher(one);
         Matcher second = HOST_AND_PORTS.matcher(other);
@@ -162,7 +172,7 @@ final class AddressBook {
                 && (first.group("name") != null || second.group("name") != null);
     }
 
-    /** Such an address says where a peer listens, and not where others reach it. */
+    /** Whether the address has a wildcard host or port 0. Other peers cannot connect to such an address. */
     private static boolean isWildcard(String address) {
         return address.startsWith("0.0.0.0:") || address.startsWith("[::]:") || address.matches(".*:0(:\\d+)?");
     }

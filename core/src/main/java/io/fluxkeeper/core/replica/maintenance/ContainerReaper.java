@@ -55,7 +55,11 @@ public final class ContainerReaper implements ReplicaProcessor {
         }
     }
 
-    /** @return the path after which to resume on the next tick; null when the scan is complete */
+    /**
+     * Proposes the next batch of deletions.
+     *
+     * @return the path after which to resume on the next tick; null when the scan is complete
+     */
     private @Nullable String deleteSome(String after) {
         String last = after;
         int left = DELETIONS_PER_TICK_MAX;

@@ -58,7 +58,11 @@ public final class FeatureVersionGate {
         return needed;
     }
 
-    /** @return false if the peer is too old; the link is then being closed, and no other component may use it */
+    /**
+     * Registers a new link, or closes it if the peer's release is too old.
+     *
+     * @return false if the link is being closed; no other component may use it then
+     */
     public boolean linkUp(PeerId peer, long link, int knows, List<ReplicaEffect> effects) {
         if (knows < needed) {
             effects.add(new ReplicaEffect.Disconnect(peer, link, tooOld(peer, knows)));
@@ -161,7 +165,7 @@ public final class FeatureVersionGate {
         try {
             Transaction.Body body = encoded.decode().body();
             if (body instanceof Transaction.When) {
-                return null; // the origin has checked that every peer supports it
+                return null; // the forwarding peer has checked that all peers support conditions
             }
             why = body instanceof Transaction.ChangeSettings change
                     ? checkSettingsChange(change)
@@ -188,7 +192,10 @@ public final class FeatureVersionGate {
         return why == null ? checkDormantQuotas(inForce, change.semanticsVersion()) : why;
     }
 
-    /** Blocks the upgrade if quotas were written while they were not enforced: they must not suddenly reject writes. */
+    /**
+     * Blocks the upgrade that enables quotas if any quota already exists, so that an old, unenforced quota does not
+     * suddenly reject writes.
+     */
     private @Nullable String checkDormantQuotas(int inForce, int version) {
         String limited = context.state.tree().quotas().anyPath();
         return limited == null || inForce >= SemanticsVersion.QUOTAS || version < SemanticsVersion.QUOTAS

@@ -161,7 +161,7 @@ public final class MembershipProcessor implements ReplicaProcessor {
             return; // the common case
         }
         boolean serves = context.status.serving();
-        // A peer that belongs to no ensemble may be connected to one that it will never join.
+        // A peer without a membership ignores announced lists: they may come from an ensemble that it will never join.
         boolean learns = learned != null && !serves && context.status.membership() != Membership.NONE;
         LinkInputs now = new LinkInputs(
                 learns ? learned : wanted,
@@ -214,9 +214,10 @@ public final class MembershipProcessor implements ReplicaProcessor {
     }
 
     /**
-     * The peers to connect to. A leaving voter stays connected until the membership change commits, and a leaving
-     * leader until its leader transfer ends; both keep the address that the host already has. A peer that is not
-     * serving may have missed changes, so it also tries the peers in its {@code --ensemble}.
+     * Returns the peers to connect to, with their addresses. A leaving voter stays connected until the membership
+     * change commits, and a leaving leader until its leader transfer ends; both keep the address that the host already
+     * has. While this peer is not serving, it may have missed membership changes, so it also tries the peers in its
+     * {@code --ensemble}.
      */
     private SortedMap<PeerId, String> links(LinkInputs known) {
         TreeSet<PeerId> peers = new TreeSet<>();

@@ -8,14 +8,15 @@ import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.Transaction;
 
 /**
- * On the leader, makes deletes free disk space while the disks are full. The change log keeps the values of deleted
- * znodes on disk, and without new writes they would never age out, so the leader proposes truncating it.
+ * On the leader, ensures that deletes free disk space while the disks are full. The change log keeps the values of
+ * deleted znodes on disk, and those values age out only with new writes. The leader therefore proposes truncating the
+ * change log.
  */
 public final class SpaceReclaimer implements ReplicaProcessor {
 
     /**
-     * The journal is trimmed one checkpoint late, and only a transaction triggers a checkpoint. A delete is therefore
-     * followed by several truncations.
+     * The number of truncations after a delete. Several are needed, because the journal is trimmed one checkpoint late,
+     * and only a transaction triggers a checkpoint.
      */
     private static final int TRUNCATIONS = 3;
 

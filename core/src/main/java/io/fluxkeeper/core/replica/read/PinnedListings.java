@@ -28,9 +28,10 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Paginated child listings whose pages all reflect the same zxid. A pin copies nothing: it records the children created
- * and deleted since, and each page is the current listing with those changes undone. Starting a pin is therefore cheap
- * for any number of children, and its memory grows only with later changes.
+ * Paginated child listings whose pages all reflect the same zxid. A <em>pin</em> is the state that this peer keeps for
+ * one such listing. A pin copies nothing: it records the children created and deleted since the first page, and each
+ * later page is the current listing with those changes undone. Creating a pin is therefore cheap for any number of
+ * children, and its memory grows only with later changes.
  */
 public final class PinnedListings {
     /** The most pins per connection; another one fails with {@code LIMIT_REACHED}. */

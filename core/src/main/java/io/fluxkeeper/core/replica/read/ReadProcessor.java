@@ -41,9 +41,9 @@ public final class ReadProcessor implements ReplicaProcessor {
     private record AwaitingReadIndex(Caller from, ReadRequest request, long deadlineTick) {}
 
     /**
-     * On the leader: who requested a read index.
+     * On the leader: the sender of a read index request.
      *
-     * @param from null for a client of this peer
+     * @param from the requesting follower; null for a client of this peer
      */
     private record ReadIndexRequester(@Nullable PeerId from, long link, long token) {}
 
@@ -57,7 +57,7 @@ public final class ReadProcessor implements ReplicaProcessor {
     /** On the leader: callbacks that wait for a quorum to confirm its leadership. */
     private final Map<Long, Runnable> leadershipChecks = new HashMap<>();
 
-    /** How many entries of {@link #asked} each connection has. */
+    /** The number of reads that wait for a read index, per connection. */
     private final Map<Long, Integer> askedByConnection = new HashMap<>();
 
     private long lastToken;
@@ -145,7 +145,7 @@ public final class ReadProcessor implements ReplicaProcessor {
     @Override
     public void connectionClosed(long connection) {
         pins.connectionClosed(connection);
-        // The host stops charging a closed connection for its reads, so all of them must be dropped.
+        // Drop all of the connection's reads: the host no longer counts them against its memory budget.
         waiting.connectionClosed(connection);
         if (askedByConnection.remove(connection) != null) {
             asked.values().removeIf(read -> read.from().connection() == connection);
@@ -189,7 +189,10 @@ public final class ReadProcessor implements ReplicaProcessor {
         context.broadcast.requestReadIndex(token, context.effects);
     }
 
-    /** On the leader: runs the callback once a quorum confirms this peer's leadership; never if it was deposed. */
+    /**
+     * On the leader: runs the callback once a quorum confirms the leadership. The callback is dropped if the leadership
+     * is lost first.
+     */
     public void whenLeadershipConfirmed(Runnable then) {
         long token = ++lastToken;
         leadershipChecks.put(token, then);

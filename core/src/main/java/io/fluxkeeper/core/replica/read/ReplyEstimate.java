@@ -8,7 +8,7 @@ import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.znode.ZnodePath;
 
-/** Decides whether the reply to a read may exceed a size. The work is proportional to that size, not to the reply. */
+/** Decides whether the reply to a read may exceed a given size, without examining more than that many bytes. */
 final class ReplyEstimate implements ClientRequest.Reader<Boolean> {
     private final ReplicaContext context;
 

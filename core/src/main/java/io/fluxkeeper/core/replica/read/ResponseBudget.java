@@ -17,9 +17,10 @@ import java.util.Set;
 /**
  * Applies back-pressure to reads by limiting unread response bytes, per connection and in total. A large response is
  * built only when the budget has room; until then its request waits here, which takes almost no memory. Responses are
- * thus built only as fast as clients read them. Small responses and responses to writes never wait. The budget's
- * reserve ({@link FairShare}) is for responses of a few KiB, such as a lock's children, on connections that have read
- * their earlier responses.
+ * thus built only as fast as clients read them. Small responses and responses to writes never wait.
+ *
+ * <p>Part of the budget is a reserve ({@link FairShare}). It serves responses of a few KiB, such as the child list of a
+ * lock znode, on connections that have read their earlier responses.
  */
 public final class ResponseBudget implements ReplicaProcessor {
     /** A connection with this many unread bytes must read some before it gets another large response. */
@@ -51,7 +52,7 @@ public final class ResponseBudget implements ReplicaProcessor {
 
     private long bytes;
 
-    /** The part of {@link #bytes} held by connections that are small enough to draw on the reserve. */
+    /** The part of {@link #bytes} held by connections that have few enough unread bytes to use the reserve. */
     private long smallHoldings;
 
     private int waiting;
@@ -88,7 +89,8 @@ public final class ResponseBudget implements ReplicaProcessor {
         ConnectionAccount account = connections.get(connection);
         long held = account == null ? 0 : account.bytes;
         long wanted = FairShare.smallHolding(max) - held;
-        // The last large response may have overshot, since its size was unknown. That does not shrink the reserve.
+        // The last large response may have exceeded the unreserved budget, since its size was not known in advance. Do
+        // not count that excess against the reserve.
         long used = Math.min(bytes - smallHoldings, FairShare.unreserved(max)) + smallHoldings;
         return wanted <= 0
                 || !values.hasRoom()
@@ -108,7 +110,11 @@ public final class ResponseBudget implements ReplicaProcessor {
         return bytes < FairShare.unreserved(max) && (account == null || account.bytes < CONNECTION_BYTES_MAX);
     }
 
-    /** @param then runs when the budget has room; never runs if the connection closes first */
+    /**
+     * Makes a request wait for the budget.
+     *
+     * @param then runs when the budget has room; never runs if the connection closes first
+     */
     public void await(long connection, Runnable then) {
         ConnectionAccount account = connections.computeIfAbsent(connection, ConnectionAccount::new);
         account.waiting.add(then);

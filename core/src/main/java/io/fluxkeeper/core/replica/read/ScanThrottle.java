@@ -49,7 +49,10 @@ final class ScanThrottle {
                                 && refused.code() == ErrorCode.REPLY_TOO_LARGE);
     }
 
-    /** Rejecting a large value is cheap, and the client then reads it in parts, which must not be delayed. */
+    /**
+     * Whether a read was rejected for a large value rather than a large listing. That rejection is cheap, and the
+     * client's following reads of the value's parts must not be throttled.
+     */
     private boolean isAboutValue(ServerReply.Refused refused) {
         String path = refused.path();
         Znode znode = path == null ? null : context.state.tree().get(path);

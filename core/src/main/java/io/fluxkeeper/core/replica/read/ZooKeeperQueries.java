@@ -32,7 +32,8 @@ public final class ZooKeeperQueries {
     }
 
     /**
-     * Counts the descendants that the client could list. For the root, returns the total from the peer's public status.
+     * Counts the descendants that the client could list. For the root, counts all znodes, since the peer's status shows
+     * that total to every client anyway.
      */
     private static ServerReply descendants(StateMachine state, String path, List<Identity> identities) {
         boolean ofUsers = Users.isWithin(path);

@@ -42,7 +42,11 @@ public final class Attachments {
         return bySession.size();
     }
 
-    /** @return the session's previous connection, if it had a different one; otherwise null */
+    /**
+     * Attaches the session to the connection.
+     *
+     * @return the session's previous connection, if it had a different one; otherwise null
+     */
     public @Nullable Long attach(SessionId session, long connection, long generation) {
         Attachment before = bySession.put(session, new Attachment(session, connection, generation));
         Invariant.check(
@@ -58,7 +62,7 @@ public final class Attachments {
         return before.connection;
     }
 
-    /** @return the session's connection; null if the session was not attached here */
+    /** Detaches the session and returns its connection; null if the session was not attached here. */
     @Nullable Long detach(SessionId session) {
         Attachment before = bySession.remove(session);
         if (before == null) {

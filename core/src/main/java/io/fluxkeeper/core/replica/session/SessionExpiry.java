@@ -63,10 +63,10 @@ final class SessionExpiry {
     }
 
     /**
-     * Returns the sessions whose deadline passed before {@code heardTick}, earliest first. Each is returned again on
-     * every tick until its expiry is proposed ({@link #touch}), and one timeout later if it is still alive.
+     * Returns the sessions whose deadline passed before {@code heardTick}, earliest first. Each session is returned
+     * again on every tick until its expiry is proposed ({@link #touch}), and one timeout later if it is still alive.
      *
-     * @param heardTick a quorum was heard at or after this tick, so its session activity up to then is known
+     * @param heardTick the tick up to which the leader has heard from a quorum, and so knows which sessions were active
      */
     List<SessionId> due(long tick, long heardTick) {
         List<SessionId> due = new ArrayList<>();

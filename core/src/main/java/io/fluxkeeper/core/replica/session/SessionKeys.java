@@ -11,9 +11,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Derives the key that is logged in place of a session's password. The key hashes the password together with the user,
- * or else the certificate, that opened the session, so nobody else can take the session over even with the password.
- * Without either, it hashes the password alone: ZooKeeper clients authenticate only after they have a session.
+ * Derives the key that is logged in place of a session's password. The key is a hash of the password and the session's
+ * owner, so nobody else can take the session over even with the password. The owner is the user that opened the session
+ * or, without a user, the client certificate. If there is neither, the key is a hash of the password alone: ZooKeeper
+ * clients authenticate only after they have a session.
  */
 public final class SessionKeys {
     private static final String CERTIFICATE = "x509";
@@ -41,9 +42,9 @@ public final class SessionKeys {
     }
 
     /**
-     * The identities that may own a session, users first. Peers of earlier versions accept only one key, so
-     * certificates depend on the version. Users do not: none can exist until every peer supports them, even if this
-     * peer has not yet applied the upgrade.
+     * The identities that may own a session, users first. Certificates are included only from
+     * {@link SemanticsVersion#USERS} on, because older peers accept only one key. Users are always included: a user can
+     * exist only once every peer supports users, even if this peer has not applied the upgrade yet.
      */
     private static Stream<Identity> owners(List<Identity> identities, int semanticsVersion) {
         Stream<Identity> users = withScheme(identities, Users.SCHEME);
@@ -60,7 +61,7 @@ public final class SessionKeys {
         return digest("SHA-256").digest(password);
     }
 
-    /** Uses a different algorithm, so that a longer password cannot collide with an owner plus a shorter password. */
+    /** Uses a different algorithm than {@link #ofPassword}, so that no crafted password can produce an owner's key. */
     private static byte[] ofOwner(byte[] password, Identity owner) {
         MessageDigest digest = digest("SHA-512/256");
         digest.update((owner.scheme() + ":" + owner.id()).getBytes(StandardCharsets.UTF_8));

@@ -25,22 +25,31 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles heartbeats and session expiry. A heartbeat is answered only after the leader has counted it and a quorum has
- * then confirmed the leadership. Any later leader restarts the full timeout after that point, so the client's lease
- * never outlasts the ensemble's.
+ * Handles heartbeats and session expiry. A heartbeat is answered only after the leader has <em>counted</em> it (renewed
+ * the session) and a quorum has then confirmed the leadership. Any later leader restarts the full timeout after that
+ * point, so the client never considers its session alive for longer than the ensemble does.
  *
  * <p>The session's expiry may already be in flight when the heartbeat arrives. The response therefore waits until this
  * peer has applied everything the leader had logged at the time, and then says whether the session is alive.
  */
 public final class SessionProcessor implements ReplicaProcessor {
-    /** @param sequence the sequence number of the {@code Touches} message that reports it; 0 until that is sent */
+    /**
+     * A heartbeat that has not been answered yet.
+     *
+     * @param sequence the sequence number of the {@code Touches} message that reports the heartbeat; 0 until that
+     *     message is sent
+     */
     private record Heartbeat(ReplyHandle handle, SessionId session, long sequence, long takenAtTick) {
         Heartbeat with(long newSequence) {
             return new Heartbeat(handle, session, newSequence, takenAtTick);
         }
     }
 
-    /** @param upTo the zxid that this peer must apply before it answers the heartbeat */
+    /**
+     * A heartbeat whose session the leader has renewed.
+     *
+     * @param upTo the zxid that this peer must apply before it answers the heartbeat
+     */
     private record Counted(Heartbeat heartbeat, Zxid upTo) {}
 
     private final ReplicaContext context;
@@ -49,11 +58,12 @@ public final class SessionProcessor implements ReplicaProcessor {
     private final ReadProcessor reads;
     private final SessionExpiry expiry = new SessionExpiry();
     /**
-     * Heartbeats that the leader has not counted yet, in arrival order. Bounded by the limit on outstanding requests.
+     * Heartbeats whose sessions the leader has not renewed yet, in arrival order. Bounded by the limit on outstanding
+     * requests.
      */
     private ArrayDeque<Heartbeat> heartbeats = new ArrayDeque<>();
 
-    /** Heartbeats that the leader has counted. All are older than those in {@link #heartbeats}. */
+    /** Heartbeats whose sessions the leader has renewed. All are older than those in {@link #heartbeats}. */
     private final ArrayDeque<Counted> counted = new ArrayDeque<>();
 
     private long lastSequence;
@@ -122,15 +132,17 @@ public final class SessionProcessor implements ReplicaProcessor {
         reads.whenLeadershipConfirmed(() -> context.output.send(from, link, counted));
     }
 
-    /**
-     * On the leader: counts a local client's heartbeat on arrival, and answers once a quorum confirms the leadership.
-     */
+    /** On the leader: answers a local client's heartbeat once a quorum has confirmed the leadership. */
     private void countWhenConfirmed(long sequence) {
         Zxid upTo = context.broadcast.lastLogged();
         reads.whenLeadershipConfirmed(() -> counted(sequence, upTo));
     }
 
-    /** The leader has counted the heartbeats up to {@code sequence}, when its log ended at {@code upTo}. */
+    /**
+     * Notes that the leader has renewed the sessions of all heartbeats up to {@code sequence}.
+     *
+     * @param upTo the end of the leader's log at that time
+     */
     public void counted(long sequence, Zxid upTo) {
         while (!heartbeats.isEmpty()
                 && heartbeats.peek().sequence() != 0
@@ -263,7 +275,7 @@ public final class SessionProcessor implements ReplicaProcessor {
             StateMachine.SessionView view = context.state.session(session);
             if (view != null) {
                 if (proposeExpiry(view) == null) {
-                    return; // the leader is full; the remaining sessions are due again on the next tick
+                    return; // too many proposals in flight; retry on the next tick
                 }
                 expiry.touch(session, context.tick);
             }

@@ -6,8 +6,8 @@ import io.fluxkeeper.core.watch.Watches;
 import java.util.TreeSet;
 
 /**
- * Closes the connections that have sessions or watches when this peer's disk stalls. A client that only watches sends no request that
- * could be refused, and would otherwise not notice that events have stopped.
+ * Closes the connections that have sessions or watches when this peer's disk stalls. A client that only watches sends
+ * no request that could be refused, and would otherwise not notice that events have stopped.
  */
 public final class StallEvictor implements ReplicaProcessor {
 

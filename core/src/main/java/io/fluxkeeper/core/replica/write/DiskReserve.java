@@ -7,8 +7,8 @@ import io.fluxkeeper.core.state.Transaction;
 
 /**
  * Decides which requests the leader still proposes when free disk space is below {@code journal.freeBytesMin}: deletes,
- * and the session requests that a client needs in order to delete. They use journal space even if they fail, so their
- * rate is limited to what checkpoints can easily reclaim.
+ * and the session requests that a client needs in order to delete. These requests use journal space even if they fail,
+ * so their rate is limited to what checkpoints can easily reclaim.
  */
 final class DiskReserve {
 
@@ -30,7 +30,7 @@ final class DiskReserve {
         sessionBytes = Math.min(BYTES_PER_TICK, sessionBytes + BYTES_PER_TICK);
     }
 
-    /** @return whether the transaction may be proposed; if so, it has been charged to its budget */
+    /** Returns whether the transaction may be proposed. If so, charges its size to the delete or the session budget. */
     boolean admit(EncodedTransaction encoded) {
         Transaction.Body body;
         try {

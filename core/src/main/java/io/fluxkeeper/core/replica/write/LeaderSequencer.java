@@ -94,7 +94,7 @@ public final class LeaderSequencer {
         storeBehind = behind;
     }
 
-    /** Whether this peer is the leader and is ready for requests. Until it is, callers must hold them. */
+    /** Whether this peer is the leader and is ready for requests. Until then, callers must queue their requests. */
     public boolean isOpen(StateMachine state) {
         if (!open || state.applied().compareTo(openAfter) < 0) {
             return false;
@@ -104,11 +104,12 @@ public final class LeaderSequencer {
     }
 
     /**
-     * Proposes a request. A retry is proposed even if its first copy is still in flight: an origin that is ahead of
-     * this peer may have seen the first copy rejected, and the retry would then never be answered. {@code apply}
-     * executes only one copy.
+     * Proposes a request. A retry is proposed even if the first attempt is still in flight: a follower that has applied
+     * more than this leader may already have seen the first attempt rejected, and its retry would otherwise never be
+     * answered. {@code apply} executes the write only once.
      *
-     * @return null if the request was proposed, or is left to the next leader because this one is stepping down
+     * @return the rejection; null if the request was proposed, or is left to the next leader because this leader is
+     *     stepping down
      */
     @Nullable ProposalRejection submit(
             SessionId session,

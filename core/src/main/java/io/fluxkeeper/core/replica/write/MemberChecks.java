@@ -9,7 +9,7 @@ import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.MemberList;
 import org.jspecify.annotations.Nullable;
 
-/** Validates a write to the member list before it is logged, because peers act on the list as soon as it is there. */
+/** Validates a write to the member list before it is logged, because peers act on a new list immediately. */
 public final class MemberChecks {
     private MemberChecks() {}
 
@@ -38,7 +38,7 @@ public final class MemberChecks {
         return wrong == null ? null : new WriteRejection(ErrorCode.BAD_ARGUMENTS, path, wrong);
     }
 
-    /** The list that an operation on the member list writes; null if it writes none, or an invalid one. */
+    /** Returns the member list that the operation writes; null if the operation writes no list or an invalid one. */
     public static @Nullable MemberList listIn(Operation operation) {
         if (validate(operation) != null) {
             return null;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A request from a local client that must go through the log. It is kept until it is answered. */
 final class PendingWrite {
-    /** Identifies the proposal at this origin. A sequenced write gets a new number each time it is resubmitted. */
+    /** The request number on this peer. A sequenced write gets a new number each time it is resubmitted. */
     long number;
 
     final long connection;
@@ -38,7 +38,7 @@ final class PendingWrite {
 
     final long receivedAtTick;
 
-    /** What the request holds of the admission budgets until it is answered. */
+    /** The amounts charged to the admission budgets until the request is answered. */
     Verdict.Cost cost = Verdict.Cost.NONE;
 
     /** The client's identities, if the request opens or attaches a session. */

@@ -48,7 +48,7 @@ final class PendingWrites {
         }
     }
 
-    /** @return null if the request has already been answered */
+    /** Removes and returns the request; null if it has already been answered. */
     @Nullable PendingWrite remove(long number) {
         PendingWrite write = byNumber.remove(number);
         if (write != null) {

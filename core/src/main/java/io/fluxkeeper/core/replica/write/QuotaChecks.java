@@ -9,7 +9,7 @@ import io.fluxkeeper.core.znode.QuotaPaths;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Rejects quotas that would not be enforced before they are logged, so that they never appear to be in effect. */
+/** Validates a quota before it is logged, so that a quota that would not be enforced never appears to be in effect. */
 final class QuotaChecks {
     private static final String EXAMPLE =
             new String(new QuotaLimits(80L, null, 100L, null).toBytes(), StandardCharsets.UTF_8);

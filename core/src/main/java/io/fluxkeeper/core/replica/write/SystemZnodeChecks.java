@@ -33,7 +33,7 @@ final class SystemZnodeChecks {
             return null;
         }
         if (Users.isWithin(path)) {
-            // Before the semantics version with users, a znode there is an ordinary one and must be deletable.
+            // Before SemanticsVersion.USERS, a znode at this path is an ordinary znode and must be deletable.
             return state.semanticsVersion() < SemanticsVersion.USERS ? Action.WRITE_SYSTEM_ZNODES : Action.ACCESS_USERS;
         }
         if (operation instanceof Operation.Check || failsOnBuiltInZnode(operation)) {
@@ -54,7 +54,10 @@ final class SystemZnodeChecks {
         return path.startsWith(top) && (path.length() == top.length() || path.charAt(top.length()) == '/');
     }
 
-    /** Clients that create missing parents one by one rely on {@code NODE_EXISTS}. */
+    /**
+     * Whether the operation creates or deletes a built-in znode. That fails anyway, and clients that create missing
+     * parents one by one need {@code NODE_EXISTS} rather than a permission error.
+     */
     private static boolean failsOnBuiltInZnode(Operation operation) {
         boolean sequential =
                 operation instanceof Operation.Create create && create.mode().isSequential();
@@ -94,7 +97,10 @@ final class SystemZnodeChecks {
         return AccessRules.allow(nearest(state.tree(), subject).acl(), Acl.ADMIN, current, state.enforcesAcls());
     }
 
-    /** Walks down from the root, so that the work depends on the existing znodes and not on the depth of the path. */
+    /**
+     * Returns the znode at the path, or its nearest existing ancestor. Walks down from the root, so that a deep path
+     * that does not exist costs little.
+     */
     private static Znode nearest(ZnodeTree tree, String path) {
         Znode nearest = Objects.requireNonNull(tree.get("/"));
         int end = 0;

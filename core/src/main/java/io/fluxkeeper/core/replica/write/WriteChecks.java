@@ -24,7 +24,7 @@ public final class WriteChecks {
     /** Why a write is rejected. */
     record WriteRejection(ErrorCode code, String path, String message) {}
 
-    /** The most that fits in one peer frame. Releases with earlier semantics versions accept no more. */
+    /** The largest write that fits in one peer frame. Releases without blob support accept nothing larger. */
     private static final int ONE_FRAME_BYTES_MAX = 1_920 << 10;
 
     private final StateMachine state;

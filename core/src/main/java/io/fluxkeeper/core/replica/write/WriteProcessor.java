@@ -51,7 +51,9 @@ public final class WriteProcessor implements ReplicaProcessor {
     private final BinaryWriter scratch = new BinaryWriter();
 
     private long lastNumber;
-    /** The start tick of the outage in which clients were last disconnected, so that this happens once per outage. */
+    /**
+     * The start tick of the last outage that disconnected clients. Ensures that each outage disconnects them only once.
+     */
     private long disconnectedForOutage = -1;
 
     private boolean allSubmitted = true;
@@ -79,7 +81,11 @@ public final class WriteProcessor implements ReplicaProcessor {
         return pendingWrites.size();
     }
 
-    /** @param freshPassword the password to use if a new session is opened */
+    /**
+     * Opens a new session or attaches an existing one.
+     *
+     * @param freshPassword the password to use if a new session is opened
+     */
     public void open(Caller caller, ClientRequest.OpenSession request, byte[] freshPassword) {
         SessionId session = request.session();
         byte[] password = request.password();
@@ -105,6 +111,8 @@ public final class WriteProcessor implements ReplicaProcessor {
     }
 
     /**
+     * Validates a write to the tree and submits it.
+     *
      * @param attachment the attachment of the stamp's session; null for a write without a stamp
      * @param multi whether the reply lists a result for each operation
      */
@@ -180,7 +188,8 @@ public final class WriteProcessor implements ReplicaProcessor {
     }
 
     /**
-     * A permanently rejected sequenced write is still logged. It consumes its cxid, so that the session can continue.
+     * Rejects a write. The permanent rejection of a sequenced write is logged and consumes the cxid, so that the
+     * session can continue.
      */
     private void reject(Caller caller, @Nullable WriteStamp stamp, long generation, Verdict.Rejection why) {
         if (stamp == null || why.isTemporary()) {
@@ -200,7 +209,7 @@ public final class WriteProcessor implements ReplicaProcessor {
         enqueue(caller, stamp, generation, true, body, NO_PASSWORD, Verdict.Cost.NONE);
     }
 
-    /** Never resubmitted, because a retry could overwrite a later change to the same setting. */
+    /** Submits a change of settings. The change is never retried, because a retry could overwrite a later change. */
     public void change(Caller caller, ClientRequest.ChangeSettings request) {
         Transaction.Body body = new Transaction.ChangeSettings(new TreeMap<>(request.changes()));
         enqueue(caller, null, 0, false, body, NO_PASSWORD, Verdict.Cost.NONE);
@@ -305,9 +314,9 @@ public final class WriteProcessor implements ReplicaProcessor {
     }
 
     /**
-     * Resubmits a request. A sequenced write gets a new request number: its earlier proposal may be rejected without
-     * consuming the cxid while the new one succeeds. A request to open a session keeps its number, since either
-     * proposal gives a usable session.
+     * Resubmits a request. A sequenced write gets a new request number, because its earlier proposal may be rejected
+     * without consuming the cxid while the new proposal succeeds. A request to open a session keeps its number, since
+     * either proposal gives a usable session.
      */
     private void resubmit(PendingWrite pending) {
         if (pending.isSequenced()) {
@@ -399,8 +408,9 @@ public final class WriteProcessor implements ReplicaProcessor {
     }
 
     /**
-     * Drops the connection's unsequenced writes, whose replies nobody could receive. Sequenced writes continue, since
-     * the client may retry them. They are always answered, because the host charges their memory until then.
+     * Drops the connection's unsequenced writes, whose replies nobody could receive. Sequenced writes that were
+     * submitted continue, since the client may retry them. Every sequenced write gets a reply, because the host
+     * releases the write's memory only then.
      */
     @Override
     public void connectionClosed(long connection) {
@@ -450,9 +460,9 @@ public final class WriteProcessor implements ReplicaProcessor {
     }
 
     /**
-     * Handles back-pressure on a resubmitted write. An earlier copy may have been proposed, so the client must not be
-     * told that nothing was applied. The write is retried on every tick for a while, which gives such a copy time to be
-     * applied.
+     * Handles back-pressure on a resubmitted write. An earlier attempt may have been proposed, so the client must not
+     * be told that nothing was applied. The write is retried on every tick for a while, which gives the earlier attempt
+     * time to be applied.
      */
     private void retryAfterBackPressure(PendingWrite pending, ErrorCode code) {
         if (pending.backPressureSinceTick < 0) {
