@@ -16,8 +16,8 @@ import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Operators;
 
 /**
- * A subscription to a cache's changes. Undelivered changes are merged into one per znode, so the backlog is bounded by
- * the number of znodes in the cache now plus the number at the last delivery.
+ * A subscription to a cache's changes. Undelivered changes are merged into one per znode. The backlog is therefore at
+ * most the cache's current size plus its size at the last delivery.
  */
 final class CacheSubscription implements Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(CacheSubscription.class);
@@ -80,7 +80,8 @@ final class CacheSubscription implements Subscription {
     }
 
     /**
-     * Only one thread emits at a time. A concurrent caller increments the counter, which makes that thread loop again.
+     * Only one thread emits at a time. A concurrent caller just increments {@code wip}, which makes the emitting thread
+     * loop again.
      */
     private void emit() {
         if (wip.getAndIncrement() == 0) {

@@ -15,7 +15,10 @@ final class ChildrenListing {
     private final ClientSession session;
     private final ChildrenSpec spec;
 
-    /** The pin of the latest page, or null. Written on the client's event loop and read by the cancelling thread. */
+    /**
+     * The id of the peer's point-in-time view, from the latest page; null if there is none. Written on the client's
+     * event loop and read by the cancelling thread.
+     */
     private volatile @Nullable Long pin;
 
     private ChildrenListing(ClientSession session, ChildrenSpec spec) {

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param after the name to continue after; null to start with the first
  * @param pageSize the maximum number of names per request, 1 to 10,000
  * @param pinned whether all pages come from one point-in-time view. A pinned listing has a time limit, and a peer
- *     allows 8 at once. Without a pin, children created or deleted during the listing may or may not appear; all others
- *     appear exactly once
+ *     allows 8 at once. In an unpinned listing, children created or deleted in the meantime may or may not appear, and
+ *     every other child appears exactly once
  * @param freshness applies to the first page; later pages are never older than what this client has seen
  */
 public record ChildrenSpec(ZnodePath path, @Nullable String after, int pageSize, boolean pinned, Freshness freshness) {

@@ -426,7 +426,10 @@ public final class FluxkeeperClient {
         return childPages(spec).materialize().concatMapIterable(FluxkeeperClient::namesOf, 1);
     }
 
-    /** Delays an error until the preceding pages have been emitted, because its resume point assumes that they were. */
+    /**
+     * Unpacks a page or rethrows an error. Errors pass through here so that they follow all earlier names: the resume
+     * point in a {@link ListingEndedException} assumes that those names were emitted.
+     */
     private static List<String> namesOf(Signal<ServerReply.ChildNames> signal) {
         Throwable failure = signal.getThrowable();
         if (failure != null) {
@@ -546,8 +549,8 @@ public final class FluxkeeperClient {
     }
 
     /**
-     * The highest zxid this client has seen, initially {@link Zxid#ZERO}. If another client reads with
-     * {@link Freshness#atLeast} this zxid, it sees at least as much as this one.
+     * The highest zxid this client has seen, initially {@link Zxid#ZERO}. Another client can pass this zxid to
+     * {@link Freshness#atLeast} to see everything that this client has seen.
      */
     public Zxid lastSeen() {
         return session.lastSeen();
@@ -628,9 +631,9 @@ public final class FluxkeeperClient {
 
     /**
      * Streams the changes selected by the spec. Cold: each subscription is a separate watch, which starts at the spec's
-     * position, or else when a peer accepts it. It emits one event per change, in zxid order, without gaps or
-     * duplicates, across reconnects to any peer. If the changes it missed are no longer retained, it emits
-     * {@link TreeEvent.Reset} and the current state instead, and continues from there.
+     * position or, without one, when a peer accepts the watch. The watch emits one event per change, in zxid order,
+     * without gaps or duplicates, across reconnects to any peer. If missed changes are no longer retained, the watch
+     * emits {@link TreeEvent.Reset} and the current state instead, and continues from there.
      *
      * <p>The watch honours back-pressure and buffers at most 2 events (or 10,000 paths if conflated); the service
      * resumes from the last position when there is demand again. Signals arrive on the client's event loop. The stream
@@ -674,9 +677,9 @@ public final class FluxkeeperClient {
 
     /**
      * Streams the connection state as measured by the client's clock ({@link SessionState}): the current state
-     * immediately, then every change. Completes when the client terminates, which a lasting client does only when it is
-     * closed. A slow subscriber may miss states, but never the latest. The first state is emitted on the subscribing
-     * thread, later ones on the client's event loop.
+     * immediately, then every change. Completes when the client is closed or, unless the client is {@linkplain
+     * FluxkeeperClientBuilder#lasting lasting}, when its session expires. A slow subscriber may miss states, but never
+     * the latest. The first state is emitted on the subscribing thread, later ones on the client's event loop.
      */
     public Flux<SessionState> sessionStates() {
         return session.states();
@@ -686,17 +689,18 @@ public final class FluxkeeperClient {
      * Streams this client's sessions: {@link SessionEvent.Opened} immediately if a session is open, then every loss and
      * every new session. A slow subscriber gets the loss of the last session it saw and then the current session,
      * skipping any in between. Completes when the client terminates; empty for a client without a session. The first
-     * event is emitted on the subscribing thread, later ones on the client's event loop, and always before any response
-     * to a write in that session.
+     * event is emitted on the subscribing thread, later ones on the client's event loop. A session's {@code Opened}
+     * event precedes all responses to writes in that session.
      */
     public Flux<SessionEvent> sessionEvents() {
         return session.events();
     }
 
     /**
-     * Returns a view of this client whose writes are bound to one session, as a leader or lock holder needs. Once that
-     * session has ended, the writes fail with {@link SessionExpiredException}, whereas a lasting client would send them
-     * in its next session. {@link #leaseLeft} also refers to that session. Closing the view closes this client.
+     * Returns a view of this client whose writes are bound to one session, for use by a leader or lock holder. Once
+     * that session has ended, the view's writes fail with {@link SessionExpiredException}. Without the view, a
+     * {@linkplain FluxkeeperClientBuilder#lasting lasting} client would send them in its next session. The view's
+     * {@link #leaseLeft} also refers to the bound session. Closing the view closes this client.
      *
      * @param opened the session id from {@link SessionEvent.Opened}
      */
@@ -731,8 +735,8 @@ public final class FluxkeeperClient {
     }
 
     /**
-     * Wraps every call that takes a path, exactly once. Turns invalid arguments into an error signal and makes the
-     * paths in the response relative to the client's root.
+     * Turns invalid arguments into an error signal and makes the paths in the response relative to the client's root.
+     * Every call that takes a path must pass through here exactly once.
      */
     private <T> Mono<T> checked(Supplier<Mono<T>> call) {
         try {

@@ -126,8 +126,8 @@ public final class FluxkeeperClientBuilder {
      * Adds a credential with which the client authenticates to every peer, for ACL checks. Can be called several times.
      *
      * @param scheme {@code user} for one of the ensemble's users, {@code digest}, or {@code super} for an operator
-     * @param credential {@code NAME:PASSWORD}; for {@code user} also {@code NAME:TOKEN}; for {@code super}, the content of
-     *     {@code operator.token} in the peer's data directory
+     * @param credential {@code NAME:PASSWORD}; for {@code user} also {@code NAME:TOKEN}; for {@code super}, the content
+     *     of {@code operator.token} in the peer's data directory
      */
     public FluxkeeperClientBuilder authenticate(String scheme, String credential) {
         credentials.add(new ClientRequest.Authenticate(scheme, credential.getBytes(StandardCharsets.UTF_8)));

@@ -7,8 +7,8 @@ import java.util.Objects;
  * How up to date a read must be. A read is never older than what this client has seen or written, and its response
  * carries the zxid it was read at.
  *
- * <p>A lagging peer holds the read for up to its {@code replica.readWait}. The read is then retried at another peer,
- * and eventually fails with {@link NotFreshEnoughException}.
+ * <p>A lagging peer delays the read for up to {@code replica.readWait} while it catches up. The client then retries at
+ * another peer, and eventually fails with {@link NotFreshEnoughException}.
  */
 public sealed interface Freshness {
     /**

@@ -32,7 +32,7 @@ final class MissingZnodes {
 
     /**
      * Emits a new client once its root exists, and closes the client on failure or cancellation. Checks for the root
-     * before creating it, because a team may own its root without having permission to create it.
+     * first, because a client may be allowed to use an existing root but not to create it.
      */
     static Mono<FluxkeeperClient> ensureRoot(FluxkeeperClient client) {
         Mono<Void> rootExists = client.exists("/")

@@ -39,8 +39,8 @@ public final class PeerOperations {
     }
 
     /**
-     * Leader transfer: hands leadership to another peer, as a leader does when it shuts down. No write is lost, and
-     * writes wait until the new leader is established. Completes when this peer is no longer the leader. Fails with
+     * Transfers leadership to another peer, as a leader does when it shuts down. No write is lost, and writes wait
+     * until the new leader is established. Completes when this peer is no longer the leader. Fails with
      * {@link BadRequestException} if this peer is not the leader or the target is not ready.
      *
      * @param to the next leader; null for any peer

@@ -18,8 +18,8 @@ public sealed interface SessionEvent {
     record Opened(SessionId session, @Nullable SessionId previous) implements SessionEvent {}
 
     /**
-     * The session has ended and its ephemeral znodes are gone, so another client may hold its locks. This event
-     * requires confirmation from the service, which a disconnected client cannot receive. Use
+     * The session has ended and its ephemeral znodes are gone, so another client may hold its locks. A disconnected
+     * client does not get this event, because only the service can confirm the expiry. Use
      * {@link FluxkeeperClient#leaseLeft} and {@link SessionState.Suspended} to decide when to stop acting on a lock.
      */
     record Lost(SessionId session, Reason reason) implements SessionEvent {}

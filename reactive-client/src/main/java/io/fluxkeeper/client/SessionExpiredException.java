@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The session has ended and its ephemeral znodes are gone. The call was not applied. Connect a new client or, if the
- * client is lasting, retry the call.
+ * client is {@linkplain FluxkeeperClientBuilder#lasting lasting}, retry the call.
  */
 public final class SessionExpiredException extends FluxkeeperException {
     private static final long serialVersionUID = 1L;

@@ -18,8 +18,8 @@ import java.time.Duration;
  */
 public sealed interface SessionState {
     /**
-     * Whether this is a terminal state of the session. After expiry, a lasting client becomes {@link Connected} in a
-     * new session.
+     * Whether this is a terminal state of the session. After expiry, a {@linkplain FluxkeeperClientBuilder#lasting
+     * lasting} client becomes {@link Connected} in a new session.
      */
     default boolean isLast() {
         return false;
@@ -41,7 +41,10 @@ public sealed interface SessionState {
     /** Connected again, in the same session; its ephemeral znodes still exist. */
     record ReAttached() implements SessionState {}
 
-    /** The session has expired. Unless the client is lasting, connect a new one. */
+    /**
+     * The session has expired. Connect a new client, unless this client is {@linkplain FluxkeeperClientBuilder#lasting
+     * lasting}.
+     */
     record Expired() implements SessionState {
         @Override
         public boolean isLast() {

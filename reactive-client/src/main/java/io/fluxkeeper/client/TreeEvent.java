@@ -16,9 +16,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An event of a watch or an observation, usually a {@link Changed}. A stream sends the full current state at its start
- * (for an observation), or when the changes it missed are no longer retained. It then emits {@link Reset}, a
- * {@link Present} for each znode, and {@link Exact}.
+ * An event of a watch or an observation, usually a {@link Changed}. An observation starts with the full current state,
+ * and any stream sends the full state if the changes it missed are no longer retained. The full state consists of
+ * {@link Reset}, a {@link Present} for each znode, and {@link Exact}.
  *
  * <p>In JSON, for example when a web service forwards events, the field {@code item} holds the event type as the API
  * names it: {@code changed}, {@code reset}, {@code present} or {@code exact}.
@@ -41,7 +41,7 @@ public sealed interface TreeEvent {
      */
     @Nullable ChangePosition position();
 
-    /** The event type in JSON. A regular property, because Jackson omits its own type property in lists. */
+    /** The event type in JSON. Declared as a regular property, because Jackson omits type ids from list elements. */
     @JsonProperty(access = JsonProperty.Access.READ_ONLY)
     default String item() {
         return getClass().getSimpleName().toLowerCase(Locale.ROOT);
@@ -117,7 +117,7 @@ public sealed interface TreeEvent {
             Zxid zxid,
 
             @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer history) implements TreeEvent {
-        /** Creates the event without a history id. */
+        /** Creates the event without a {@link ChangePosition#history} hash. */
         public Exact(Zxid zxid) {
             this(zxid, null);
         }

@@ -17,9 +17,9 @@ public abstract class UntracedException extends RuntimeException {
     }
 
     /**
-     * Returns an empty trace, except to the single-file source launcher ({@code java Hello.java}). The launcher trims
-     * its own frames from the end of the trace. On an empty trace it would crash and report that crash instead of this
-     * exception, so it gets dummy frames.
+     * Returns an empty trace, unless the caller is the single-file source launcher ({@code java Hello.java}). The
+     * launcher trims its own frames from the end of the trace, and would crash on an empty trace instead of reporting
+     * this exception. The launcher therefore gets dummy frames.
      */
     @Override
     public StackTraceElement[] getStackTrace() {

@@ -54,7 +54,8 @@ public final class ZnodeCache {
     private final Disposable source;
 
     /**
-     * The last znode received during a full reload. Cached znodes between it and the next one received were deleted.
+     * The last znode received during a full reload. The reload arrives in path order, so any cached znode between this
+     * one and the next one received has been deleted.
      */
     private @Nullable ZnodePath lastReloaded;
 
@@ -163,7 +164,7 @@ public final class ZnodeCache {
 
     private void end(@Nullable Throwable why) {
         if (closed) {
-            return; // closed after a failure
+            return; // already ended, e.g. close() after a failure
         }
         failure = why;
         closed = true;

@@ -18,7 +18,10 @@ public final class SemanticsVersion {
     /** From this version on, log time follows the leader's clock even if that clock is far behind it. */
     public static final int TIME_FOLLOWS_CLOCK = 4;
 
-    /** From this version on, each transaction in the change log identifies the history that it belongs to. */
+    /**
+     * From this version on, each transaction in the change log carries a history hash, which lets a resuming watch
+     * detect that the ensemble was recreated or restored from a backup.
+     */
     public static final int HISTORY_IN_CHANGES = 4;
 
     /** From this version on, ACLs can be changed, and are enforced if the ensemble's settings enable them. */
@@ -54,10 +57,13 @@ public final class SemanticsVersion {
     /** From this version on, a state file may contain change log blocks that are newer than its checkpoint. */
     public static final int BLOCKS_AHEAD = 5;
 
-    /** From this version on, the total size of all sessions' recorded replies is limited. */
+    /** From this version on, the reply table (the write replies kept for all sessions) has a total size limit. */
     public static final int REPLY_EVICTION = 6;
 
-    /** Peers that know this version exchange blobs, rows and entries for repair, whichever version is active. */
+    /**
+     * A peer whose release supports this version can send blobs, state rows and log entries to repair another peer's
+     * damaged copies. The version need not be active.
+     */
     public static final int REPAIR = 6;
 
     /** From this version on, journal files do not end in {@code .log}, because cleanup jobs delete such files. */
@@ -66,10 +72,10 @@ public final class SemanticsVersion {
     /** From this version on, the leader can truncate the change log to free disk space. */
     public static final int CHANGE_LOG_TRUNCATION = 6;
 
-    /** Peers that know this version understand each other's health reports, whichever version is active. */
+    /** A peer whose release supports this version understands health reports. The version need not be active. */
     public static final int HEALTH_REPORTS = 6;
 
-    /** Peers that know this version announce their addresses to each other, whichever version is active. */
+    /** A peer whose release supports this version announces its address. The version need not be active. */
     public static final int ADDRESS_ANNOUNCEMENTS = 6;
 
     /** The name of the setting that holds the active version. It can only be raised. */

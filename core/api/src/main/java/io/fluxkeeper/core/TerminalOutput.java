@@ -26,12 +26,12 @@ public final class TerminalOutput {
         stream.println(fields.stream().map(TerminalOutput::escape).collect(Collectors.joining("\t")));
     }
 
-    /** Only for output that programs read: JSON, and the data of a znode. */
+    /** Prints a line without escaping. Use only for output that programs read, such as JSON or znode data. */
     public void printlnVerbatim(String text) {
         stream.println(text);
     }
 
-    /** Only for output that programs read. */
+    /** Writes bytes without escaping. Use only for output that programs read. */
     public void writeVerbatim(byte[] bytes) {
         stream.write(bytes, 0, bytes.length);
     }

@@ -33,7 +33,11 @@ public final class HostResolver implements AutoCloseable {
         this.dns = dns;
     }
 
-    /** @param loops run the DNS queries; call {@link #close} before disposing of them */
+    /**
+     * Creates a resolver.
+     *
+     * @param loops the event loops that run the DNS queries; call {@link #close} before disposing of them
+     */
     public static HostResolver of(HostsFile hosts, LoopResources loops) {
         if (PlatformDependent.isOsx()) {
             return with(hosts, new SystemResolver());

@@ -6,8 +6,8 @@ import java.time.Duration;
  * The keep-alive parameters of a connection. They may come from a remote SETUP frame and are not validated here.
  *
  * @param interval idle time after which a KEEPALIVE is sent
- * @param lifetime idle time, of at least two intervals, after which the connection is considered dead; this is detected
- *     within one interval
+ * @param lifetime idle time after which the connection is considered dead; treated as at least two intervals. Detection
+ *     can take up to one more interval
  */
 public record KeepAlive(Duration interval, Duration lifetime) {
     /** Gives the remote end at least one full interval to respond to a KEEPALIVE. */

@@ -37,8 +37,8 @@ public final class LiveConnection extends ForwardingConnection {
     /** Receives liveness events, on the connection's event loop. */
     public interface Listener {
         /**
-         * The first bytes have arrived. An accepted connection proves less, because the kernel also accepts for a hung
-         * process.
+         * The first bytes have arrived, so the remote process is alive. A successful TCP connect does not show that,
+         * because the kernel also accepts connections for a hung process.
          */
         default void onFirstBytes() {}
 

@@ -4,8 +4,8 @@ import reactor.netty.resources.LoopResources;
 import reactor.netty.tcp.TcpResources;
 
 /**
- * Provides event loops, even if an application combines Netty 4.1 with a Reactor Netty built for 4.2. That Reactor
- * Netty can run on 4.1 loops, but cannot create them.
+ * Provides event loops, even if an application combines Netty 4.1 with a Reactor Netty built for Netty 4.2. In that
+ * combination, Reactor Netty can use event loops but cannot create them.
  */
 public final class Loops {
     private static final int SHARED_COUNT = LoopResources.DEFAULT_IO_WORKER_COUNT;

@@ -134,7 +134,7 @@ public final class Connector {
         @Override
         public void onInvalidFrame(DecoderException why) {
             loop.execute(() -> {
-                if (link != null) { // the invalid bytes counted as the peer's first response
+                if (link != null) { // the invalid bytes may already have completed the attempt
                     link.violated(why);
                 }
                 fail(why);

@@ -123,7 +123,7 @@ public final class Link {
         rsocket.dispose();
     }
 
-    /** How the peer violated the protocol, or the reason it gave for closing the connection; null for neither. */
+    /** The peer's protocol violation, or the reason the peer gave for closing the connection; otherwise null. */
     public @Nullable Throwable violation() {
         return violation;
     }

@@ -12,10 +12,13 @@ import org.jspecify.annotations.Nullable;
  * samples rather than time, so a pause of the whole process is not blamed on the code that happened to be running.
  */
 final class LoopProbe {
-    /** Number of samples in a waiting state after which the loop is considered blocked. */
+    /** The loop counts as blocked once its thread is found waiting in this many samples. */
     static final int WAITING_SAMPLES = 3;
 
-    /** The same threshold for a running thread. It is higher because an overloaded machine looks the same. */
+    /**
+     * The loop counts as blocked after this many samples even if its thread is runnable. Higher than
+     * {@link #WAITING_SAMPLES}, because threads on an overloaded machine are also runnable without making progress.
+     */
     static final int BUSY_SAMPLES = 20;
 
     /** Number of samples during which the same location is not reported again. */
@@ -37,7 +40,11 @@ final class LoopProbe {
     private int quietSamples;
     private @Nullable StackTraceElement reported;
 
-    /** @param place the innermost call outside the JDK and Reactor */
+    /**
+     * A blocked event loop.
+     *
+     * @param place the innermost stack frame outside the JDK and Reactor
+     */
     record Blockage(String thread, StackTraceElement place, List<StackTraceElement> stack) {}
 
     LoopProbe(Executor loop, Thread thread) {

@@ -49,7 +49,8 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
 
     /**
      * Routes that bypass the pipeline although they have a compact encoding, because older peers accept them only as
-     * separate requests. {@code znode.children} must also be cancellable, because the peer may hold a pin for it.
+     * separate requests. {@code znode.children} must also be cancellable, because the peer may keep a point-in-time
+     * view for the listing.
      */
     private static final Set<Routes.Route<?, ?>> SEPARATE =
             Set.of(Routes.SESSION_HEARTBEAT, Routes.SESSION_CLOSE, Routes.ZNODE_CHILDREN, Routes.ZNODE_UNPIN);
@@ -61,8 +62,8 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
             .collect(Collectors.toUnmodifiableMap(name -> name, RouteMetadata::tag));
 
     /**
-     * Exceeds a client's pending-call limits, so it is reached only when cancelled requests pile up at an unresponsive
-     * peer.
+     * The maximum number of in-flight requests. Higher than a client's pending-call limits, so it is reached only when
+     * cancelled requests pile up at an unresponsive peer.
      */
     private static final int IN_FLIGHT_MAX = 65_536;
 
@@ -88,8 +89,8 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
     private boolean opened;
 
     /**
-     * Whether the peer has granted unlimited credit, which it does in response to the first payload. Until then, all
-     * requests are sent separately, because one waiting for credit could be overtaken by a separate request.
+     * Whether the peer has granted unlimited credit, which it does in response to the first payload. Until then,
+     * further requests bypass the pipeline, because a request that waited for credit could be overtaken.
      */
     private boolean granted;
 
@@ -135,8 +136,10 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
 
     /**
      * Adds a request to the batch. Returns null if the request must be sent separately because of its route or size, or
-     * because the peer is not ready. Also returns null after the pipeline has ended: a separate request fails only once
-     * the connection closes, whereas failing immediately would make reads retry in a busy loop.
+     * because the peer is not ready.
+     *
+     * <p>Also returns null after the pipeline has ended. The separate request then fails when the connection closes.
+     * Failing the request here would make reads retry in a busy loop.
      */
     <R> @Nullable Exchange<R> request(
             Routes.Route<?, R> route, ClientRequest request, int attempt, ReplyHandler<? super R> handler) {
@@ -167,7 +170,11 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
         out.writeInt(lastNumber).writeCharSequence(traceParent, US_ASCII);
     }
 
-    /** @return false if the request does not fit in a payload, in which case nothing is added */
+    /**
+     * Appends a request to the batch, and flushes first if the batch is full.
+     *
+     * @return false if the request was not added and must be sent separately
+     */
     private boolean addToBatch(byte[] tag, Routes.Route<?, ?> route, ClientRequest request) {
         ByteBuf out = batch == null ? begin() : batch;
         int start = out.writerIndex();
@@ -203,7 +210,7 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
         }
     }
 
-    /** Negative numbers belong to streams. */
+    /** Returns the next request number, which is never negative: negative numbers identify streams. */
     private int nextNumber() {
         lastNumber = lastNumber + 1 & Integer.MAX_VALUE;
         return lastNumber;
@@ -296,7 +303,7 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
         }
     }
 
-    /** @return false if there is no request with that number */
+    /** Delivers a response. Returns false if no request or stream has that number. */
     private boolean dispatch(int number, int code, byte[] bytes, int offset, int length) {
         if (SharedStreamsRequester.isStream(number)) {
             return streams.dispatch(number, code, bytes, offset, length);

@@ -37,7 +37,7 @@ final class RouteMetadata {
         return with(of(route), TraceParent.NAME, ByteBufUtil.writeAscii(ByteBufAllocator.DEFAULT, traceParent));
     }
 
-    /** @param content released by this method */
+    /** Returns a copy of the metadata entries with one more entry appended. Releases {@code content}. */
     static ByteBuf with(ByteBuf entries, String name, ByteBuf content) {
         ByteBuf metadata = ByteBufAllocator.DEFAULT.buffer();
         metadata.writeBytes(entries, entries.readerIndex(), entries.readableBytes());

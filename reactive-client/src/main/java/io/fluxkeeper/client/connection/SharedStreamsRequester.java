@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Multiplexes streams over the pipeline when they have no dedicated RSocket stream. Confined to the client's event
- * loop. If the pipeline ends, the connection closes, and the streams learn of it that way.
+ * loop. Streams are not notified when the pipeline ends, because the whole connection then closes.
  */
 final class SharedStreamsRequester {
     /**
      * Maximum number of resumed streams awaiting their first response. A reconnecting client may resume tens of
-     * thousands, so it interleaves them with its requests. New streams are not throttled, because a later write could
-     * overtake them.
+     * thousands of streams, and the limit lets other requests through in between. New streams are not throttled,
+     * because a later write could overtake them.
      */
     private static final int OPENING_MAX = 1_000;
 
@@ -47,14 +47,15 @@ final class SharedStreamsRequester {
         this.pipeline = pipeline;
     }
 
-    /** Whether a number belongs to a stream; those of requests are positive. */
+    /** Whether an entry number identifies a stream. Request numbers are never negative. */
     static boolean isStream(int number) {
         return number < 0;
     }
 
     /**
-     * @return null if the stream cannot use the pipeline: the request is too large, or the stream is new and the
-     *     pipeline is not ready
+     * Opens a stream on the pipeline.
+     *
+     * @return null if the request is too large, or if the stream is new and the pipeline is not ready
      */
     <R> @Nullable ItemStream<R> open(
             Routes.Route<?, R> route,
@@ -111,7 +112,7 @@ final class SharedStreamsRequester {
     }
 
     private final class Shared<R> extends ItemStream<R> {
-        /** Null once sent. */
+        /** The encoded request that opens the stream; null once sent. */
         private byte @Nullable [] data;
 
         private int number;
@@ -164,7 +165,7 @@ final class SharedStreamsRequester {
             }
         }
 
-        /** Reports an older peer's lack of shared streams as a reached watch limit. */
+        /** An older peer without shared streams answers UNKNOWN_ROUTE. Reports that as LIMIT_REACHED instead. */
         private static ServerReply.Refused translateUnknownRoute(ServerReply.Refused refused) {
             return refused.code() != ErrorCode.UNKNOWN_ROUTE
                     ? refused

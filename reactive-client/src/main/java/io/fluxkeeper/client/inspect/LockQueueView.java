@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reconstructs a lock's holders and waiters from its ephemeral sequential znodes, in creation order. Only the first
- * entries are kept, because later ones cannot affect their state. Public for the server's console, not for
+ * Reconstructs a lock's holders and waiters from its ephemeral sequential znodes, in creation order. Only the front of
+ * the queue is kept, because later entries cannot affect earlier ones. Public for the server's console, not for
  * applications.
  */
 public final class LockQueueView {
@@ -46,7 +46,11 @@ public final class LockQueueView {
      */
     public record Participant(boolean holds, long since, String name, SessionId owner) {}
 
-    /** @param kind the part of the znode's name before the sequence number */
+    /**
+     * A lock znode.
+     *
+     * @param kind the part of the znode's name before the sequence number
+     */
     private record LockZnode(String name, String kind, byte @Nullable [] data, Stat stat) {
         boolean isShared() {
             return SHARED.stream().anyMatch(kind::endsWith);
@@ -104,7 +108,10 @@ public final class LockQueueView {
         return places;
     }
 
-    /** A client that acquires its permits updates the data of its last znode to notify the next waiter. */
+    /**
+     * Whether a permit has been granted. On acquiring its permits, a client updates the data of its last permit znode
+     * to notify the next waiter, so a version above 0 marks the whole acquisition as granted.
+     */
     private static boolean isGranted(LockZnode ticket, List<LockZnode> all) {
         return all.stream().anyMatch(other -> other.isTakenWith(ticket) && other.stat.version() > 0);
     }

@@ -1,4 +1,4 @@
-/** What the command line and the server's console share to present znodes and locks. Not for applications. */
+/** Helpers for displaying znodes and locks, shared by the command line and the console. Not for applications. */
 @NullMarked
 package io.fluxkeeper.client.inspect;
 

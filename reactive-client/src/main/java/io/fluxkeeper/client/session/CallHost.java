@@ -3,7 +3,7 @@ package io.fluxkeeper.client.session;
 import io.fluxkeeper.client.watch.WatchHost;
 import org.jspecify.annotations.Nullable;
 
-/** The session's services for reads and writes. Called on the client's event loop. */
+/** The part of the session that pending reads and writes use. Called on the client's event loop. */
 interface CallHost extends WatchHost {
     /** Reports a successful response, which resets the reconnect backoff. */
     void progress();

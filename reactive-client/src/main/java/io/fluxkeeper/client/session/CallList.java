@@ -4,9 +4,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An intrusive doubly linked list of operations, in insertion order, with constant-time removal. An operation is in at
- * most one list. The list itself is unbounded; admission limits the number of operations. Confined to the client's
- * event loop.
+ * An intrusive doubly linked list of calls, in insertion order, with constant-time removal. A call is in at most one
+ * list. The list itself is unbounded; {@link PendingCalls} limits the number of calls. Confined to the client's event
+ * loop.
  */
 final class CallList {
     private @Nullable ClientCall<?> first;

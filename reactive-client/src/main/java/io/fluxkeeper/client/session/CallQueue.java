@@ -60,7 +60,7 @@ final class CallQueue {
         } while (handled != 0);
     }
 
-    /** Reports an exception to that call's subscriber, so that later calls are still handled. */
+    /** Passes a call to the receiver. An exception fails only that call, so that later calls are still handled. */
     private void handle(ClientCall<?> operation) {
         try {
             receiver.accept(operation);

@@ -69,7 +69,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     private final PendingCalls pendingWrites;
     private final PendingCalls pendingReads;
 
-    /** Number of activities, such as pinned listings, that would break if the client moved to another peer. */
+    /** The number of activities, such as point-in-time listings, that would fail if the client changed peers. */
     private final AtomicInteger peerPins = new AtomicInteger();
 
     private final SessionStates states;
@@ -81,7 +81,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     private @Nullable SessionId session;
     private byte @Nullable [] password;
 
-    /** Written on the loop, read by {@link #lastSeen} on any thread. */
+    /** The highest zxid received from the service. Written on the loop, read by {@link #lastSeen} on any thread. */
     private volatile @Nullable Zxid atLeast;
 
     /** The highest zxid seen on the current connection, which is known to belong to the service's current history. */
@@ -207,7 +207,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
      * How long the session is guaranteed to stay alive without further contact; zero once the lease has run out.
      * Thread-safe.
      *
-     * @param boundSession returns zero unless this is the current session; null for whichever session is current
+     * @param boundSession the session to ask about, or null for the current one; any other session has a zero lease
      */
     public Duration leaseLeft(@Nullable SessionId boundSession) {
         return heartbeats.leaseLeft(boundSession);
@@ -272,8 +272,8 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     }
 
     /**
-     * Fails only a pending {@code connect()}. Other calls wait for their timeout, because the peers may be about to
-     * change.
+     * Fails a pending {@code connect()}. A client that is already running keeps retrying, and its calls wait for their
+     * timeout, because the peers may be reconfigured soon.
      */
     @Override
     public boolean onPermanentFailure() {
@@ -337,8 +337,8 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         boolean isNew = session == null;
         if (opened != null) {
             Zxid before = atLeast;
-            // Opening or attaching a session is a transaction, so its zxid exceeds every earlier zxid of the same
-            // history.
+            // Opening or attaching a session is a transaction, so its zxid normally exceeds every zxid seen before. If
+            // it does not, the service was reinitialised or restored from a backup.
             boolean isEarlier = before != null && !opened.zxid().isAfter(before);
             if (isEarlier || !writes.serviceHasAckedWrites(opened.lastCxid())) {
                 onHistoryChanged(opened.zxid());
@@ -416,8 +416,9 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     }
 
     /**
-     * Moves back to the preferred peer. Not while a client without a session has writes in flight: they have no cxid,
-     * so they cannot be resent safely.
+     * Moves back to the preferred peer. Returns false instead if the client is disconnected, is held by
+     * {@link #pinToPeer}, or has in-flight writes without a session. Such writes have no cxid, so they cannot be resent
+     * safely.
      */
     private boolean returnToPreferredPeer() {
         if (link == null || peerPins.get() > 0 || session == null && writes.anySent()) {
@@ -490,7 +491,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         terminated = true;
         LOG.info("{} is {}", name(), last);
         heartbeats.stop();
-        states.enter(last); // first, so that a caller whose call fails sees the final state
+        states.enter(last); // before failing the calls, so that their callers see the final state
         states.complete();
         events.lost(last instanceof SessionState.Expired ? SessionEvent.Reason.EXPIRED : SessionEvent.Reason.CLOSED);
         events.complete();

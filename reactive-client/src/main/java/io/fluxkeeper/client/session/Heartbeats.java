@@ -32,7 +32,7 @@ final class Heartbeats {
 
     private volatile boolean ended;
 
-    /** @param fromNanos when the last acknowledged heartbeat was sent */
+    /** The lease of one session, counted from when the last acknowledged heartbeat was sent. */
     private record Lease(SessionId session, long fromNanos) {}
 
     Heartbeats(CallHost host) {
@@ -75,7 +75,7 @@ final class Heartbeats {
     /**
      * The remaining lease; zero once it has run out or the session is closing. Thread-safe.
      *
-     * @param boundSession returns zero unless this is the current session; null for whichever session is current
+     * @param boundSession the session to ask about, or null for the current one; any other session has a zero lease
      */
     Duration leaseLeft(@Nullable SessionId boundSession) {
         Lease now = lease;

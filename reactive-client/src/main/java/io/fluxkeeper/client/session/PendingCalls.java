@@ -17,7 +17,7 @@ final class PendingCalls {
         return max;
     }
 
-    /** @return false if the limit is reached */
+    /** Counts one more pending call. Returns false, without counting it, if the limit is reached. */
     boolean add() {
         if (count.incrementAndGet() > max) {
             count.decrementAndGet();

@@ -26,11 +26,11 @@ final class PendingReads {
     private final WritePipeline writes;
     private final Backoff backoff;
 
-    /** Sent, in order of sending. */
+    /** Reads that have been sent, in send order. */
     private final CallList inFlight = new CallList();
-    /** Waiting for a connection. */
+    /** Reads that are waiting for a connection. */
     private final CallList waiting = new CallList();
-    /** Waiting for a retry because the peer was too busy. */
+    /** Reads that are waiting for a retry, for example because the peer was too busy. */
     private final CallList later = new CallList();
 
     private @Nullable Disposable retry;
@@ -116,8 +116,8 @@ final class PendingReads {
     }
 
     /**
-     * Whether the read requires a zxid that this client has not seen itself. A timeout then does not imply that the
-     * peer is lagging.
+     * Whether the read requires a zxid that this client has not seen. Such a zxid may not exist yet, so a timeout does
+     * not show that the peer is lagging.
      */
     private boolean isAheadOfUs(Freshness freshness) {
         Zxid seen = host.atLeast();

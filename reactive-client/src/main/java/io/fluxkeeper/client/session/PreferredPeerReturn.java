@@ -29,7 +29,7 @@ final class PreferredPeerReturn {
 
     /** The session to move. */
     interface Migrator {
-        /** @return false if the session cannot move right now */
+        /** Reconnects to the preferred peer. Returns false if the session cannot move right now. */
         boolean returnToPreferredPeer();
     }
 

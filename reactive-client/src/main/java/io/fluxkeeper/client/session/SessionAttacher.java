@@ -21,9 +21,10 @@ import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 
 /**
- * Finds a peer and opens or reattaches the session there. Connection attempts are staggered by {@link HappyEyeballs}. If a
- * peer connects but rejects the session, the next peer is tried immediately. Failed rounds are separated by exponential
- * backoff. The session is never requested from two peers at once. Confined to the client's event loop.
+ * Finds a peer and opens or reattaches the session there. Connection attempts are staggered by {@link HappyEyeballs}.
+ * If a peer connects but rejects the session, the next peer is tried immediately. After all peers have failed, the next
+ * round starts after an exponential backoff. The session is never requested from two peers at once. Confined to the
+ * client's event loop.
  */
 final class SessionAttacher {
     private static final Logger LOG = LoggerFactory.getLogger(SessionAttacher.class);
@@ -39,7 +40,12 @@ final class SessionAttacher {
         /** The request that opens or reattaches the session; null for a client without a session. */
         ClientRequest.@Nullable OpenSession openRequest();
 
-        /** @param opened null for a client without a session @param sentNanos when the attaching request was sent */
+        /**
+         * The client is connected, and its session, if any, is attached.
+         *
+         * @param opened null for a client without a session
+         * @param sentNanos when the attaching request was sent
+         */
         void onAttached(Link link, ServerReply.@Nullable SessionOpened opened, long sentNanos);
 
         /**
@@ -232,10 +238,7 @@ final class SessionAttacher {
             refused(cause);
         }
 
-        /**
-         * Confirms that the peer responds, for a client without a session. An accepted connection alone does not prove
-         * that.
-         */
+        /** Confirms that the peer responds, for a client without a session. A successful connect is not enough. */
         private final class LivenessCheck implements ReplyHandler<ServerReply.Status> {
             @Override
             public void onReply(ServerReply.Status status, int any) {

@@ -99,7 +99,7 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
                 this::lost);
     }
 
-    /** @param next the index of the next credential to send before the status request */
+    /** Sends the credentials from index {@code next} on, and then the status request. */
     private void query(Link connected, int next) {
         if (next < credentials.size()) {
             connected.request(Routes.AUTHENTICATE, credentials.get(next), next, new AuthHandler(connected));
@@ -133,7 +133,7 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
 
     /**
      * Retries with authentication. Also used after a lost connection, because a peer disconnects an unauthenticated
-     * client and its error may not arrive.
+     * client and the NO_AUTH error may not arrive.
      *
      * @return false if there are no credentials or they were already tried
      */

@@ -27,13 +27,13 @@ import reactor.core.Disposable;
 
 /**
  * The session's pending writes, which are applied exactly once and in order. A write is assigned its cxid when it is
- * first handed to the connection. Until it gets a response, it is resent with the same cxid: after a reconnect, after a
- * gap, or after a peer was too busy. Confined to the client's event loop.
+ * first handed to the connection. Until its response arrives, the write is resent with the same cxid after a reconnect,
+ * a GAP error or a TOO_BUSY error. Confined to the client's event loop.
  */
 final class WritePipeline {
     private static final Logger LOG = LoggerFactory.getLogger(WritePipeline.class);
 
-    /** Slots in the write window reserved for closing the session. */
+    /** Slots reserved for closing the session in the write window (the limit on unacknowledged writes). */
     private static final int WINDOW_RESERVE = 1;
 
     private static final long NONE = Long.MAX_VALUE;
@@ -63,7 +63,10 @@ final class WritePipeline {
     /** The cxid to resend from when {@link #retry} fires; {@link #NONE} if no resend is scheduled. */
     private long resendFrom = NONE;
 
-    /** The highest gap on this connection that triggered an immediate resend. Each gap triggers only one. */
+    /**
+     * The highest cxid from which a GAP error triggered an immediate resend on this connection. Each missing cxid
+     * triggers only one immediate resend.
+     */
     private long gapFilled;
 
     private @Nullable Disposable retry;
@@ -236,7 +239,9 @@ final class WritePipeline {
         sendQueued();
     }
 
-    /** @return false if memory ran out; this write and all later ones are then resent after a delay */
+    /**
+     * Resends a write. Returns false if memory ran out; this write and all later ones are then resent after a delay.
+     */
     private boolean sendAgain(Write<?> write, Link link) {
         try {
             write.sendOn(link);
@@ -300,17 +305,15 @@ final class WritePipeline {
         private boolean answered;
 
         /**
-         * Why the write was abandoned: an older peer does not know the route, or the write timed out on a full disk.
-         * Its unused cxid would block all later writes, so a no-op is sent with that cxid instead.
+         * The error to report if the write was abandoned, otherwise null. A write is abandoned if an older peer does
+         * not know its route, or if it timed out on a full disk. The unused cxid would block all later writes, so a
+         * no-op is sent with that cxid instead.
          */
         private @Nullable Throwable abandonReason;
 
         private boolean expired;
 
-        /**
-         * Whether the write is known not to have been applied although it was sent, because the session had already
-         * expired.
-         */
+        /** True if the write was sent but is known not to have been applied, because the session had expired. */
         private boolean certainlyNotApplied;
 
         Write(
@@ -417,7 +420,7 @@ final class WritePipeline {
             }
         }
 
-        /** Writes are applied in order, so those after one that was not applied were not applied either. */
+        /** Marks this write and all later ones as not applied, which holds because writes are applied in order. */
         private void notAppliedFromHereOn() {
             for (Write<?> write : numbered) {
                 write.certainlyNotApplied |= write.cxid >= cxid;
@@ -470,7 +473,7 @@ final class WritePipeline {
             sendQueued();
         }
 
-        /** A queued write is dropped. A write that has been sent continues without its caller. */
+        /** Drops the write if it is still queued. A write that has been sent continues, and its result is discarded. */
         @Override
         void cancelled() {
             host.loop().execute(() -> {

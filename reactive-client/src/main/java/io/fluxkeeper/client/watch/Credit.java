@@ -9,7 +9,10 @@ package io.fluxkeeper.client.watch;
  * {@link #OUTSTANDING_MAX} + {@link #HIDDEN_ITEMS}.
  */
 final class Credit {
-    /** Credit beyond the subscriber's demand, enough for the start marker and a bookmark. Also the buffer size. */
+    /**
+     * Credit beyond the subscriber's demand, for items that the subscriber never sees: the start marker and a bookmark.
+     * Also the size of the event buffer.
+     */
     static final int HIDDEN_ITEMS = 2;
 
     /** Maximum outstanding credit, regardless of the subscriber's demand. */

@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Buffers events that were received but not yet emitted. Confined to the client's event loop. */
 sealed interface EventBuffer {
-    /** @param before the stream position before the event; null if unknown */
+    /**
+     * Adds an event.
+     *
+     * @param before the stream position before the event; null if unknown
+     */
     void add(TreeEvent event, @Nullable ChangePosition before);
 
     /** Null if the buffer is empty. */
@@ -62,7 +66,8 @@ sealed interface EventBuffer {
 
     /**
      * Conflates events: keeps the newest event per path, in the order in which the paths were first added. An emitted
-     * event gets a position before all events still buffered, so that a watch resumed there misses no path.
+     * event carries a position before all events still buffered, so a watch that resumes from that position misses no
+     * path.
      */
     final class Conflating implements EventBuffer {
         /** How many paths may wait before no more items are requested from the service. */

@@ -9,7 +9,9 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import org.jspecify.annotations.Nullable;
 
-/** The session's services for watches. All methods except {@link #loop} must be called on the client's event loop. */
+/**
+ * The part of the session that watches use. All methods except {@link #loop} must be called on the client's event loop.
+ */
 public interface WatchHost {
     ClientLoop loop();
 
@@ -25,7 +27,10 @@ public interface WatchHost {
     /** Records a zxid received in a response, error or event. */
     void seen(Zxid zxid);
 
-    /** Reports that the service is at this zxid in a different history, for example after a restore from backup. */
+    /**
+     * Reports that the service's history may have changed, for example after a restore from backup, and now ends at
+     * this zxid.
+     */
     void onHistoryChanged(Zxid zxid);
 
     /** Drops the current connection, if any, and fails over to the next peer. */

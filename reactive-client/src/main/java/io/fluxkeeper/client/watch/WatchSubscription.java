@@ -25,9 +25,9 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Operators;
 
 /**
- * One subscriber's watch, across any number of connections. It tracks the position after the last item received and,
- * during a full-state transfer, the last znode received. It resumes from there at any peer, so no change is missed or
- * repeated. All state is confined to the client's event loop, which also emits the events. Only {@code demand} and
+ * One subscriber's watch, across any number of connections. The watch tracks the position after the last item received
+ * and, during a full-state transfer, the last znode received. It resumes from there at any peer, so no change is missed
+ * or repeated. All state is confined to the client's event loop, which also emits the events. Only {@code demand} and
  * {@code cancelled} are shared with the subscriber, which may call {@link #request} and {@link #cancel} on any thread.
  */
 public final class WatchSubscription implements Subscription {
@@ -79,7 +79,8 @@ public final class WatchSubscription implements Subscription {
     private boolean acceptedBefore;
 
     /**
-     * When the service first rejected this watch for lack of capacity, which is logged once; null if it is not waiting.
+     * The time of the first retryable rejection since the last item; null if there was none. Only that first rejection
+     * is logged.
      */
     private @Nullable Long waitsSinceNanos;
 

@@ -76,7 +76,11 @@ public final class BinaryReader {
         return value;
     }
 
-    /** @param what the name of the value in the error message, such as "a zxid" */
+    /**
+     * Reads a long, which must not be negative.
+     *
+     * @param what the name of the value in the error message, such as "a zxid"
+     */
     public long readNonNegative(String what) {
         long value = readLong();
         if (value < 0) {
@@ -124,7 +128,10 @@ public final class BinaryReader {
         return utf8(readInt());
     }
 
-    /** Reads an element count, and checks that so many elements of at least {@code bytesEach} bytes fit the input. */
+    /**
+     * Reads an element count, and checks that the remaining input can hold that many elements of at least
+     * {@code bytesEach} bytes.
+     */
     public int readCount(int bytesEach) {
         int count = readInt();
         if (count < 0 || (long) count * bytesEach > remaining()) {

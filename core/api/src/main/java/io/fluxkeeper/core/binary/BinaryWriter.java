@@ -6,10 +6,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Appends values to a growing byte array, for {@link BinaryReader} to read. Not thread-safe. */
 public final class BinaryWriter {
-    /** The maximum headroom after a large value, so that the few fields that follow it do not double the array. */
+    /**
+     * The maximum spare capacity added after a large value. The spare capacity keeps the few fields that follow the
+     * value from doubling the array.
+     */
     private static final int HEADROOM_BYTES_MAX = 4 << 10;
 
-    /** A value of at least a quarter of the array grows it only as much as needed, since doubling would waste space. */
+    /**
+     * A value counts as large if it fills at least a quarter of the array. For a large value, the array grows only as
+     * much as needed, because doubling would waste space.
+     */
     private static final int LARGE_SHARE = 4;
 
     private static final int LARGE_BYTES_MIN = 4 << 10;

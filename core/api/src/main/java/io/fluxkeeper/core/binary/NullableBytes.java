@@ -2,11 +2,13 @@ package io.fluxkeeper.core.binary;
 
 import org.jspecify.annotations.Nullable;
 
-/** Helps to pass null to records of another module that declare {@code byte @Nullable []}. */
+/** Lets callers pass a nullable byte array to records of another module without a false NullAway error. */
 public final class NullableBytes {
     private NullableBytes() {}
 
-    /** Returns its argument. Needed because NullAway does not read that array annotation from class files. */
+    /**
+     * Returns the argument unchanged. Needed because NullAway does not read {@code byte @Nullable []} from class files.
+     */
     @SuppressWarnings("NullAway")
     public static byte[] of(byte @Nullable [] bytes) {
         return bytes;

@@ -93,7 +93,10 @@ public final class ApiCodec implements MessageCodec {
     private final Format format;
     private final byte[] emptyObject;
     private final ObjectWriter writer;
-    /** Extracts only the stamp from a request. Its limits are looser, so that it can read oversized requests. */
+    /**
+     * Extracts only the {@link WriteStamp} from a request. Has looser limits than the other readers, so that it can
+     * read oversized requests.
+     */
     private final ObjectReader stamps;
 
     private final Map<Class<?>, ObjectReader> readers;
@@ -153,7 +156,7 @@ public final class ApiCodec implements MessageCodec {
         }
     }
 
-    /** Also returns null if the input is not exactly one complete object. */
+    /** Returns null if the input has no valid stamp, or is not exactly one complete object. */
     @Override
     public @Nullable WriteStamp findStamp(InputStream bytes) {
         try (JsonParser parser = stamps.createParser(bytes)) {

@@ -6,10 +6,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A position in the change log from which a watch can resume. A position belongs to one history: an ensemble that was
- * recreated or restored from a backup has different changes at the same position. Equality ignores {@code history}.
+ * A position in the change log from which a watch can resume. A position is valid in only one history (sequence of
+ * committed transactions): an ensemble that was recreated or restored from a backup has different changes at the same
+ * position. Equality ignores {@code history}.
  *
- * @param zxid a transaction
+ * @param zxid the transaction that the position is in or after
  * @param ordinal the number of that transaction's changes already seen; {@link #ALL} for all of them
  * @param history a hash that identifies the history up to this position; null if unknown
  */

@@ -72,8 +72,8 @@ public sealed interface ClientRequest {
      * @param timeoutMillis the requested timeout; the reply has the negotiated one
      * @param session the session to reattach; null to open a new one
      * @param password the password of the session to reattach; null for a new session
-     * @param atLeast the highest zxid the client has seen; the reply is never older, since this request is logged after
-     *     it
+     * @param atLeast the highest zxid the client has seen. The reply is never older, because this request is itself
+     *     logged as a new transaction
      */
     record OpenSession(
             int timeoutMillis,
@@ -293,9 +293,7 @@ public sealed interface ClientRequest {
 
     /**
      * {@code znode.when}: a conditional transaction. Atomically applies {@code then} if all conditions are true, and
-     * {@code otherwise} if not.
-     *
-     * @param then may be omitted for no operations, and so may {@code otherwise}
+     * {@code otherwise} if not. An omitted branch has no operations.
      */
     record When(
             List<Condition> when,
@@ -439,8 +437,9 @@ public sealed interface ClientRequest {
      * @param after the exclusive lower bound; null to start at the first name
      * @param limit the maximum number of names, 1 to 10,000; if omitted, a listing that does not fit one reply fails
      *     with {@code REPLY_TOO_LARGE}
-     * @param pin if omitted, the page shows the current state. To read all pages from the same state, pass
-     *     {@link #NEW_PIN} for the first page and then the pin returned with the previous page
+     * @param pin the id of a point-in-time view that the peer keeps, so that all pages show the same state. Pass
+     *     {@link #NEW_PIN} for the first page, and then the pin returned with the previous page. If omitted, the page
+     *     shows the current state
      */
     record Children(
             ZnodePath path,
@@ -576,7 +575,7 @@ public sealed interface ClientRequest {
         }
     }
 
-    /** {@code znode.unpin}: releases a pinned listing before its last page. */
+    /** {@code znode.unpin}: releases the point-in-time view of a {@link Children} listing before its last page. */
     record Unpin(long pin) implements ClientRequest {
         @Override
         public <C> void handledBy(Handler<C> handler, C from) {
@@ -611,7 +610,7 @@ public sealed interface ClientRequest {
         /** The position to resume from; null to start now. */
         @Nullable ChangePosition from();
 
-        /** The last znode received if the previous stream ended before {@code Exact}; otherwise null. */
+        /** The last znode received, if the previous stream ended before {@link WatchItem.Exact}; otherwise null. */
         @Nullable ZnodePath shown();
 
         /** Whether items include the data. */
@@ -636,10 +635,10 @@ public sealed interface ClientRequest {
      * @param scope the znode alone, its children, or the whole subtree
      * @param depth the number of levels below the path to include, 0 for none; if omitted, all
      * @param types the event types to report; if omitted, all. The filter does not apply while the state is being sent
-     * @param from the position to resume after; null to start now. If those changes are no longer retained, the stream
-     *     sends {@code Reset} and the current state instead
-     * @param shown the last znode received, to resume an interrupted state transfer together with {@code from}; else
-     *     null
+     * @param from the position to resume after; null to start now. If the changes after that position are no longer
+     *     retained, the stream sends {@code Reset} and the current state instead
+     * @param shown the last znode received, if the previous stream ended while it was sending the state; otherwise
+     *     null. Requires {@code from}
      * @param stat whether items include the stat; true if omitted
      */
     record Watch(

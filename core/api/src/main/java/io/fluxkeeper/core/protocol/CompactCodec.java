@@ -13,9 +13,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A positional binary encoding of API messages for the pipeline, where field names would be a large part of a request's
- * cost on both ends. {@code docs/reference/pipeline.md} of the server describes it. The format is frozen, and a new format needs
- * a new route. Infrequent messages that may gain fields are therefore encoded as JSON.
+ * A compact binary encoding of API messages for the pipeline ({@link PipelineFormat}). Fields are identified by
+ * position, because writing and parsing field names would be a large part of a request's cost. The server's
+ * {@code docs/reference/pipeline.md} describes the format.
+ *
+ * <p>The format is frozen: changing it requires a new route. Infrequent messages that may gain fields are therefore
+ * encoded as JSON.
  */
 public final class CompactCodec implements MessageCodec {
     public static final CompactCodec INSTANCE = new CompactCodec();

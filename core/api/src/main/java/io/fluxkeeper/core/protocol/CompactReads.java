@@ -42,7 +42,7 @@ final class CompactReads {
     /** The smallest child: one without data or stat. */
     private static final int CHILD_BYTES_MIN = NAME_BYTES_MIN + 4 + 1;
 
-    /** Larger data is written directly to the output, without a copy. */
+    /** The largest data that is copied into the reply buffer. Larger data is written directly to the output. */
     private static final int COPIED_BYTES_MAX = 256;
 
     private CompactReads() {}

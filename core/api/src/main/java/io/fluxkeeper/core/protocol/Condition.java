@@ -42,7 +42,7 @@ public sealed interface Condition {
     /**
      * True if the znode exists.
      *
-     * @throws IllegalArgumentException if the path is invalid, as do all these factory methods
+     * @throws IllegalArgumentException if the path is invalid; the other factory methods do the same
      */
     static Condition exists(String path) {
         return new Exists(ZnodePath.of(path));
@@ -121,7 +121,7 @@ public sealed interface Condition {
     }
 
     record Data(ZnodePath path, byte @Nullable [] data) implements Condition {
-        /** Larger data cannot be compared, because a peer may not have it in memory. */
+        /** The largest data that a condition can compare. A peer may not have larger data in memory. */
         public static final int BYTES_MAX = 511;
 
         public Data {

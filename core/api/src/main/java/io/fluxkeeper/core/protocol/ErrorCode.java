@@ -41,7 +41,7 @@ public enum ErrorCode {
     SESSION_EXPIRED(0x320, Next.SESSION_OVER),
     /** The session has since been reattached, most likely on another connection. */
     SESSION_MOVED(0x321, Next.SESSION_OVER),
-    /** An earlier write of the session has not arrived; {@code expected} is the next cxid. */
+    /** An earlier write of the session has not arrived. The error's {@code expected} field has the missing cxid. */
     GAP(0x322, Next.RETRY_LATER),
     /** The session has too many writes whose replies it has not acknowledged. */
     WINDOW_FULL(0x323, Next.RETRY_LATER),
@@ -54,8 +54,8 @@ public enum ErrorCode {
     /** The peer did not catch up to the state that the read requires in time. */
     READ_TIMEOUT(0x327, Next.RETRY_ELSEWHERE),
     /**
-     * The client has seen a newer state than this peer has, and must try another peer. Reserved: this version makes the
-     * client wait until the peer has caught up.
+     * The client has seen a newer state than this peer has, and must try another peer. Reserved: this version does not
+     * send the code, and instead makes the client wait until the peer has caught up.
      */
     PEER_BEHIND(0x328, Next.RETRY_ELSEWHERE),
     /** Free disk space is below the configured minimum. Writes are rejected until space is freed. */
@@ -66,15 +66,21 @@ public enum ErrorCode {
     LIMIT_REACHED(0x341, Next.RETRY_LATER),
     /** The subscriber left items pending for too long. {@code resume} has the position to resume from. */
     SUBSCRIBER_STALLED(0x342, Next.RETRY_LATER),
-    /** The pinned listing has ended. Continue after the last name without a pin, or with a new one. */
+    /**
+     * The peer has released the point-in-time view (pin) of a paged listing. Continue after the last name, without a
+     * pin or with a new one.
+     */
     PIN_ENDED(0x343, Next.NOT_APPLIED),
     /** The data changed while it was being read in parts. Restart from the first part. */
     VALUE_CHANGED(0x344, Next.NOT_APPLIED),
-    /** The tree has reached its share of the leader's heap. Writes that grow it are rejected until it shrinks. */
+    /**
+     * The tree has reached its size limit, which is a share of the leader's heap. Writes that would grow the tree are
+     * rejected until it shrinks.
+     */
     TREE_FULL(0x345, Next.NOT_APPLIED),
     /**
-     * The client has seen a different history, because the ensemble was recreated or restored from a backup. The client
-     * must start again from the current state.
+     * The client has seen transactions that are not in this ensemble's history, because the ensemble was recreated or
+     * restored from a backup. The client must start again from the current state.
      */
     OTHER_HISTORY(0x346, Next.NOT_APPLIED),
     /** The write would exceed a quota on znodes or bytes. The message names the limited path. */
@@ -88,7 +94,7 @@ public enum ErrorCode {
         NOT_APPLIED,
         /** The request itself is invalid. */
         BAD_REQUEST,
-        /** Retry later on the same peer. Not applied, unless this was a resend of a stamped write. */
+        /** Retry later on the same peer. Not applied, unless an earlier attempt with the same cxid was. */
         RETRY_LATER,
         /** Not applied. Retry on another peer. */
         RETRY_ELSEWHERE,

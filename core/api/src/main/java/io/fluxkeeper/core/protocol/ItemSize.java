@@ -4,13 +4,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The size charged for an unsent watch item. The replica charges it, and the server reports the same size once sent.
+ * Estimates the size of an unsent watch item, for back-pressure. The replica charges this size to the connection's send
+ * budget, and the server reports the same size back once the item is sent.
  */
 public final class ItemSize {
     /** The size of an item without path and data: its other fields, and the objects and buffers that carry it. */
     public static final int BASE_BYTES = 512;
 
-    /** The unsent bytes that every connection may have, even when the shared budget is used up. */
+    /** The unsent bytes that each connection may always have, even when the peer's shared send budget is used up. */
     public static final int ALLOWANCE_BYTES = 4 << 10;
 
     private static final int UTF8_BYTES_MAX = 3;

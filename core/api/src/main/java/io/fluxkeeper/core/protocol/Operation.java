@@ -345,7 +345,10 @@ public sealed interface Operation {
         return version == null ? ANY_VERSION : version;
     }
 
-    /** Maps false to null, so that the field is omitted and older servers, which do not know it, accept the request. */
+    /**
+     * Maps false to null, so that the field is omitted from the request. Older servers reject fields that they do not
+     * know.
+     */
     private static @Nullable Boolean asked(@Nullable Boolean option) {
         return Boolean.TRUE.equals(option) ? option : null;
     }

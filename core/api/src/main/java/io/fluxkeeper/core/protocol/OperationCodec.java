@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Encodes operations and write stamps for the log and the compact API. Clients rely on this format: it must not change.
  */
 public final class OperationCodec {
-    /** The size of a full stamp. A write without a session has a shorter one. */
+    /** The size of the stamp of a write in a session. A write without a session has a shorter stamp. */
     static final int STAMP_BYTES_MAX = 3 * Long.BYTES;
 
     private static final int CREATE = 1;

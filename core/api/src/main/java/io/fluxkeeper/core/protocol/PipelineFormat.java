@@ -47,7 +47,7 @@ public final class PipelineFormat {
     /** The code of a successful response. */
     public static final int ANSWERED = 0;
 
-    /** The tag that opens a stream, and the prefix of all stream-related tags. */
+    /** The tag that opens a stream. All other stream tags start with it. */
     public static final String STREAM = "stream";
 
     public static final String STREAM_REQUEST = "stream.request";

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  * @param data null differs from empty
  */
 public record Previous(byte @Nullable [] data, Stat stat) implements WithData {
-    /** Larger data is not returned, because every peer stores the reply and may not have the data in memory. */
+    /**
+     * The largest previous data that a write can return. Every peer stores the reply, and a peer may not have larger
+     * data in memory.
+     */
     public static final int BYTES_MAX = 511;
 
     @Override

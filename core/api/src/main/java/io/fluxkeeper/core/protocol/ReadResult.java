@@ -9,7 +9,10 @@ import io.fluxkeeper.core.znode.ZnodeData;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The result of one {@link ReadOperation}: the reply to the standalone read, without the shared zxid. */
+/**
+ * The result of one {@link ReadOperation}. It has the fields of the corresponding standalone reply, except the zxid,
+ * which all results of a multi-read share.
+ */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "read")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = ReadResult.Data.class, name = "get"),
@@ -67,10 +70,10 @@ public sealed interface ReadResult {
         }
     }
 
-    /** This read failed. The code is {@code REPLY_TOO_LARGE} also if earlier results left no room in the reply. */
+    /** This read failed. If the earlier results have filled the reply, the code is {@code REPLY_TOO_LARGE}. */
     record Refused(ErrorCode code, String message) implements ReadResult {}
 
-    /** Converts the reply to a standalone read. */
+    /** Converts a standalone read's reply to a result. */
     static ReadResult of(ServerReply reply) {
         if (reply instanceof ServerReply.Data data) {
             return new Data(data.data(), data.stat());

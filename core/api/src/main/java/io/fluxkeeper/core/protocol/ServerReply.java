@@ -27,8 +27,8 @@ public sealed interface ServerReply {
     long readBytes();
 
     /**
-     * A reply whose size is bounded by its request. Its records also implement {@code ServerReply} directly, for
-     * compatibility.
+     * A reply whose size is bounded by its request. For compatibility with earlier releases, each such record also
+     * implements {@code ServerReply} directly.
      */
     sealed interface Brief extends ServerReply {
         @Override
@@ -40,7 +40,7 @@ public sealed interface ServerReply {
     /**
      * The session is attached to this connection.
      *
-     * @param zxid the transaction that attached the session, which serves as its generation
+     * @param zxid the transaction that attached the session; distinguishes this attachment from earlier ones
      * @param session the session id
      * @param password the 16-byte secret needed to reattach the session
      * @param timeoutMillis the negotiated session timeout
@@ -52,7 +52,7 @@ public sealed interface ServerReply {
 
     record HeartbeatCounted(Zxid zxid) implements ServerReply, Brief {}
 
-    /** The reply to a write. The reply table keeps it until the client acknowledges it. */
+    /** The reply to a write. Peers keep it in the reply table, to answer retries, until the client acknowledges it. */
     sealed interface WriteReply extends ServerReply, Brief {}
 
     record SessionClosed(Zxid zxid) implements WriteReply {}
@@ -86,6 +86,8 @@ public sealed interface ServerReply {
     record MultiDone(Zxid zxid, List<OperationResult> results) implements WriteReply {}
 
     /**
+     * The reply to a conditional transaction.
+     *
      * @param held whether all conditions were true, so that {@code then} was applied
      * @param results one for each applied operation, in order
      */
@@ -111,11 +113,13 @@ public sealed interface ServerReply {
     record Existence(Zxid zxid, @Nullable Stat stat) implements ServerReply, Brief {}
 
     /**
+     * One page of a listing of child names.
+     *
      * @param names the sorted names
      * @param more whether more names follow
      * @param stat the parent's stat
-     * @param pin the pin for the next page if the listing is pinned and incomplete; otherwise null. All pages of a
-     *     pinned listing have the same zxid
+     * @param pin the id of the point-in-time view to pass for the next page; null if the listing is unpinned or
+     *     complete. All pages of a pinned listing have the same zxid
      */
     record ChildNames(
             Zxid zxid,
@@ -190,7 +194,7 @@ public sealed interface ServerReply {
         }
     }
 
-    /** A reply to a ZooKeeper protocol request. Of these, only {@link Access} also has a native route. */
+    /** A reply to a ZooKeeper protocol request. {@link Access} is the only one that the native API also uses. */
     sealed interface ForZooKeeper extends ServerReply {}
 
     record Counted(Zxid zxid, int count) implements ForZooKeeper {
@@ -207,7 +211,11 @@ public sealed interface ServerReply {
         }
     }
 
-    /** @param replies one for each read, in order */
+    /**
+     * The reply to a ZooKeeper multi-read.
+     *
+     * @param replies one for each read, in order
+     */
     record AllRead(Zxid zxid, List<ServerReply> replies) implements ForZooKeeper {
         @Override
         public long readBytes() {
@@ -217,7 +225,11 @@ public sealed interface ServerReply {
         }
     }
 
-    /** @param found whether any matching watch existed */
+    /**
+     * The reply to a ZooKeeper request that checks or removes watches.
+     *
+     * @param found whether any matching watch existed
+     */
     record WatchesFound(Zxid zxid, boolean found) implements ForZooKeeper {
         @Override
         public long readBytes() {
@@ -273,10 +285,10 @@ public sealed interface ServerReply {
      * This peer's view of itself and the ensemble.
      *
      * @param role {@code LOOKING}, {@code FOLLOWING}, {@code LEADING}, or {@code LEARNING} for a peer without a vote
-     * @param epoch the epoch in which it follows or leads
+     * @param epoch the epoch in which this peer follows or leads
      * @param zxid the last applied transaction
      * @param leader null if no leader is known
-     * @param serving whether it accepts requests
+     * @param serving whether this peer accepts requests
      * @param note a message for the operator, or null
      */
     record Status(
@@ -313,13 +325,17 @@ public sealed interface ServerReply {
     record Members(Zxid zxid, @Nullable Integer version, List<Member> members) implements ServerReply, Brief {}
 
     /**
-     * @param address {@code HOST:PEERPORT:CLIENTPORT}; null if the replying peer does not know it
+     * One member of the ensemble.
+     *
+     * @param address {@code HOST:PEERPORT:CLIENTPORT}; null if the replying peer does not know the address
      * @param wanted the desired role: {@code voter}, {@code observer}, or {@code none} for a peer being removed
      * @param votes whether the peer currently votes
      */
     record Member(PeerId peer, @Nullable String address, String wanted, boolean votes) {}
 
     /**
+     * One ensemble setting and its allowed range.
+     *
      * @param min the lowest value currently allowed; null if the setting cannot be changed
      * @param max the highest value currently allowed; null if the setting cannot be changed
      */
@@ -330,8 +346,9 @@ public sealed interface ServerReply {
             @Nullable Long max) {}
 
     /**
-     * @param knows the newest semantics version that the peer supports; null if it is not connected to the replying
-     *     peer
+     * The semantics version that one peer supports.
+     *
+     * @param knows the newest supported version; null if that peer is not connected to the replying peer
      */
     record PeerVersion(PeerId peer, @Nullable Integer knows) {}
 
@@ -353,10 +370,10 @@ public sealed interface ServerReply {
      * @param protocol {@code fluxkeeper} or {@code zookeeper}
      * @param address the client's {@code HOST:PORT}
      * @param identities the authenticated identities, with secrets masked
-     * @param since the time it connected, in epoch milliseconds
-     * @param sessions the sessions attached to it
-     * @param requests the number of requests it has sent
-     * @param watches the number of watches it currently has
+     * @param since the time the client connected, in epoch milliseconds
+     * @param sessions the sessions attached to the connection
+     * @param requests the number of requests the client has sent
+     * @param watches the number of watches the client currently has
      */
     record ConnectedClient(
             long connection,

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param operations the operations of a multi; null if there are conditions
  * @param when the conditions; null for a multi
- * @param then may be null for no operations, and so may {@code otherwise}
+ * @param then the operations to apply if all conditions are true; null for none
+ * @param otherwise the operations to apply if any condition is false; null for none
  */
 public record TransactionScript(
         @Nullable List<Operation> operations,

@@ -25,7 +25,10 @@ public sealed interface WatchItem {
         return null;
     }
 
-    /** The first item of a stream that starts with changes. Every matching change after this transaction follows. */
+    /**
+     * The first item of a stream that does not begin with the current state. The stream then sends every matching
+     * change after this zxid.
+     */
     record Started(Zxid zxid, @Nullable Integer history) implements WatchItem {
         public Started(Zxid zxid) {
             this(zxid, null);
@@ -72,18 +75,18 @@ public sealed interface WatchItem {
     }
 
     /**
-     * Tells the client to discard its cached state. The current state follows, and then changes. This is the first item
-     * of an observation, and of any stream whose changes are no longer retained.
+     * Tells the client to discard its cached state. The current state follows, and then changes. An observation starts
+     * with this item, and a watch sends it if the changes it needs are no longer retained.
      */
     record Reset(Zxid zxid) implements WatchItem {}
 
     /**
-     * One znode of the current state, sent after {@link Reset}. Znodes arrive in path order. Changes to znodes already
-     * sent are interleaved, and each change arrives before any znode that was read after it.
+     * One znode of the current state, sent after {@link Reset}. Znodes arrive in path order, interleaved with changes
+     * to the znodes already sent. A change always arrives before any znode that was read at a later zxid.
      *
      * @param zxid the state that the znode was read from
      * @param stat null if not requested
-     * @param data null if not requested, and if the data is null
+     * @param data null if not requested, or if the data is null
      */
     record Present(
             Zxid zxid,

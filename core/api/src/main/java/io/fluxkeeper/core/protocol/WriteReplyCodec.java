@@ -48,7 +48,11 @@ public final class WriteReplyCodec {
 
     private WriteReplyCodec() {}
 
-    /** @param scratch a reusable buffer, which this method clears first; the result does not refer to it */
+    /**
+     * Encodes a reply into a new array.
+     *
+     * @param scratch a reusable buffer, which this method clears first
+     */
     public static byte[] encode(WriteReply reply, BinaryWriter scratch) {
         scratch.clear(SCRATCH_BYTES_MAX);
         write(scratch, reply);

@@ -12,7 +12,8 @@ public final class AccessRules {
     /**
      * Whether the ACL grants the permission to the client.
      *
-     * @param acl null means open to all; so does an empty ACL from an older version, as in ZooKeeper
+     * @param acl null means open to all. An empty ACL, which an older version may have stored, is open too, as in
+     *     ZooKeeper
      * @param permission a bit mask of {@link Acl#READ} and the other permissions; any one of them is sufficient
      * @param who the client's authenticated identities
      */

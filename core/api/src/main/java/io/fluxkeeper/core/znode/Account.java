@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param tokens the base64 SHA-256 hash of each token, by token name
  */
 public record Account(@Nullable PasswordHash password, SortedMap<String, String> tokens) {
-    /** Limited because every authentication as this user checks all of its tokens. */
+    /** The maximum number of tokens per user. Every authentication checks all of the user's tokens. */
     public static final int TOKENS_MAX = 100;
 
     private static final String PASSWORD = "password";
@@ -39,7 +39,7 @@ public record Account(@Nullable PasswordHash password, SortedMap<String, String>
         return new Account(other, tokens);
     }
 
-    /** @param token null removes the token */
+    /** Returns a copy in which the named token is added or replaced, or removed if {@code token} is null. */
     public Account withToken(String name, @Nullable String token) {
         SortedMap<String, String> changed = new TreeMap<>(tokens);
         if (token == null) {

@@ -69,7 +69,7 @@ public final class Acls {
         return new ArrayList<>(resolved);
     }
 
-    /** Returns the identities that {@code auth} expands to. An IP address is not one, since it identifies no user. */
+    /** Returns the identities that {@code auth} expands to. IP addresses are excluded: they identify no user. */
     private static List<Identity> authenticated(List<Identity> who) {
         return who.stream()
                 .filter(identity -> !identity.equals(Identity.ANYONE)

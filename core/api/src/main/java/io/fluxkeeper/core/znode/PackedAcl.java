@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
 
 /** A long ACL kept in its encoded form, which takes a sixth of the heap that its objects would. Immutable. */
 public final class PackedAcl extends AbstractList<Acl> {
-    /** Shorter lists stay objects, which are faster to check. */
+    /** ACLs with up to this many entries are not packed, because objects are faster to check. */
     private static final int UNPACKED_ENTRIES_MAX = 8;
 
-    /** The list object with its array. */
+    /** The heap used by the list object and its array. */
     private static final int LIST_BYTES = 48;
 
-    /** An {@link Acl}, its {@link Identity} and two strings, without their characters. */
+    /** The heap used by an {@link Acl}, its {@link Identity} and two strings, excluding the characters. */
     private static final int ENTRY_BYTES = 140;
 
     private record Unpacked(byte[] encoded, List<Acl> acl) {}

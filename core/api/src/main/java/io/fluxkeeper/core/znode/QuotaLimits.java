@@ -92,7 +92,8 @@ public record QuotaLimits(
     }
 
     /**
-     * Uses ZooKeeper's format. The {@code =} after the bytes hides the hard limits from ZooKeeper clients before 3.5.
+     * Encodes the limits in ZooKeeper's format. The extra {@code =} after the soft byte limit hides the hard limits
+     * from ZooKeeper clients before 3.5.
      */
     public byte[] toBytes() {
         String text = SOFT_COUNT + "=" + orNone(softCount) + "," + SOFT_BYTES + "=" + orNone(softBytes) + "=;"

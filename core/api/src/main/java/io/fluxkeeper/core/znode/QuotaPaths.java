@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The paths of quota znodes. As in ZooKeeper, the limits of a path are in
  * {@code /zookeeper/quota/PATH/zookeeper_limits} and its usage is in {@code /zookeeper/quota/PATH/zookeeper_stats}. The
- * root and {@code /zookeeper} cannot have a quota, which could block the service's own writes.
+ * root and {@code /zookeeper} cannot have a quota, because such a quota could block the service's internal writes.
  */
 public final class QuotaPaths {
     private static final String SYSTEM = "/zookeeper";

@@ -5,8 +5,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The location of user accounts: one znode per user, holding an {@link Account} that only operators can read and write.
- * An ACL entry that names a user applies for as long as that user exists.
+ * Defines where user accounts are stored: one znode per user, holding an {@link Account} that only operators can read
+ * and write. An ACL entry that names a user applies for as long as that user exists.
  */
 public final class Users {
     public static final String PATH = "/zookeeper/users";
@@ -20,7 +20,7 @@ public final class Users {
     /** The ACL of all account znodes. It applies even if ACLs are not enforced. */
     public static final List<Acl> ACL = List.of(new Acl(Acl.ALL, NOBODY));
 
-    /** User names must need no escaping in a path, before a colon, in a configuration file or in a log. */
+    /** Valid user names. They need no escaping in a path, a credential, a configuration file or a log. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.@-]{0,63}");
 
     private Users() {}

@@ -12,19 +12,19 @@ final class Der {
     private static final int PARAMETERS = 0xa0;
 
     private static final byte[] VERSION_0 = {INTEGER, 1, 0};
-    /** rsaEncryption, and no parameters. */
+    /** The encoded algorithm identifier rsaEncryption, with NULL parameters. */
     private static final byte[] RSA = {6, 9, 42, (byte) 134, 72, (byte) 134, (byte) 247, 13, 1, 1, 1, 5, 0};
-    /** id-ecPublicKey; the curve follows. */
+    /** The encoded object identifier id-ecPublicKey. The curve parameters must follow it. */
     private static final byte[] ELLIPTIC = {6, 7, 42, (byte) 134, 72, (byte) 206, 61, 2, 1};
 
     private Der() {}
 
-    /** @param key a PKCS#1 key ({@code BEGIN RSA PRIVATE KEY}) */
+    /** Converts a PKCS#1 key ({@code BEGIN RSA PRIVATE KEY}) to PKCS#8. */
     static byte[] ofRsa(byte[] key) {
         return element(SEQUENCE, VERSION_0, element(SEQUENCE, RSA), element(OCTETS, key));
     }
 
-    /** @param key a SEC 1 key ({@code BEGIN EC PRIVATE KEY}), which must name its curve */
+    /** Converts a SEC 1 key ({@code BEGIN EC PRIVATE KEY}) to PKCS#8. The key must name its curve. */
     static byte[] ofElliptic(byte[] key) {
         int at = contentAt(key, 0);
         while (at < key.length && (key[at] & 0xff) != PARAMETERS) {

@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A TLS context that is reloaded when its files change. Changes are detected by content, because Kubernetes swaps a
- * symlink rather than the files. A key and its certificate are rarely replaced at the same instant, so new files are
- * used only once they match, and only for new connections. Thread-safe.
+ * symlink rather than the files. A key and its certificate are rarely replaced at the same instant, so the previous
+ * context stays in use until the two match again. A reload affects only new connections. Thread-safe.
  */
 public final class ReloadingTlsContext {
     private static final Logger LOG = LoggerFactory.getLogger(ReloadingTlsContext.class);

@@ -13,7 +13,7 @@ final class ObservedData {
     private final SortedMap<ZnodePath, byte[]> znodes = new TreeMap<>();
     private boolean resyncing = true;
 
-    /** @return whether the copy is now consistent, that is, complete and at a transaction boundary */
+    /** Applies an event and returns whether the copy is now consistent: complete and at a transaction boundary. */
     synchronized boolean apply(TreeEvent event) {
         if (event instanceof TreeEvent.Reset) {
             resyncing = true;

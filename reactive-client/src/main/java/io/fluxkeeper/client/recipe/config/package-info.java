@@ -1,6 +1,6 @@
 /**
- * Values that an application shares: {@link io.fluxkeeper.client.recipe.config.Setting} for one znode or a whole subtree as an
- * object, {@link io.fluxkeeper.client.recipe.config.Counter} for a number.
+ * Shared values: {@link io.fluxkeeper.client.recipe.config.Setting} maps one znode or a whole subtree to an object, and
+ * {@link io.fluxkeeper.client.recipe.config.Counter} holds a number.
  */
 @NullMarked
 package io.fluxkeeper.client.recipe.config;

@@ -30,13 +30,13 @@ public final class Election {
         return new Election(LockSpec.exclusive(path));
     }
 
-    /** The name under which others see this candidate. */
+    /** Sets the name under which other clients see this candidate. */
     public Election candidate(String name) {
         return new Election(office.heldBy(name));
     }
 
     /**
-     * Sets the safety margin: how long before another candidate could become leader the work is cancelled. See
+     * Sets the safety margin: the work is cancelled this long before another candidate could become leader. See
      * {@link LockSpec#notice(Duration)}.
      */
     public Election notice(Duration ahead) {

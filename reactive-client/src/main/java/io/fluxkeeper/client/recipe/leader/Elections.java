@@ -49,9 +49,9 @@ public final class Elections {
 
     /**
      * Joins the election while subscribed. Subscribes to the work whenever this candidate becomes leader, and cancels
-     * the work before another candidate can take over. It then rejoins the election, in the next session if the client
-     * is lasting. When the work completes or fails, so does the returned stream, and leadership is released. An outage
-     * of any length does not end the stream.
+     * the work before another candidate can take over. The candidate then rejoins the election, in a new session if the
+     * client is {@linkplain io.fluxkeeper.client.FluxkeeperClientBuilder#lasting lasting}. When the work completes or
+     * fails, so does the returned stream, and leadership is released. An outage of any length does not end the stream.
      *
      * @param office an exclusive lock; {@link LockSpec#heldBy} names the candidate
      * @param work runs on the client's event loop and must not block there: blocked work cannot be cancelled and would
@@ -65,7 +65,11 @@ public final class Elections {
         });
     }
 
-    /** @param again set to true if the candidate should rejoin after this term */
+    /**
+     * Waits for leadership and runs the work for one term.
+     *
+     * @param again set to true if the candidate should rejoin after this term
+     */
     private <T> Flux<T> term(
             LockSpec office, Function<Term, ? extends Publisher<? extends T>> work, AtomicBoolean again) {
         again.set(false);

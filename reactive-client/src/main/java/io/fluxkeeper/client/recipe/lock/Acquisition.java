@@ -23,10 +23,10 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Operators;
 
 /**
- * One call to acquire a lock. If the session expires while it waits, it starts over in the next session; after a
- * transient failure, it starts over after a delay. The fields are guarded by this object's monitor, and no signal is
- * emitted while holding it. The thread that ends the acquisition (by cancellation, failure or success) either hands the
- * lock nodes to the subscriber or deletes them.
+ * One call to acquire a lock. The acquisition restarts in the next session after a session expiry, and after a delay
+ * following a transient failure. The fields are guarded by this object's monitor, and no signal is emitted while the
+ * monitor is held. The thread that ends the acquisition (by cancellation, failure or success) either hands the lock
+ * nodes to the subscriber or deletes them.
  */
 final class Acquisition implements Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(Acquisition.class);
@@ -37,7 +37,7 @@ final class Acquisition implements Subscription {
     private final LockSpec spec;
     private final CoreSubscriber<? super Lease> actual;
 
-    /** The steps that can be cancelled at any time, which is all of them except creating the lock nodes. */
+    /** The running steps that can be cancelled. Creating the lock nodes is the only step that cannot. */
     private final Disposable.Composite waiting = Disposables.composite();
 
     /** The lock paths at which a Curator node was found ahead in the queue. */
@@ -222,7 +222,7 @@ final class Acquisition implements Subscription {
         }
     }
 
-    /** @return false if it had ended before */
+    /** Ends the acquisition and deletes its lock nodes. Returns false if the acquisition had already ended. */
     private boolean end() {
         LockNodes left;
         synchronized (this) {

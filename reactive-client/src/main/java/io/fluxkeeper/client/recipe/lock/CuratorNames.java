@@ -8,17 +8,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets our lock nodes share one queue with those of Curator's {@code LeaderLatch} and
- * {@code InterProcessReadWriteLock}. Each of these recipes sorts all children by the text after its own marker, which
- * in its own names is the sequence number. A name without the marker sorts last, so Curator would overtake it. One name
- * cannot end with every marker, so our lock nodes take one of two forms:
+ * Lets our lock nodes share one queue with the nodes of Curator's {@code LeaderLatch} and
+ * {@code InterProcessReadWriteLock}. Each of these recipes sorts the children by the text after a marker, such as
+ * {@code latch-}. In Curator's names, that text is the sequence number. A name without the marker sorts last, so
+ * Curator would overtake such a node. One name cannot end with every marker, so our lock nodes take one of two forms:
  *
  * <ul>
- * <li>Normally a single znode, whose name contains each marker followed by a dash, which sorts before all digits.
- * Curator always waits for such a node, which is correct for all Curator nodes created later.
- * <li>A node queued behind a Curator node must not sort first, or the two would deadlock. It is recreated without
+ * <li>Normally, a single znode whose name contains each marker followed by a dash, which sorts before all digits.
+ * Curator always waits for such a node, which is correct if the Curator node was created later.
+ * <li>A node queued behind a Curator node must not sort first, or the two would deadlock. The node is recreated without
  * markers but with <em>twins</em>: one extra znode per marker, named as Curator would name it. One transaction creates
- * all three, so they have the same position in the queue. Only Curator looks at twins.
+ * the node and both twins, so they have the same position in the queue. Only Curator looks at twins.
  * </ul>
  */
 final class CuratorNames {
@@ -26,7 +26,7 @@ final class CuratorNames {
     private static final String READ = "__READ__";
     private static final String WRITE = "__WRIT__";
 
-    /** Sorts after the names of real lock nodes, so a twin is never the first child. */
+    /** Marks a twin (see the class comment). Sorts after real lock node names, so a twin is never the first child. */
     private static final String TWIN = "-twin-";
 
     private static final Pattern PLACE =
@@ -35,14 +35,14 @@ final class CuratorNames {
     private CuratorNames() {}
 
     /**
-     * The name fragment that makes Curator sort a node first. Empty for permits, which these Curator recipes do not
-     * have.
+     * The name fragment that makes Curator sort a node first. Empty for semaphore permits, because the two Curator
+     * recipes have none.
      */
     static String sortingFirst(Kind kind) {
         return kind == Kind.PERMIT ? "" : "-" + LATCH + "-" + readOrWrite(kind);
     }
 
-    /** The names of a lock node's twins, without sequence numbers. */
+    /** The names, without sequence numbers, of the extra znodes (twins) that represent a lock node to Curator. */
     static List<String> twins(Zxid directory, Kind kind) {
         String start = LockNodeName.start(directory) + TWIN;
         return List.of(start + LATCH, start + readOrWrite(kind));

@@ -14,9 +14,9 @@ import reactor.core.publisher.Mono;
 
 /**
  * A fencing token for a lock. A process can pause for any length of time between checking its lock and writing, so the
- * receiver of the write must do the check. The service does this for writes that use {@link #write} or include the
- * {@link #checks}. For other systems, send the {@link #number} with each request and have them reject any number lower
- * than the highest they have seen.
+ * receiver of the write must do the check. The service checks writes that use {@link #write} or include the
+ * {@link #checks}. For another system, send the {@link #number} with each request, and have that system reject any
+ * number lower than the highest it has seen.
  */
 public final class Fence {
     private final FluxkeeperClient session;
@@ -50,7 +50,7 @@ public final class Fence {
 
     /**
      * The fencing token, which increases with each holder of the lock. Concurrent holders of a shared lock or semaphore
-     * each have their own.
+     * have different tokens.
      */
     public long number() {
         return taken.value();
@@ -84,8 +84,9 @@ public final class Fence {
     }
 
     /**
-     * The check operations to include in your own {@link FluxkeeperClient#multi(List)}, also from another process with
-     * the same root. They fail with {@link io.fluxkeeper.client.NoNodeException} once the lock is no longer held.
+     * The check operations to include in a {@link FluxkeeperClient#multi(List)} that you build yourself. Another
+     * process can use them too if its client has the same root. The checks fail with
+     * {@link io.fluxkeeper.client.NoNodeException} once the lock is no longer held.
      */
     public List<Operation> checks() {
         return checks;

@@ -35,7 +35,7 @@ public final class Lease {
                 .subscribe(null, ended -> lose(), this::lose);
     }
 
-    /** Marks the lock as lost. Also called when the session ends, which {@code tenure} has already signalled. */
+    /** Marks the lock as lost, because a lock node was deleted or the session ended. */
     private void lose() {
         taken = false;
         gone.tryEmitEmpty();

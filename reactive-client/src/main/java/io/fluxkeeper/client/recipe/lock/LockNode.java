@@ -12,7 +12,7 @@ import java.util.List;
  * @param twins extra znodes for Curator, usually none; see {@link CuratorNames}
  */
 record LockNode(LockSpec.Part part, Zxid directory, List<LockNodeName> names, List<ZnodePath> twins) {
-    /** Whether Curator sorts this node before all of its own, regardless of sequence numbers. */
+    /** Whether Curator sorts this node before all Curator nodes, regardless of sequence numbers. */
     boolean sortsFirstForCurator() {
         return twins.isEmpty() && part.kind() != LockNodeName.Kind.PERMIT;
     }

@@ -31,7 +31,7 @@ final class LockNodeCreator {
     /** The czxid of each lock directory, in spec order. */
     private final List<Zxid> directories;
 
-    /** The lock paths at which the nodes need twins for Curator. */
+    /** The lock paths at which our nodes need extra znodes (twins) for Curator; see {@link CuratorNames}. */
     private final Set<ZnodePath> withCurator;
 
     private final byte[] data;
@@ -75,7 +75,7 @@ final class LockNodeCreator {
                         unknown -> writeBarrier().then(find()).switchIfEmpty(Mono.defer(this::create)));
     }
 
-    /** The node name prefixes for one part of the spec: one per permit, followed by the twins. */
+    /** The name prefixes of the znodes for one lock path: one per permit, then any {@link CuratorNames#twins}. */
     private List<String> names(int index) {
         LockSpec.Part part = spec.parts().get(index);
         Zxid directory = directories.get(index);
@@ -95,7 +95,11 @@ final class LockNodeCreator {
         return lockNodesAt(paths, done.zxid());
     }
 
-    /** @param paths grouped by part, in the order of {@link #names} */
+    /**
+     * Groups the created znodes by lock path.
+     *
+     * @param paths all created znodes, in spec order and then in the order of {@link #names}
+     */
     private LockNodes lockNodesAt(List<ZnodePath> paths, Zxid zxid) {
         List<LockNode> places = new ArrayList<>();
         int next = 0;
@@ -118,8 +122,8 @@ final class LockNodeCreator {
     }
 
     /**
-     * Sends a no-op write as a barrier. A session's writes execute in order, so afterwards the earlier write has either
-     * been applied or never will be.
+     * Sends a no-op write as a barrier. A session's writes execute in order, so once the barrier completes, the create
+     * whose response was lost has either been applied or never will be.
      */
     private Mono<Void> writeBarrier() {
         return session.multi(List.of(new Operation.Check(ZnodePath.ROOT, Operation.ANY_VERSION)))

@@ -33,7 +33,7 @@ record LockNodeName(String name, Kind kind, int number, boolean needsTwins) {
     /**
      * Returns the name without the sequence number, which the service appends.
      *
-     * @param twins whether the node has twins
+     * @param twins whether separate znodes represent this node to Curator; see {@link CuratorNames}
      */
     static String prefix(Zxid directory, Kind kind, boolean twins) {
         return start(directory) + (twins ? "" : CuratorNames.sortingFirst(kind)) + kind.mark;

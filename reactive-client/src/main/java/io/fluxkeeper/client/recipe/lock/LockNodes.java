@@ -46,8 +46,8 @@ record LockNodes(FluxkeeperClient session, List<LockNode> all, byte[] data, Zxid
     }
 
     /**
-     * Deletes the lock nodes. Completes when they are gone or certain to go, either with their session or by a write
-     * that is resent for as long as the session lives.
+     * Deletes the lock nodes. Completes when they are deleted or certain to be: either their session is ending, or the
+     * client keeps resending the delete for as long as the session lives.
      */
     Mono<Void> delete() {
         List<Operation> deletions = Stream.concat(

@@ -16,7 +16,11 @@ import org.jspecify.annotations.Nullable;
  * lock nodes below it. Immutable.
  */
 public final class LockSpec {
-    /** @param permits how many of the {@code permitsMax} permits to acquire; 1 of 1 for a lock */
+    /**
+     * One lock path of a spec.
+     *
+     * @param permits how many of the {@code permitsMax} permits to acquire; both are 1 for a plain lock
+     */
     record Part(ZnodePath path, Kind kind, int permits, int permitsMax) {}
 
     private final List<Part> parts;
@@ -108,8 +112,8 @@ public final class LockSpec {
     }
 
     /**
-     * Sets the safety margin: how long before another client could acquire the lock the work is cancelled. Increase it
-     * for work that is slow to stop. The default is a tenth of the session timeout, and the maximum is half.
+     * Sets the safety margin: the work is cancelled this long before another client could acquire the lock. Increase
+     * the margin for work that is slow to stop. The default is a tenth of the session timeout, and the maximum is half.
      *
      * @throws IllegalArgumentException if the duration is negative
      */

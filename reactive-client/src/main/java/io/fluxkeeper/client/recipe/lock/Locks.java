@@ -89,8 +89,8 @@ public final class Locks {
     }
 
     /**
-     * Acquires the lock, which the caller must release. Set the timeout in the {@link LockSpec} rather than with the
-     * {@code timeout} operator, which would leak the lock if it fired just as the lock was granted.
+     * Acquires the lock, which the caller must release. Set a timeout in the {@link LockSpec}, not with Reactor's
+     * {@code timeout} operator. The operator leaks the lock if it fires just as the lock is granted.
      */
     public Mono<Lease> acquire(LockSpec spec) {
         return new Mono<>() {
@@ -112,7 +112,7 @@ public final class Locks {
                                 ErrorCode.BAD_ARGUMENTS, String.valueOf(wrong.getMessage()), wrong));
     }
 
-    /** Also works for a client without a session. */
+    /** Like {@link #line(String)}, but also works for a client without a session. */
     static Flux<List<Contender>> line(FluxkeeperClient client, ZnodePath path) {
         return Children.of(client, path).map(Contender::inOrder).distinctUntilChanged();
     }

@@ -18,11 +18,11 @@ import reactor.core.publisher.Mono;
 /**
  * The wait queue of a lock, as seen by one lock node. The node watches only its nearest conflicting predecessor. When
  * that predecessor is deleted, the queue is read again, because the predecessor may have given up without holding the
- * lock. Stale reads are safe: predecessors are only ever removed, so a node without any never gains one.
+ * lock. Stale reads are safe, because a node can lose predecessors but never gain any.
  *
  * <p>Semaphore permits are granted in queue order too. A client that obtains its permits updates the data of its last
- * node. This tells its successor that it is now the first waiter, and only the first waiter watches for released
- * permits.
+ * node. The update notifies the next client that it has become the first waiter. Only the first waiter watches for
+ * released permits.
  */
 final class WaitQueue {
     private final FluxkeeperClient client;
@@ -62,7 +62,10 @@ final class WaitQueue {
         }
     }
 
-    /** The lock node must be recreated with twins; see {@link CuratorNames}. */
+    /**
+     * A Curator node is ahead in the queue, so our lock node must be recreated in the form that does not deadlock with
+     * Curator; see {@link CuratorNames}.
+     */
     static final class BehindCuratorException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

@@ -46,7 +46,7 @@ public final class Membership {
 
     private volatile byte @Nullable [] data;
 
-    /** The last data that the service accepted, used as a fallback if it rejects newer data; initially null. */
+    /** The last data that the service accepted; initially null. Restored if the service rejects newer data. */
     private volatile @Nullable AcceptedData lastAccepted;
 
     /** The latest session; null before the first. */
@@ -181,8 +181,8 @@ public final class Membership {
     }
 
     /**
-     * Handles an existing znode. If another session owns it, waits for its deletion. If this session owns it, a
-     * response was lost, so it is deleted and recreated.
+     * Handles a member znode that already exists. If another session owns the znode, waits for its deletion. If this
+     * session owns it, the response to an earlier create was lost, so the znode is deleted and recreated.
      */
     private Mono<Zxid> replace(FluxkeeperClient here, SessionId id) {
         return here.existence(path.value(), Freshness.local())

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** The services that are registered below a path, in Curator's layout, with the guarantees of {@link Services}. Immutable. */
+/** A service registry below one path, in Curator's layout, with the guarantees of {@link Services}. Immutable. */
 public final class ServiceDirectory {
     private final ZnodePath base;
     private final @Nullable String payloadClass;

@@ -29,7 +29,7 @@ public final class Services {
     private final ZnodePath base;
     private final Groups groups;
 
-    /** The payload class for Curator readers; null if there are none. */
+    /** The payload class that Curator clients expect; null if no Curator client reads these services. */
     private final @Nullable String payloadClass;
 
     private Services(Groups groups, ZnodePath base, @Nullable String payloadClass) {
@@ -45,8 +45,8 @@ public final class Services {
 
     /**
      * Sets the payload class for services that other programs read with Curator. Curator expects one payload class, and
-     * a single instance with a different payload makes {@code queryForInstances} fail for the whole service. Instances
-     * registered through the result therefore have either that class or no payload.
+     * a single instance with a different payload makes {@code queryForInstances} fail for the whole service. The
+     * returned object therefore registers only instances that have that class or no payload.
      *
      * @param name the class passed to {@code ServiceDiscoveryBuilder.builder(…)}, such as {@code com.example.Details}
      */

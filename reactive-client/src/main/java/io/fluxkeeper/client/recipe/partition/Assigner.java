@@ -17,12 +17,12 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Assigns partitions to workers while this worker is the leader. Its writes are fenced and conditional on each entry's
- * version, so they fail after a leader change or a concurrent update by a worker. It holds no state that the next
- * leader needs.
+ * Assigns partitions to workers while this worker is the leader. Each write is fenced and conditional on the version of
+ * the worker's znode, so it fails after a leader change or a concurrent update by that worker. The assigner holds no
+ * state that the next leader needs.
  */
 final class Assigner {
-    /** Maximum entries changed per transaction; the rest follow in the next. */
+    /** Maximum number of worker znodes changed per transaction; the rest follow in the next transaction. */
     private static final int CHANGES_MAX = 100;
 
     private final FluxkeeperClient client;
@@ -39,7 +39,7 @@ final class Assigner {
         this.roster = new Roster(directory, partitions);
     }
 
-    /** Never completes. */
+    /** Reassigns partitions whenever a worker's znode changes. Never completes. */
     Flux<Void> lead() {
         return client.observe(ObserveSpec.subtree(directory.value()).downTo(1).includingData())
                 .filter(roster::apply)
@@ -47,7 +47,10 @@ final class Assigner {
                 .concatMap(event -> assign(), 1);
     }
 
-    /** A write that loses a race with a worker is recomputed when the worker's change is observed. */
+    /**
+     * Writes the next assignment changes. If a worker updates its znode first, the write fails, and the changes are
+     * recomputed when that update is observed.
+     */
     private Mono<Void> assign() {
         List<Map.Entry<String, WorkerAssignment>> changes = next();
         if (changes.isEmpty()) {

@@ -10,7 +10,8 @@ import java.util.TreeMap;
 
 /**
  * Computes each worker's target number of partitions and the next steps towards it. Targets are proportional to weight.
- * Rounding up favours workers that already hold the extra partition, so that rounding never moves a partition.
+ * Partitions left over after rounding down go first to workers that already hold more than their rounded share, so that
+ * rounding never moves a partition.
  */
 final class Balance {
     private final int partitions;
@@ -22,8 +23,8 @@ final class Balance {
     }
 
     /**
-     * Returns the entries to change, by worker; empty if the assignment is balanced or waiting for workers to release
-     * partitions. A pure function.
+     * Returns the new assignment of each worker that must change; empty if the partitions are balanced or must first be
+     * released by their workers. A pure function.
      */
     static SortedMap<String, WorkerAssignment> changes(int partitions, SortedMap<String, WorkerAssignment> workers) {
         return new Balance(partitions, workers).changes();
@@ -79,8 +80,8 @@ final class Balance {
     }
 
     /**
-     * Distributes unassigned partitions in proportion to each worker's deficit, as one run of free partitions per
-     * worker.
+     * Distributes unassigned partitions in proportion to each worker's deficit. Each worker in turn gets the lowest
+     * free partition numbers.
      */
     private void give(Map<String, Integer> wanting, SortedMap<String, WorkerAssignment> changes) {
         BitSet free = free();

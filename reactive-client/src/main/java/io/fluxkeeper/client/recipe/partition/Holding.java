@@ -54,8 +54,8 @@ public final class Holding {
     }
 
     /**
-     * Call this once work has stopped after the partition was lost. If it is called earlier, a later reassignment
-     * proceeds immediately. {@link Partitions#work} calls it automatically.
+     * Releases the partition. Call this once work has stopped after {@link PartitionEvent.Lost}. After an earlier call,
+     * a later reassignment proceeds immediately. {@link Partitions#work} calls this method automatically.
      */
     public void release() {
         if (released.compareAndSet(false, true)) {
@@ -64,7 +64,8 @@ public final class Holding {
     }
 
     /**
-     * @return true if work may start: it has not started already, and the partition was not lost while it was queued
+     * Marks the work as started. Returns false if the work has already started, or if the partition was lost while the
+     * work was queued.
      */
     boolean begin() {
         return begun.compareAndSet(false, true);
@@ -78,7 +79,7 @@ public final class Holding {
         return lost;
     }
 
-    /** @return false if the partition was already lost */
+    /** Marks the partition as lost. Returns false if it was already lost. */
     boolean lose() {
         boolean first = !lost;
         lost = true;

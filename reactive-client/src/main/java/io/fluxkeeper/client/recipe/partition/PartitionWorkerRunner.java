@@ -197,7 +197,7 @@ final class PartitionWorkerRunner {
 
     private void gain(int partition, Registration mine) {
         LeaseTimer tenure = currentTenure;
-        if (tenure != null && tenure.left().isZero()) { // after a pause, an assignment may beat the lease timer
+        if (tenure != null && tenure.left().isZero()) { // after a pause, the lease timer may not have fired yet
             laterGain.dispose();
             laterGain = tenure.awaitValid().subscribe(null, null, () -> executor.execute(this::reconcile));
             return;

@@ -80,9 +80,9 @@ public final class Partitions {
 
     /**
      * Subscribes to the work for each partition that this worker gains. The work is cancelled when the partition is
-     * reassigned, or when the session lease is about to run out; {@link Worker#grace} gives it time to finish on
-     * reassignment. The partition moves only after that. If the work completes earlier, the partition stays with this
-     * worker, idle. If the work fails, the returned stream fails with the same error.
+     * reassigned, or when the session lease is about to run out. On reassignment, {@link Worker#grace} gives the work
+     * time to finish, and the partition moves only once the work has ended. If the work completes earlier, the
+     * partition stays with this worker, idle. If the work fails, the returned stream fails with the same error.
      *
      * <p>A lasting client continues in its next session. If the path is deleted, it is recreated with its contents.
      * Cancelling releases all partitions.

@@ -48,7 +48,10 @@ final class Registration {
 
     private int version = -1;
 
-    /** Whether the znode has been seen since the last reset. If not by the end of the resync, it was deleted. */
+    /**
+     * Whether the znode has been seen since the last {@code Reset} event. If this is still false at the {@code Exact}
+     * event, the znode was deleted.
+     */
     private boolean shown;
 
     private Zxid since = Zxid.ZERO;

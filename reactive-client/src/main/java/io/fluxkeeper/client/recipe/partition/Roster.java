@@ -10,11 +10,11 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The entries of all workers, built from the events of an observation. Thread-safe. */
+/** The assignments of all workers, built from the events of an observation. Thread-safe. */
 final class Roster {
     private static final Logger LOG = LoggerFactory.getLogger(Roster.class);
 
-    /** @param version the version of the worker's znode */
+    /** A worker's assignment and the version of its znode. */
     private record Known(WorkerAssignment entry, int version) {}
 
     private final ZnodePath directory;
@@ -22,8 +22,8 @@ final class Roster {
     private SortedMap<String, Known> workers = new TreeMap<>();
 
     /**
-     * During a resync, the entries received so far, which replace {@code workers} at its end. Otherwise the same map as
-     * {@code workers}.
+     * The map that events are applied to. Normally the same object as {@code workers}. During a resync, a new map that
+     * replaces {@code workers} when the resync ends.
      */
     private SortedMap<String, Known> shown = workers;
 
@@ -34,7 +34,7 @@ final class Roster {
         this.partitions = partitions;
     }
 
-    /** @return whether the entries are complete, that is, no resync is in progress */
+    /** Applies an event and returns whether the roster is complete, which it is not during a resync. */
     synchronized boolean apply(TreeEvent event) {
         if (event instanceof TreeEvent.Reset) {
             shown = new TreeMap<>(); // versions may go backwards after a restore from backup

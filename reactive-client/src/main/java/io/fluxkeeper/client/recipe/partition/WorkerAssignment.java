@@ -7,7 +7,8 @@ import java.io.IOException;
 import java.util.BitSet;
 
 /**
- * The content of a worker's znode. A partition appears in at most one set of one entry. The sets must not be modified.
+ * The content of a worker's znode. Across all workers, a partition appears in at most one {@code has} or
+ * {@code leaving} set. The sets must not be modified.
  *
  * @param weight 0 for a worker that is draining
  * @param has the partitions assigned to the worker

@@ -49,8 +49,8 @@ record Claim(
     }
 
     /**
-     * Handles a missing znode: either an attempt whose response was lost removed both, or the claim was deleted
-     * manually.
+     * Removes the element after the combined delete failed with NO_NODE. Either an earlier attempt removed both znodes
+     * and its response was lost, or someone deleted the claim manually.
      */
     private Mono<Void> removeUnclaimed() {
         return session.exists(element().value())

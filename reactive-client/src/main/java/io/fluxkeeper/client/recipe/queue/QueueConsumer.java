@@ -58,8 +58,8 @@ final class QueueConsumer {
      * Waits for an element and processes it. Completes when the work is done, or was cancelled because the session may
      * have expired. An unparsable element counts as a failed attempt, but does not fail the stream.
      *
-     * @param reading the decoder, which returns null for JSON null and throws {@link IllegalArgumentException} for
-     *     invalid data
+     * @param reading decodes an element's data; returns null for JSON null and throws {@link IllegalArgumentException}
+     *     for invalid data
      */
     <T, R> Flux<R> consumeOne(
             Function<byte @Nullable [], @Nullable T> reading,

@@ -61,8 +61,8 @@ public final class SharedQueue<T> {
     }
 
     /**
-     * Sets the maximum number of elements, including failed ones; 10,000 by default. Concurrent puts may each exceed it
-     * by one.
+     * Sets the maximum number of elements, including failed ones; 10,000 by default. The limit is not strict: each
+     * concurrent put may exceed it by one element.
      */
     public SharedQueue<T> capacity(int most) {
         if (most < 1) {

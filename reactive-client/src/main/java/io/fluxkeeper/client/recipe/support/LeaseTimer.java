@@ -19,8 +19,8 @@ public record LeaseTimer(FluxkeeperClient client, SessionId session, Duration ma
     private static final int NOTICE_SHARE = 10;
 
     /**
-     * Caps the margin at half the timeout. Heartbeats are sent every third of it, so a larger margin would keep running
-     * out between them.
+     * Caps the margin at half the session timeout. Heartbeats are sent every third of the timeout, so with a larger
+     * margin {@link #left} could reach zero between two heartbeats.
      */
     private static final int NOTICE_SHARE_MAX = 2;
 
@@ -73,8 +73,8 @@ public record LeaseTimer(FluxkeeperClient client, SessionId session, Duration ma
     }
 
     /**
-     * Completes once the remaining time is positive, which is immediately unless this process was paused or is
-     * disconnected.
+     * Completes once {@link #left} is positive. That is normally immediate, unless this process was paused or the
+     * client is disconnected.
      */
     public Mono<Void> awaitValid() {
         return Mono.defer(() -> left().isZero() ? Mono.delay(POLL_INTERVAL).then() : Mono.empty())

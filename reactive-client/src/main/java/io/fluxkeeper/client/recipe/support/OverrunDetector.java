@@ -12,8 +12,8 @@ import reactor.core.publisher.Mono;
 
 /**
  * Detects work that keeps running after its lock, partition or claim was lost. Work that blocks its thread cannot be
- * cancelled and may overlap with the next owner. All that can be done is to log, from another thread, where it is
- * blocked.
+ * cancelled and may overlap with the next owner. This class cannot stop such work; it only logs the blocked thread's
+ * stack.
  */
 public final class OverrunDetector {
     private static final Logger LOG = LoggerFactory.getLogger(OverrunDetector.class);
@@ -23,7 +23,7 @@ public final class OverrunDetector {
 
     private final String description;
 
-    /** The thread that is currently subscribing to the work, which should return immediately; otherwise null. */
+    /** The thread that is currently subscribing to the work, or null. Subscribing should return immediately. */
     private volatile @Nullable Thread inside;
 
     private OverrunDetector(String description) {

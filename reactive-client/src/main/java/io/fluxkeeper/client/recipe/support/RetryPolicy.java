@@ -14,9 +14,9 @@ import reactor.core.publisher.Flux;
 import reactor.util.retry.RetryBackoffSpec;
 
 /**
- * The retry policy of the recipes. They survive an outage of any length, a deleted path, a restore from backup and a
- * full tree, and recreate their znodes as soon as possible. Only a caller's error or the client's termination ends
- * them.
+ * The retry policy of the recipes. Recipes survive an outage of any length, a deleted path, a restore from backup and a
+ * full tree, and recreate their znodes as soon as possible. A recipe ends only on a caller's error or when the client
+ * terminates.
  */
 public final class RetryPolicy {
     private static final Logger LOG = LoggerFactory.getLogger(RetryPolicy.class);

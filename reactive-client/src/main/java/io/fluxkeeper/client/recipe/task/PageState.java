@@ -8,12 +8,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * The status of a page's tasks. Tasks that have not started are absent. Must not be modified.
+ * The status of the tasks in one page (a slice of a batch of {@link Tasks}). Tasks that have not started are absent.
+ * Must not be modified.
  *
  * @param done the tasks that have a result
  * @param failed the tasks that have used up their attempts, with the reason
  * @param failures the failure count per task
- * @param begun per task, how many times it started without finishing, because its worker died or lost the page
+ * @param begun the number of unfinished starts per task; a start stays unfinished if the worker dies or loses the page
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 record PageState(

@@ -3,8 +3,9 @@ package io.fluxkeeper.client.recipe.task;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 
 /**
- * The definition of a run.
+ * The definition of a run (one batch of {@link Tasks}).
  *
+ * @param pages the number of slices into which the tasks are split for assignment to workers
  * @param attempts the maximum number of attempts per task
  * @param submission a random id that separates these inputs from those of an incomplete submission
  */

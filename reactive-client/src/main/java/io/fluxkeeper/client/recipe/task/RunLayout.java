@@ -2,7 +2,7 @@ package io.fluxkeeper.client.recipe.task;
 
 import io.fluxkeeper.core.znode.ZnodePath;
 
-/** The znode layout of a run. */
+/** The znode layout of a run (one batch of {@link Tasks}). */
 record RunLayout(ZnodePath run) {
     static final String PLAN = "plan";
 

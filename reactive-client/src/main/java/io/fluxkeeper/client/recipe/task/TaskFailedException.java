@@ -2,7 +2,7 @@ package io.fluxkeeper.client.recipe.task;
 
 import io.fluxkeeper.client.UntracedException;
 
-/** A run has finished, but some of its tasks failed permanently. */
+/** A batch of {@link Tasks} has finished, but some of the tasks failed permanently. */
 public final class TaskFailedException extends UntracedException {
     private static final long serialVersionUID = 1L;
 

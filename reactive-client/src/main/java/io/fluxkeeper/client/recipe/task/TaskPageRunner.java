@@ -22,9 +22,9 @@ import org.reactivestreams.Publisher;
 import reactor.core.publisher.Mono;
 
 /**
- * Runs the tasks of one page sequentially on this worker. One fenced transaction, conditional on the page state's
- * version, stores a task's result, updates the page state and marks the next task as started. Each result is therefore
- * recorded exactly once.
+ * Runs the tasks of one page (a slice of a batch of {@link Tasks}) sequentially on this worker. One fenced transaction
+ * stores a task's result, updates the page state and marks the next task as started. The transaction is conditional on
+ * the page state's version, so each result is recorded exactly once.
  */
 final class TaskPageRunner<I, R> {
     /**

@@ -79,7 +79,7 @@ public final class Tasks<I, R> {
         return new Tasks<>(ZnodePath.of(path), Json.of(input.getType()), Json.of(result.getType()), ATTEMPTS);
     }
 
-    /** Sets the maximum number of attempts per task for runs submitted through the result; 3 by default. */
+    /** Returns a copy that submits runs with this maximum number of attempts per task; 3 by default. */
     public Tasks<I, R> attempts(int most) {
         if (most < 1) {
             throw new IllegalArgumentException("attempts must be 1 or more, not " + most);
@@ -118,12 +118,12 @@ public final class Tasks<I, R> {
     }
 
     /**
-     * Works on the run until it finishes, first waiting for it if it has not been submitted or was deleted. Any number
-     * of workers may join at any time. A task that fails, or whose result is too large for a znode, is retried,
-     * possibly by another worker; after the last attempt, the failure is recorded as its outcome.
+     * Executes tasks until the run finishes. If the run has not been submitted or was deleted, waits for a submission
+     * first. Any number of workers may join at any time. A task that fails, or whose result is too large for a znode,
+     * is retried, possibly by another worker. After the last attempt, the failure is recorded as the task's outcome.
      *
-     * @param worker {@link Worker#grace} is the time a task has to finish when it is reassigned, and
-     *     {@link Worker#concurrency} is the number of tasks run at a time
+     * @param worker this worker's options: {@link Worker#grace} is the time a reassigned task has to finish, and
+     *     {@link Worker#concurrency} is the number of tasks executed at a time
      * @param work emits the result, or nothing. Results must be small; store a large one elsewhere and return its
      *     location
      */
@@ -208,8 +208,8 @@ public final class Tasks<I, R> {
     }
 
     /**
-     * Subscribes to {@code then} once the run is submitted. If the run is deleted, cancels it and waits for the next
-     * submission.
+     * Subscribes to {@code then} once the run is submitted. If the run is deleted, cancels that subscription and waits
+     * for the next submission.
      */
     private <T> Flux<T> whilePlanned(FluxkeeperClient client, Function<Plan, Publisher<T>> then) {
         return Children.of(client, layout.run())
