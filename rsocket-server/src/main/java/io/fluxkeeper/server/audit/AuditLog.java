@@ -25,7 +25,7 @@ public final class AuditLog {
     private static final Logger LINES = LoggerFactory.getLogger(LOGGER);
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
 
-    /** While there is a backlog, a client may still send requests as long as its own lines hold less than this. */
+    /** During a backlog, a client may still send requests if its audit lines use less memory than this. */
     private static final long SMALL_HOLDING_BYTES = 8 << 10;
 
     /** Beyond this backlog, all clients get back-pressure. */
@@ -66,7 +66,11 @@ public final class AuditLog {
         return on ? new AuditTrail(this, protocol, address, identities) : null;
     }
 
-    /** @param held the bytes that the lines of one client hold */
+    /**
+     * Whether a client may send another audited request.
+     *
+     * @param held the memory of that client's reserved and queued lines
+     */
     boolean hasRoom(long held) {
         long backlog = thread.waitingBytes() + reservedBytes.get();
         return backlog < LogThread.BACKLOG_BYTES
@@ -83,7 +87,11 @@ public final class AuditLog {
         reservedBytes.addAndGet(bytes);
     }
 
-    /** @param held grows by {@code bytes} while the line waits */
+    /**
+     * Queues a line for the log thread.
+     *
+     * @param held the client's memory counter, which includes {@code bytes} while the line is queued
+     */
     void write(AuditLine line, long bytes, boolean admitted, AtomicLong held) {
         held.addAndGet(bytes);
         Runnable write = () -> {

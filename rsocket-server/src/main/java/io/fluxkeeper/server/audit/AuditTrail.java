@@ -109,7 +109,8 @@ public final class AuditTrail {
             String result,
             @Nullable Zxid zxid,
             boolean admitted) {
-        // Lines share the text of the identities, so only the first line with a new text is charged for it.
+        // Consecutive lines share one string of identities, so only the first line that uses a new string is charged
+        // for it.
         long bytes = lineBytes(about) + (refreshIdentities() ? (long) Character.BYTES * identitiesText.length() : 0);
         AuditLine line = new AuditLine(
                 System.currentTimeMillis(),

@@ -38,7 +38,10 @@ public abstract class ConnectionAudit<R> {
         }
     }
 
-    /** Also called for a request that was rejected before submission, or is answered after {@link #closed}. */
+    /**
+     * Records a request's outcome. Also called for requests rejected before submission or answered after
+     * {@link #closed}.
+     */
     public final void answered(R request, ServerReply reply) {
         if (isAudited(request)) {
             Reservation<R> reservation = inFlight.remove(request);

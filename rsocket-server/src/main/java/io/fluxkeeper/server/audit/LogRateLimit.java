@@ -3,7 +3,7 @@ package io.fluxkeeper.server.audit;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** Limits how many log lines of one kind are written per minute, and counts the others. Thread-safe. */
+/** Limits how many log lines of one kind are written per minute, and counts the suppressed lines. Thread-safe. */
 public final class LogRateLimit {
     /** The result of {@link #admit} for a line that must not be written. */
     public static final long SUPPRESSED = -1;
@@ -22,7 +22,11 @@ public final class LogRateLimit {
         this.minuteBegan = nanoTime.getAsLong();
     }
 
-    /** @return how many lines were suppressed since the last one that was admitted, or {@link #SUPPRESSED} */
+    /**
+     * Decides whether a line may be written now.
+     *
+     * @return {@link #SUPPRESSED} if not; otherwise the number of lines suppressed since the last written line
+     */
     public synchronized long admit() {
         long now = nanoTime.getAsLong();
         if (now - minuteBegan >= MINUTE_NANOS) {

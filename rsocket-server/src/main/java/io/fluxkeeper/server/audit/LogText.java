@@ -84,8 +84,8 @@ final class LogText {
     }
 
     /**
-     * {@link CharacterEscapes} cannot do this: it sees one half of a surrogate pair at a time, so it cannot tell an
-     * emoji from an invisible tag character or a lone surrogate.
+     * Escapes invisible code points. {@link CharacterEscapes} cannot do this: it sees one half of a surrogate pair at a
+     * time, so it cannot tell an emoji from an invisible tag character or a lone surrogate.
      */
     private static String escapeInvisible(String json) {
         StringBuilder out = new StringBuilder(json.length());

@@ -58,7 +58,11 @@ public final class LogThread implements WorkerThread.Work {
 
     private long reportedAtNanos = System.nanoTime() - REPORT_INTERVAL_NANOS;
 
-    /** @param whenDropped called on the log thread with the number of lines dropped since the last call */
+    /**
+     * Creates a log thread, which starts with its first line.
+     *
+     * @param whenDropped called on the log thread with the number of lines dropped since the last call
+     */
     LogThread(LongConsumer whenDropped) {
         this(whenDropped, HANGS_AFTER);
     }
@@ -87,8 +91,11 @@ public final class LogThread implements WorkerThread.Work {
     }
 
     /**
-     * @param bytes the heap that the line holds while it waits
-     * @param admitted whether its request was admitted by {@link AuditTrail#hasRoom}, which bounds such lines
+     * Queues a line, or drops it if the backlog is too large.
+     *
+     * @param bytes the heap size of the queued line
+     * @param admitted whether the line's request passed {@link AuditTrail#hasRoom}; such lines are dropped only if the
+     *     disk hangs
      * @return false if the line was dropped
      */
     boolean write(Runnable line, long bytes, boolean admitted) {
@@ -146,7 +153,7 @@ public final class LogThread implements WorkerThread.Work {
         }
     }
 
-    /** @return the nanoseconds that the thread may park */
+    /** Reports dropped lines if a report is due, and returns the nanoseconds that the thread may park. */
     private long reportDropped(boolean last) {
         long count = dropped.get() - reportedDrops;
         if (count == 0) {

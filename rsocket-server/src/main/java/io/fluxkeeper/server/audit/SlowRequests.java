@@ -68,7 +68,11 @@ public final class SlowRequests {
         return tookNanos > slowNanos;
     }
 
-    /** @param startNanos when the request arrived, by {@link System#nanoTime} */
+    /**
+     * Counts a slow request, and logs it unless the rate limit is reached.
+     *
+     * @param startNanos when the request arrived, by {@link System#nanoTime}
+     */
     public void log(Requester requester, Request request, long startNanos, long tookNanos) {
         count.incrementAndGet();
         long more = limit.admit();

@@ -33,7 +33,7 @@ public final class AllowedOrigins {
     private static final String EVERY_PORT = ":*";
     private static final Pattern PORT = Pattern.compile(":\\d+$");
 
-    /** The limit on rejected origins that are logged, once each. A page could invent any number of them. */
+    /** The maximum number of distinct rejected origins that are logged, because a page could invent any number. */
     private static final int LOGGED_MAX = 16;
 
     private final Set<String> allowed;
@@ -41,6 +41,8 @@ public final class AllowedOrigins {
     private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
     /**
+     * Creates an allowlist.
+     *
      * @param allowed origins in the form that browsers send; {@code *} alone allows every page, and {@code *} as the
      *     port allows every port
      */
@@ -67,8 +69,8 @@ public final class AllowedOrigins {
     }
 
     /**
-     * Responds with instructions for allowing the origin. Browsers hide the response from the page, so it is logged
-     * too.
+     * Rejects the request with instructions for allowing the origin. The instructions are also logged, because browsers
+     * hide the response from the page.
      */
     Publisher<Void> refuse(HttpServerRequest request, HttpServerResponse response) {
         String origin = request.requestHeaders().get(HttpHeaderNames.ORIGIN);

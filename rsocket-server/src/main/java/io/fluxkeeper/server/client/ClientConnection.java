@@ -23,8 +23,8 @@ import reactor.core.publisher.Mono;
 
 /**
  * A client's connection after its SETUP. Requests and watches arrive either on separate RSocket streams or multiplexed
- * on a {@link PipelineResponder}. In both cases they go to the {@link ClientRequestProcessor} and the {@link WatchStreamProcessor}. Confined
- * to the connection's event loop.
+ * on a {@link PipelineResponder}. In both cases, requests go to the {@link ClientRequestProcessor} and watches to the
+ * {@link WatchStreamProcessor}. Confined to the connection's event loop.
  */
 final class ClientConnection implements RSocket, FrontConnection {
     private final ConnectionServices connection;

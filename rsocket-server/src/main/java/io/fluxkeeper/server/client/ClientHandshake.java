@@ -41,7 +41,7 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
     private boolean handshaking = true;
     private final InetAddress address;
     private final Admission.Ticket ticket;
-    /** Written on the event loop. Also read by the replica thread when the items it emits congest the connection. */
+    /** Written on the event loop. Also read by the replica thread, when emitted watch items congest the connection. */
     private volatile @Nullable ClientConnection connection;
 
     private ClientHandshake(Channel channel, InetAddress address, ClientServices services) {
@@ -74,7 +74,11 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
         return channel.attr(KEY).get();
     }
 
-    /** @param framingBytes the size of the transport's prefix before each frame */
+    /**
+     * Starts the RSocket server on this connection.
+     *
+     * @param framingBytes the size of the transport's prefix before each frame
+     */
     Mono<Void> serve(DuplexConnection transport, reactor.netty.Connection netty, int framingBytes) {
         UnsentBytes unsent = new UnsentBytes(channel, framingBytes, services.limits(), this);
         netty.addHandlerLast("fluxkeeper.unsent", unsent);
@@ -87,7 +91,8 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
                 // FrameGate already limits requests to far less and rejects fragments. RSocket requires this limit to
                 // fit a whole frame, and responses may use the largest frame size.
                 .maxInboundPayloadSize(FrameGate.FRAME_BYTES_MAX)
-                // Longer than our own deadline, which logs the reason and also covers the WebSocket handshake.
+                // Let our handshake deadline fire first, because it logs the reason and also covers the WebSocket
+                // handshake.
                 .maxTimeToFirstFrame(services.limits().setupTimeout().plusSeconds(1))
                 .asConnectionAcceptor()
                 .apply(monitored);
@@ -122,7 +127,10 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
         return credential == null ? Mono.just(accepted) : authenticate(accepted, credential);
     }
 
-    /** RSocket resumes reading when this completes, so requests that follow the SETUP run as the authenticated user. */
+    /**
+     * Authenticates the SETUP's credential. RSocket resumes reading only when the result completes, so later requests
+     * run as the authenticated user.
+     */
     private Mono<RSocket> authenticate(ClientConnection client, byte[] credential) {
         return Mono.create(accepted -> services.front().users().authenticate(client, credential, why -> {
             client.auditSetupAuthentication(why);

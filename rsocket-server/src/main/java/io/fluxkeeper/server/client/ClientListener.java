@@ -34,9 +34,10 @@ public final class ClientListener {
     private static final int TCP_FRAMING_BYTES = 3;
 
     /**
-     * Limits the unsent bytes that the kernel buffers beyond the client's TCP window. By default it buffers megabytes
-     * for a client that does not read, all produced before a stream pauses at {@code streamBytesHigh}. Systems without
-     * this option limit the send buffer instead, which also limits the data in flight to a distant client.
+     * Limits the unsent bytes that the kernel buffers beyond the client's TCP window. By default, the kernel buffers
+     * megabytes for a client that does not read, and a stream would produce all of that before it pauses at
+     * {@code streamBytesHigh}. On systems without TCP_NOTSENT_LOWAT, the send buffer is limited instead, which also
+     * limits throughput to distant clients.
      */
     private static final long NOT_SENT_BYTES_MAX = 16 << 10;
 
@@ -47,6 +48,8 @@ public final class ClientListener {
     private final LoopResources loops;
 
     /**
+     * Creates a listener with a separate watch budget.
+     *
      * @param meters for the metrics {@code fluxkeeper.client.*}
      * @param loops the event loops to run on; the caller must dispose of them after {@link Listening#stop}
      */
@@ -54,7 +57,11 @@ public final class ClientListener {
         this(front, new WatchBudget(front.limits().watchBytesMax(), new AtomicLong()::addAndGet), meters, loops);
     }
 
-    /** @param watchBudget shared with the replica, which charges the watches of ZooKeeper's port */
+    /**
+     * Creates a listener with a shared watch budget.
+     *
+     * @param watchBudget also used by the replica, which charges the watches of ZooKeeper clients to it
+     */
     public ClientListener(FrontServices front, WatchBudget watchBudget, PeerMeters meters, LoopResources loops) {
         this.services = new ClientServices(
                 front, watchBudget, new LoopEncoders(), new ClientPortMetrics(meters, front, watchBudget));
@@ -71,7 +78,11 @@ public final class ClientListener {
         return start(tcp, webSocket, AllowedOrigins.NONE);
     }
 
-    /** @param origins the web pages that may connect by WebSocket */
+    /**
+     * Starts listening, and also accepts WebSocket connections from the given origins.
+     *
+     * @param origins the web pages that may connect by WebSocket
+     */
     public Mono<Listening> start(InetSocketAddress tcp, @Nullable InetSocketAddress webSocket, AllowedOrigins origins) {
         Mono<DisposableServer> tcpServer = tcpServer(tcp);
         if (webSocket == null) {

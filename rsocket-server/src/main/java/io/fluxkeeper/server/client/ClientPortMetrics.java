@@ -69,6 +69,8 @@ final class ClientPortMetrics {
     }
 
     /**
+     * Records the duration of a request.
+     *
      * @param route an index into {@link Routes#ALL}, or -1 if the route is unknown
      * @param refused the error code, or null on success
      */

@@ -34,7 +34,10 @@ final class ClientRequestProcessor {
 
     private int unanswered;
 
-    /** The one heartbeat that is not charged: a session must not expire because its own requests fill the budget. */
+    /**
+     * The pending heartbeat that is exempt from the budget, if any. A session must not expire because its requests have
+     * filled the budget.
+     */
     private @Nullable PendingRequest freeHeartbeat;
 
     /** The number of requests received. Written only on the event loop, and read by any thread. */
@@ -46,7 +49,11 @@ final class ClientRequestProcessor {
     /** The {@link ResponseSize} of the sent responses that have not been reported to the replica yet. */
     private long sentBytes;
 
-    /** @param client the connection that this processor belongs to */
+    /**
+     * Creates the processor of one connection.
+     *
+     * @param client the connection that this processor belongs to
+     */
     ClientRequestProcessor(ConnectionServices connection, FrontConnection client) {
         this.client = client;
         this.connection = connection;
@@ -115,7 +122,11 @@ final class ClientRequestProcessor {
         return received.get();
     }
 
-    /** @return the error, or null if the replica's response will follow */
+    /**
+     * Checks the limits and the authentication, and submits the request.
+     *
+     * @return the error, or null if the response will follow later
+     */
     private ServerReply.@Nullable Refused submit(PendingRequest pending) {
         if (unanswered >= listener.limits().requestsMax()) {
             return RequestRejectedException.reply(
@@ -239,7 +250,10 @@ final class ClientRequestProcessor {
                 took);
     }
 
-    /** Discards a response that is no longer wanted, and releases any pin that came with it. */
+    /**
+     * Discards a response that is no longer wanted. If the response is a page of children that pinned the listing for
+     * later pages, releases that pin.
+     */
     void discard(ServerReply answer) {
         if (answer instanceof ServerReply.ChildNames names && names.pin() != null) {
             ClientRequest unpin = new ClientRequest.Unpin(names.pin());
@@ -267,7 +281,11 @@ final class ClientRequestProcessor {
         }
     }
 
-    /** @return releases the memory of the requests, once the replica has dropped them */
+    /**
+     * Called when the connection has closed.
+     *
+     * @return an action that releases the requests' memory; run it after the replica has dropped the requests
+     */
     Runnable close() {
         if (audit != null) {
             audit.closed();

@@ -99,14 +99,14 @@ final class ConnectionServices {
         return RequestRejectedException.reply(ErrorCode.NO_AUTH, why);
     }
 
-    /** @return false if the replica has no room for it, or the connection is closing */
+    /** Sends an input to the replica. Returns false if the mailbox is full or the connection is closing. */
     boolean offer(ReplicaInput input) {
         return !closing && lane.offer(input);
     }
 
     /**
-     * Sends an input through the internal lane, because it must arrive even when the clients' lane is full and may
-     * safely overtake requests. Thread-safe.
+     * Sends an input through the mailbox's unbounded internal lane. Use this for inputs that must arrive even when the
+     * mailbox is full, and that may safely overtake requests. Thread-safe.
      */
     void sendUrgent(ReplicaInput input) {
         listener.front().mailbox().internal(input);
@@ -122,7 +122,11 @@ final class ConnectionServices {
         return encoder.encodeShared(item, codec, channel.alloc());
     }
 
-    /** @param flush sends the responses that the pipeline has buffered */
+    /**
+     * Called when the client has opened a pipeline.
+     *
+     * @param flush sends the responses that the pipeline has buffered
+     */
     void pipelineOpen(Runnable flush) {
         gate.channelOpen();
         flushPipeline = flush; // FrameGate admits one pipeline at a time
@@ -162,7 +166,8 @@ final class ConnectionServices {
             closing = true;
             flush();
             gate.sendErrorAndClose(new ConnectionCloseException(reason));
-            // A client that is not reading will not read the reason, and others may be waiting for its buffers.
+            // Abort at once if the client is not reading: it would not see the reason, and other clients may need the
+            // memory.
             FrontPort.abortAfter(channel, sentItems.isStalled() ? Duration.ZERO : FrontPort.CLOSE_GRACE);
         }
     }

@@ -125,7 +125,11 @@ final class FrameGate extends ForwardingConnection {
         }
     }
 
-    /** @param before the offset of the metadata length in the frame */
+    /**
+     * Validates the size and structure of a request frame, and answers an invalid frame with an error.
+     *
+     * @param before the offset of the metadata length in the frame
+     */
     private boolean admitsRequest(ByteBuf frame, int streamId, int flags, int before, int bytesMax) {
         int size = frame.readableBytes();
         if (size > bytesMax) {
@@ -163,8 +167,8 @@ final class FrameGate extends ForwardingConnection {
     }
 
     /**
-     * RSocket owns the open channel, and an error injected into it would confuse both ends. So an invalid frame closes
-     * the connection instead.
+     * Validates a PAYLOAD frame of the open channel. An invalid frame closes the whole connection, because RSocket owns
+     * the channel and an injected error would confuse both ends.
      */
     private boolean admitsPayload(ByteBuf frame, int flags) {
         String problem = (flags & (FrameHeaderCodec.FLAGS_N | FrameHeaderCodec.FLAGS_C)) == 0
@@ -176,7 +180,7 @@ final class FrameGate extends ForwardingConnection {
                 : close("a PAYLOAD frame " + problem);
     }
 
-    /** Drops an ERROR that arrives after the end of the requests, because RSocket would log it. */
+    /** Drops an ERROR that arrives after the client has ended its side of the channel, because RSocket would log it. */
     private boolean admitsError(int streamId) {
         boolean admitted = !(isChannel(streamId) && requestsEnded);
         requestsEnded |= isChannel(streamId);

@@ -13,16 +13,24 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Completes the replica's responses about this peer with data that only the host has. Runs on event loops. */
+/**
+ * Adds data that the replica does not have, such as open connections and disk figures, to its responses about this
+ * peer. Runs on event loops.
+ */
 final class HostReplyEnricher {
     /**
-     * A page ends once its identities exceed this many characters, because a connection may have a hundred long ones.
+     * A page of clients ends once their identities exceed this many characters. One connection may have a hundred long
+     * identities.
      */
     private static final int CHARACTERS_MAX = 1 << 20;
 
     private HostReplyEnricher() {}
 
-    /** @param request null if it could not be decoded */
+    /**
+     * Returns the response with the missing data added, or unchanged if it needs none.
+     *
+     * @param request null if the request could not be decoded
+     */
     static ServerReply complete(ServerReply answer, @Nullable ClientRequest request, ClientServices listener) {
         if (answer instanceof ServerReply.Clients clients && request instanceof ClientRequest.ListClients page) {
             return complete(clients, page, listener);
@@ -41,8 +49,8 @@ final class HostReplyEnricher {
     }
 
     /**
-     * Builds a page of all connections. The replica's page has the same limit but lists only connections with sessions
-     * or watches, so it covers every such connection on this page.
+     * Builds a page of all connections, and merges in the sessions and watches from the replica's page. The replica
+     * lists only connections with sessions or watches, up to the same limit, so no connection on this page is missed.
      */
     private static ServerReply complete(
             ServerReply.Clients known, ClientRequest.ListClients page, ClientServices listener) {

@@ -60,8 +60,8 @@ final class MessageDecoder extends WebSocket13FrameDecoder {
     }
 
     /**
-     * Reactor Netty would queue a pong for every ping, outside all accounting. A client that does not read gets none
-     * (RFC 6455, 5.5.3 allows skipping pings whose predecessors are not answered yet).
+     * Answers a ping, unless the client is not reading. Reactor Netty would queue a pong for every ping, outside all
+     * memory accounting. RFC 6455, 5.5.3 allows skipping pongs while earlier ones are unsent.
      */
     private static void sendPong(ChannelHandlerContext context, PingWebSocketFrame ping) {
         if (context.channel().isWritable()) {
@@ -71,7 +71,7 @@ final class MessageDecoder extends WebSocket13FrameDecoder {
         }
     }
 
-    /** @return the complete frame or message, or null if more fragments are expected */
+    /** Returns the complete frame or message, or null if more fragments are expected. */
     private @Nullable WebSocketFrame assemble(ChannelHandlerContext context, WebSocketFrame frame) {
         boolean inOne = frame.isFinalFragment() && !(frame instanceof ContinuationWebSocketFrame);
         if (!inOne && !append(context, frame)) {
@@ -86,7 +86,7 @@ final class MessageDecoder extends WebSocket13FrameDecoder {
         return message == null ? frame : new BinaryWebSocketFrame(message);
     }
 
-    /** @return whether the message is now complete */
+    /** Adds a fragment to the partial message, and returns whether the message is now complete. */
     private boolean append(ChannelHandlerContext context, WebSocketFrame frame) {
         try {
             ByteBuf content = frame.content();

@@ -13,8 +13,8 @@ import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes messages for the connections of one event loop, on that loop. A change that many of them watch arrives as the
- * same object for each connection in turn, and is encoded only once.
+ * Encodes messages for the connections of one event loop, on that loop. When many connections watch the same change,
+ * they receive the same item object in turn, and the item is encoded only once.
  */
 final class MessageEncoder {
     /** The initial buffer size, which fits most responses and items. */

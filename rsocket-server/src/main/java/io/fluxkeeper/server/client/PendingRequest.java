@@ -24,7 +24,7 @@ final class PendingRequest implements ReplyHandle, Runnable {
     /** The request's total size on the wire. */
     final int bytes;
 
-    /** The memory charged for the request while the replica has it. */
+    /** The memory charged for the request until the replica has answered it. */
     long cost;
 
     final long startNanos;
@@ -48,7 +48,11 @@ final class PendingRequest implements ReplyHandle, Runnable {
         /** Whether responses are no longer wanted. */
         boolean isCancelled();
 
-        /** @param number the request number that was supplied with the request */
+        /**
+         * Delivers a response.
+         *
+         * @param number the request number that was supplied with the request
+         */
         void answered(int number, ServerReply answer);
     }
 

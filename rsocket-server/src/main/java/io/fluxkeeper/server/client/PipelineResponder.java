@@ -45,13 +45,17 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
     /** Null until the first payload has selected the encoding. */
     private @Nullable RSocketRequestReader pipelineReader;
 
-    /** Whether a payload is being read. A flush follows at its end, so none needs to be scheduled. */
+    /** Whether a payload is being read. Reading ends with a flush, so no flush needs to be scheduled meanwhile. */
     private boolean reading;
 
     private boolean complete;
     private boolean closed;
 
-    /** @param reader reads the connection's own encoding, which streams always use */
+    /**
+     * Creates the responder of one request-channel.
+     *
+     * @param reader decodes the format chosen in the SETUP, which streams use even in a compact pipeline
+     */
     PipelineResponder(
             ConnectionServices connection,
             RSocketRequestReader reader,
@@ -232,7 +236,11 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
         return begun;
     }
 
-    /** @param message null for a response without data */
+    /**
+     * Writes the status and the body of an entry.
+     *
+     * @param message null for a response without data
+     */
     private void write(@Nullable Object message, ByteBuf out) {
         if (message instanceof ServerReply.Refused refused) {
             out.writeInt(refused.code().wireCode());
@@ -248,7 +256,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
         }
     }
 
-    /** Sends the last response as a separate payload, because it does not fit after the others. */
+    /** Sends the buffer as two payloads, because the last response, at {@code start}, does not fit into the first. */
     private void cutAt(int start, ByteBuf out) {
         buffered = null;
         if (start > 0) {

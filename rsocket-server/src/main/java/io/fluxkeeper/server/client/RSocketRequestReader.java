@@ -63,11 +63,11 @@ final class RSocketRequestReader {
     }
 
     /**
-     * Decodes the route's request. Oversized stream requests were rejected earlier, but an oversized write gets this
-     * far because its cxid is needed.
+     * Decodes the route's request. Oversized stream requests were rejected earlier. An oversized write is rejected only
+     * here, so that the caller can still extract its cxid.
      *
      * @param size the request's total size on the wire
-     * @param data read to its end, unless the request is too large
+     * @param data the request's data; fully consumed unless the request is too large
      */
     ClientRequest read(RouteTable.RouteEntry route, int size, ByteBuf data) throws MalformedRequestException {
         if (size > requestBytesMax) {
@@ -86,8 +86,8 @@ final class RSocketRequestReader {
     }
 
     /**
-     * Extracts the cxid of a malformed write, if it has one. The write must still consume it, or later writes would see
-     * a gap.
+     * Extracts the cxid of a malformed write, or returns null if there is none. The write must still consume its cxid,
+     * or the session's later writes would be blocked by a gap.
      */
     PendingRequest.@Nullable Invalid asInvalidWrite(
             RouteTable.RouteEntry route, ByteBuf data, MalformedRequestException malformed) {
@@ -101,7 +101,9 @@ final class RSocketRequestReader {
                 : new PendingRequest.Invalid(stamp, malformed.code(), shortened(malformed.getMessage()));
     }
 
-    /** Truncates a message, because it stays in the session's reply table until it is acknowledged. */
+    /**
+     * Truncates an error message, because the session's reply table keeps the message until the client acknowledges it.
+     */
     private static String shortened(String message) {
         return message.length() <= RECORDED_CHARS_MAX ? message : message.substring(0, RECORDED_CHARS_MAX) + "...";
     }

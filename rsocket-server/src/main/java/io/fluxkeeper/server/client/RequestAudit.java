@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class RequestAudit extends ConnectionAudit<PendingRequest> {
     private final Outcomes outcomes = new Outcomes();
 
-    /** Requests rejected because of the audit backlog since this was last reported. */
+    /** The number of requests rejected because of the audit backlog since the last {@code audit.throttle} line. */
     private long throttled;
 
     RequestAudit(AuditTrail trail) {
@@ -116,7 +116,7 @@ final class RequestAudit extends ConnectionAudit<PendingRequest> {
         return stamp == null ? null : stamp.session();
     }
 
-    /** Writes the lines for each type of request. Requests that change nothing have none. */
+    /** Writes the audit lines for each type of request. Read-only requests are not audited. */
     private final class Outcomes implements ClientRequest.Handler<ServerReply> {
         @Override
         public void onOpenSession(ServerReply answer, ClientRequest.OpenSession open) {
@@ -144,7 +144,7 @@ final class RequestAudit extends ConnectionAudit<PendingRequest> {
             String path = answer instanceof ServerReply.Refused refused ? refused.path() : null;
             trail.done(Routes.ZNODE_WHEN.name(), path == null ? "" : path, session, answer);
             if (answer instanceof ServerReply.Refused refused && refused.code() == ErrorCode.OUTCOME_UNKNOWN) {
-                trail.written(operationsOf(when), session, answer); // or a client could hide the paths by disconnecting
+                trail.written(operationsOf(when), session, answer); // otherwise a disconnect would hide the paths
             }
         }
 

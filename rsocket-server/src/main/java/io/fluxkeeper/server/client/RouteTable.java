@@ -25,7 +25,11 @@ final class RouteTable {
             }
         }
 
-        /** @param streamTerm the term for a stream to use in the error message */
+        /**
+         * Rejects a route whose response is not a stream.
+         *
+         * @param streamTerm the term for a stream to use in the error message
+         */
         void requireStream(String streamTerm) throws MalformedRequestException {
             if (!route.stream()) {
                 throw malformed(route + " is a request-response, not a " + streamTerm);
@@ -51,7 +55,11 @@ final class RouteTable {
 
     private RouteTable() {}
 
-    /** @param composite whether the metadata is composite, as opposed to plain routing metadata */
+    /**
+     * Returns the route that the metadata names.
+     *
+     * @param composite whether the metadata is composite, as opposed to plain routing metadata
+     */
     static RouteEntry find(ByteBuf metadata, boolean composite) throws MalformedRequestException {
         return readTag(composite ? routingIn(metadata) : metadata);
     }

@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 /**
- * Returns credit to the replica when a connection's watch items have been sent, so that it can produce more. Items are
- * not tracked one by one: outstanding bytes beyond the connection's unsent bytes must have been sent. Confined to the
- * connection's event loop.
+ * Returns credit to the replica when a connection's watch items have been sent, so that the replica can produce more.
+ * Items are not tracked one by one. Instead, if more item bytes are outstanding than the connection has unsent bytes,
+ * the difference must have been sent. Confined to the connection's event loop.
  */
 final class SentItemsReporter {
     /** Smaller amounts are not worth reporting. The replica allows every connection twice this much. */
@@ -39,7 +39,11 @@ final class SentItemsReporter {
     private long sentAtLastProgress;
     private int pollsWithoutProgress;
 
-    /** @param report receives the bytes sent, or 0 for progress within an item */
+    /**
+     * Creates the reporter of one connection.
+     *
+     * @param report receives the item bytes that have been sent, or 0 if the client is reading but no credit is due yet
+     */
     SentItemsReporter(Channel channel, UnsentBytes unsent, Outbox outbox, LongConsumer report) {
         this.channel = channel;
         this.unsent = unsent;

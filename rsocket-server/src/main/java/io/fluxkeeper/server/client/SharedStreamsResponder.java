@@ -14,9 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The watch and observe streams that share a pipeline, keyed by the client's stream numbers. Each has its own demand,
- * so that a slow one does not delay the others. All streams opened by one payload go to the replica as a single input;
- * otherwise a reconnecting client could fill the mailbox. Confined to the connection's event loop.
+ * The watch and observe streams that share a pipeline, keyed by the client's stream numbers. Each stream has separate
+ * demand, so that a slow stream does not delay the rest. All streams opened by one payload go to the replica as a
+ * single input; otherwise a reconnecting client could fill the mailbox. Confined to the connection's event loop.
  */
 final class SharedStreamsResponder implements WatchStream.Watcher {
     private static final int ITEMS_BYTES = 4;
@@ -52,7 +52,7 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
         return entry.readableBytes() > 2 && entry.getUnsignedShort(at) == FIRST_LETTERS;
     }
 
-    /** Handles a stream command. A malformed one ends the stream with that number. */
+    /** Handles a stream command. A malformed command ends the stream with the given number. */
     void handle(int number, ByteBuf entry, int size, long startNanos) {
         try {
             read(number, entry, size, startNanos);

@@ -9,8 +9,8 @@ import io.rsocket.Payload;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Extracts the trace context of requests from composite metadata. Most requests have none, which is clear after the
- * first entry. Malformed trace metadata is ignored, and does not fail the request.
+ * Extracts the trace context of requests from composite metadata. Most requests have only a routing entry, so the
+ * search is short. Malformed trace metadata is ignored, and does not fail the request.
  */
 final class TraceMetadata {
     /** Set in an entry's first byte if the rest is a well-known MIME type id, and not the length of a name. */
@@ -20,7 +20,7 @@ final class TraceMetadata {
 
     private TraceMetadata() {}
 
-    /** Returns the traceparent of a request that has its own metadata. */
+    /** Returns the traceparent of a request that was sent outside a pipeline, or null if it has none. */
     static @Nullable String of(Payload request) {
         ByteBuf content = entry(request, TraceParent.NAME);
         return content == null ? null : read(content);
@@ -31,7 +31,11 @@ final class TraceMetadata {
         return entry(payload, PipelineFormat.TRACES);
     }
 
-    /** @param traces trace entries in request order; the next one is consumed if it has this request's number */
+    /**
+     * Returns the traceparent of the pipelined request with this number, or null if it has none.
+     *
+     * @param traces trace entries in request order; the next entry is consumed if it belongs to this request
+     */
     static @Nullable String next(ByteBuf traces, int number) {
         int length = PipelineFormat.NUMBER_BYTES + TraceParent.LENGTH;
         if (traces.readableBytes() < length || traces.getInt(traces.readerIndex()) != number) {

@@ -13,11 +13,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts a connection's bytes that the socket has not accepted yet: those in RSocket's unbounded queue (rsocket-java
- * issues 514 and 752), and those pending in Netty. This handler sits next to Reactor Netty's and sees each frame leave
- * the queue; from there Netty's own count takes over. Watch items count as soon as the replica emits them, because it
- * reads the change log faster than an event loop encodes it. Each queued frame counts an extra
- * {@link #FRAME_OVERHEAD_BYTES}, because a megabyte of small frames takes several megabytes of memory.
+ * Counts a connection's bytes that the socket has not accepted yet. They wait in RSocket's unbounded queue
+ * (rsocket-java issues 514 and 752) or in Netty's outbound buffer. This handler sees each frame leave RSocket's queue;
+ * from then on, Netty counts the frame.
+ *
+ * <p>Watch items count as soon as the replica emits them, because the replica reads the change log faster than an event
+ * loop encodes items. Each queued frame counts an extra {@link #FRAME_OVERHEAD_BYTES}, because a megabyte of small
+ * frames takes several megabytes of memory.
  */
 final class UnsentBytes extends ChannelDuplexHandler {
     /** The approximate memory of the buffers and queue slots of a queued frame. */
@@ -58,7 +60,11 @@ final class UnsentBytes extends ChannelDuplexHandler {
     /** Null before the SETUP. */
     private @Nullable SentItemsReporter items;
 
-    /** @param framingBytes the size of the transport's prefix before each frame */
+    /**
+     * Creates the counter of one connection.
+     *
+     * @param framingBytes the size of the transport's prefix before each frame
+     */
     UnsentBytes(Channel channel, int framingBytes, ClientLimits limits, Watermarks watermarks) {
         this.channel = channel;
         this.framingBytes = framingBytes;
@@ -105,8 +111,8 @@ final class UnsentBytes extends ChannelDuplexHandler {
 
     /**
      * Queues an empty buffer whose completion triggers a new watermark check. Many small frames can exceed our
-     * watermarks but not Netty's, which ignore the overhead. Netty would then not signal that they have been sent, and
-     * streams would stay paused until the next write.
+     * watermarks but not Netty's, which ignore the per-frame overhead. Netty would then not signal that the frames have
+     * been sent, and streams would stay paused until the next write.
      */
     private void watchForDrain(ChannelHandlerContext context) {
         if (!drainWatchPending && (congested || full || items != null && items.isWaiting())) {
@@ -115,7 +121,7 @@ final class UnsentBytes extends ChannelDuplexHandler {
                 drainWatchPending = false;
                 checkWatermarks();
                 ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
-                if (pending != null && !pending.isEmpty()) { // otherwise any remaining frames have yet to pass write()
+                if (pending != null && !pending.isEmpty()) { // if empty, later frames re-arm this in write()
                     watchForDrain(context);
                     context.flush();
                 }

@@ -37,7 +37,11 @@ final class WatchStream implements FrontStream, ReplicaLane.Waiting {
 
     /** The destination of a stream's items. */
     interface Watcher {
-        /** @param number the stream number that the watcher assigned */
+        /**
+         * Sends an item to the client.
+         *
+         * @param number the stream number that the watcher assigned
+         */
         void next(int number, WatchItem item);
 
         /** Ends the stream with an error. */
@@ -86,7 +90,7 @@ final class WatchStream implements FrontStream, ReplicaLane.Waiting {
     }
 
     /**
-     * Starts this watch alone, outside a group.
+     * Starts this watch by itself, as opposed to {@link WatchStreamProcessor#startAll}.
      *
      * @return the error, or null on success
      */
@@ -123,7 +127,7 @@ final class WatchStream implements FrontStream, ReplicaLane.Waiting {
                 + (shown == null ? 0 : WatchBudget.bytesOf(shown.value()));
     }
 
-    /** The estimated memory of the items until the socket has accepted them. */
+    /** The estimated memory that the items occupy until the socket has accepted them. */
     private long bytesOf(List<WatchItem> items) {
         long bytes = (long) items.size() * watcher.itemBytes();
         for (WatchItem item : items) {
@@ -182,7 +186,11 @@ final class WatchStream implements FrontStream, ReplicaLane.Waiting {
         });
     }
 
-    /** @param bytes the size that {@link #bytesOf} returned for the items */
+    /**
+     * Passes the items to the watcher, unless the stream has ended.
+     *
+     * @param bytes the size that {@link #bytesOf} returned for the items
+     */
     private void send(List<WatchItem> items, long bytes) {
         int sent = 0;
         try {

@@ -59,8 +59,8 @@ final class WatchStreamProcessor {
     }
 
     /**
-     * Starts watches whose memory is reserved. A full mailbox only delays them, since the reservation limits how many
-     * can wait here.
+     * Starts watches whose memory is already reserved. A full mailbox delays them instead of rejecting them; the
+     * reservations limit how many can wait.
      */
     void startAll(List<WatchStream> watches, List<Long> demands) {
         List<ReplicaInput.Subscribed> streams = new ArrayList<>(watches.size());

@@ -18,7 +18,7 @@ public final class Admission {
      */
     public static final int RSOCKET_CONNECTION_BYTES = 14 << 10;
 
-    /** The corresponding size of a connection on the ZooKeeper port. */
+    /** Like {@link #RSOCKET_CONNECTION_BYTES}, for a connection on the ZooKeeper port. */
     public static final int ZOOKEEPER_CONNECTION_BYTES = 6 << 10;
 
     /** The extra memory of a TLS connection. */
@@ -50,7 +50,7 @@ public final class Admission {
         this.bytesMax = bytesMax;
     }
 
-    /** @return false, without counting the handshake, if too many handshakes are in progress */
+    /** Counts a new handshake. Returns false, and counts nothing, if too many handshakes are in progress. */
     public synchronized boolean beginHandshake(InetAddress address) {
         boolean admitted = FairShare.admits(limits.handshakesMax(), total.handshakes, usageOf(address).handshakes, 1);
         if (admitted) {
@@ -63,7 +63,7 @@ public final class Admission {
         add(address, -1, 0, 0);
     }
 
-    /** Creates the ticket for one connection, which counts from {@link Ticket#enter} to {@link Ticket#leave}. */
+    /** Creates the ticket that accounts for one connection from {@link Ticket#enter} until {@link Ticket#leave}. */
     public Ticket ticket(InetAddress address) {
         return new Ticket(address);
     }
@@ -98,7 +98,11 @@ public final class Admission {
         }
     }
 
-    /** @return null on success, or the reason for the rejection, in which case nothing is charged */
+    /**
+     * Charges connections and memory to the address, if the limits allow.
+     *
+     * @return null on success, or the reason for the rejection, in which case nothing is charged
+     */
     private synchronized @Nullable String tryCharge(InetAddress address, int connections, long bytes) {
         Usage own = usageOf(address);
         int max = limits.connectionsMax();
@@ -167,7 +171,7 @@ public final class Admission {
             return refused;
         }
 
-        /** The size of the identities that were charged last. */
+        /** The size of the client's identities, as measured by the last {@link #chargeIdentities}. */
         public int identityBytes() {
             return identityBytes;
         }

@@ -41,7 +41,7 @@ public final class Authenticator {
     /** Longer credentials are rejected unparsed, so that anonymous clients cannot make this peer hash large inputs. */
     private static final int CREDENTIAL_BYTES_MAX = 1_024;
 
-    /** The minimum duration of a rejection. It hides that reading an account takes longer than finding none. */
+    /** The minimum duration of a rejection, so that timing does not reveal whether the account exists. */
     private static final long REFUSAL_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final int LOGGED_CHARS_MAX = 100;
@@ -56,7 +56,11 @@ public final class Authenticator {
     /** Whether the ensemble's semantics version supports users. Once true, it stays true. */
     private volatile boolean usersEnabled;
 
-    /** @param plain whether passwords and tokens may come from other machines without encryption */
+    /**
+     * Creates the authenticator that all connections of a peer share.
+     *
+     * @param plain whether passwords and tokens may come from other machines without encryption
+     */
     Authenticator(Mailbox mailbox, FrontPort port, boolean plain) {
         this.mailbox = mailbox;
         this.plain = plain;
@@ -75,8 +79,8 @@ public final class Authenticator {
     }
 
     /**
-     * Like {@link #authenticate}, but accepts only {@code NAME:TOKEN}. Tokens are cheap to verify, which suits clients that
-     * authenticate with every request.
+     * Like {@link #authenticate}, but accepts only {@code NAME:TOKEN}. Tokens are cheap to verify, which suits clients
+     * that authenticate with every request.
      */
     public void authenticateToken(
             FrontConnection connection, byte[] credentialBytes, Consumer<@Nullable Refused> then) {
@@ -84,8 +88,9 @@ public final class Authenticator {
     }
 
     /**
-     * Closes a connection that is not registered with the {@link FrontPort} when its user or token is removed. Call it
-     * before the connection authenticates, so that no removal is missed.
+     * Arranges for a connection to be closed when its user or token is removed. Needed only for connections that are
+     * not registered with the {@link FrontPort}. Call this before the connection authenticates, so that no removal is
+     * missed.
      *
      * @return an action that unregisters the connection
      */
@@ -168,7 +173,7 @@ public final class Authenticator {
                     usersEnabled = settings instanceof ServerReply.Settings known && hasUsers(known);
                     if (usersEnabled) {
                         check(reply);
-                    } else { // before that version, any client could have created the account's znode
+                    } else { // before version USERS, any client could have created the account's znode
                         then.accept(AuthErrors.noAuth("users require semantics version " + SemanticsVersion.USERS
                                 + ", which this ensemble does not have yet"));
                     }

@@ -7,8 +7,8 @@ import io.netty.util.internal.PlatformDependent;
 import java.time.Duration;
 
 /**
- * Limits on the resources that clients may use. {@code docs/reference/limits.md} describes what happens at each limit. A test
- * checks that the defaults here match that page.
+ * Limits on the resources that clients may use. {@code docs/reference/limits.md} describes what happens at each limit.
+ * A test checks that the defaults here match that page.
  *
  * @param requestBytesMax the size of one request, metadata and data; the default fits 1 MiB of data in base64, plus
  *     overhead
@@ -84,6 +84,8 @@ public record ClientLimits(
     }
 
     /**
+     * Returns a copy with other connection limits.
+     *
      * @param all the total limit
      * @param perAddress the limit for one IP address
      */
@@ -150,9 +152,9 @@ public record ClientLimits(
     }
 
     /**
-     * Returns the keep-alive settings that this peer applies, given those in a client's SETUP. The lifetime there is
-     * how long the client waits for this peer, typically 5 minutes, 10 minutes or unlimited, so it is capped instead of
-     * rejected.
+     * Returns the keep-alive settings that this peer applies, given those in a client's SETUP. The requested lifetime
+     * states how long the client waits for this peer, typically 5 minutes, 10 minutes or unlimited. A long lifetime is
+     * therefore capped instead of rejected.
      */
     public KeepAlive keepAlive(KeepAlive requested) {
         Duration interval = shorter(keepAliveIntervalMax, longer(keepAliveIntervalMin, requested.interval()));
@@ -179,8 +181,8 @@ public record ClientLimits(
     }
 
     /**
-     * An upper bound on the memory of this many pending requests: the budget, one oversized request, and the
-     * allowances.
+     * An upper bound on the memory of this many pending requests: the shared budget, plus one oversized request, plus
+     * {@link RequestBudget#ALLOWANCE_BYTES} for each request.
      */
     public long unansweredBytesMaxOf(int requests) {
         return unansweredBytesMax + requestBytesMax + (long) requests * RequestBudget.ALLOWANCE_BYTES;

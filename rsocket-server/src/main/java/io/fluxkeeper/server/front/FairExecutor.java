@@ -28,7 +28,7 @@ public final class FairExecutor {
     /** The memory of a queued task, excluding its credential. */
     static final int TASK_OVERHEAD_BYTES = 512;
 
-    /** One machine can use every address of an IPv6 /64. */
+    /** Addresses are grouped by their first 8 bytes, because one machine can use every address of an IPv6 /64. */
     private static final int ADDRESS_BYTES_MAX = 8;
 
     private record Task(int bytes, Runnable work, Runnable rejected) {}
@@ -44,8 +44,10 @@ public final class FairExecutor {
     private boolean draining;
 
     /**
-     * @param bytesMax the memory limit for queued tasks; beyond it, the address that holds the most loses its oldest
-     *     task
+     * Creates an executor, whose thread starts on demand.
+     *
+     * @param bytesMax the memory limit for queued tasks; beyond it, an old task of the address that uses the most
+     *     memory is rejected
      */
     public FairExecutor(String threadName, long bytesMax) {
         this.bytesMax = bytesMax;
@@ -54,11 +56,11 @@ public final class FairExecutor {
             daemon.setDaemon(true);
             return daemon;
         });
-        thread.allowCoreThreadTimeOut(true); // so it needs no shutdown
+        thread.allowCoreThreadTimeOut(true); // an idle thread exits, so no shutdown is needed
     }
 
     /**
-     * Runs either {@code work} or, if there is no room for it, {@code rejected}, which may run on any thread.
+     * Queues {@code work}. If the task is evicted for lack of memory, {@code rejected} runs instead, on any thread.
      *
      * @param credentialBytes the memory that the task holds while it waits
      */

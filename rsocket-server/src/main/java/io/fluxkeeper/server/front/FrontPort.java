@@ -101,7 +101,7 @@ public final class FrontPort implements ClientPort {
         streams.put(stream.number(), stream);
     }
 
-    /** @return whether it was registered */
+    /** Unregisters the stream, and returns whether it was registered. */
     public boolean remove(FrontStream stream) {
         return streams.remove(stream.number()) != null;
     }

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Identities {
     /**
-     * Far more than any real client needs. Each identity is kept for the life of the connection and sent with each
-     * write.
+     * The limit on identities per connection, far more than any real client needs. Each identity is kept for the life
+     * of the connection and sent with each write.
      */
     static final int MAX = 100;
 
@@ -37,7 +37,11 @@ public final class Identities {
     /** Written on the event loop, read by any thread. */
     private volatile List<Identity> known;
 
-    /** @param address the socket's remote address; forwarding headers are ignored */
+    /**
+     * Starts with the client's {@code ip} identity.
+     *
+     * @param address the socket's remote address; forwarding headers are ignored
+     */
     public Identities(InetAddress address, Operators operators) {
         this.operators = operators;
         authenticated.add(new Identity(IP, address.getHostAddress()));
@@ -77,7 +81,11 @@ public final class Identities {
         return added;
     }
 
-    /** @param subject the subject of the client's certificate, or null if it presented none */
+    /**
+     * Adds the {@code x509} identity of a TLS client.
+     *
+     * @param subject the subject of the client's certificate, or null if it presented none
+     */
     public void addCertificateSubject(@Nullable String subject) {
         if (subject != null) {
             boolean unused = add(new Identity("x509", subject)); // a subject too long for any ACL is ignored
@@ -109,7 +117,7 @@ public final class Identities {
 
     private boolean addWithRights(Identity identity) {
         if (identity.scheme().length() + identity.id().length() > Operation.ACL_CHARACTERS_MAX) {
-            return false; // no ACL could name it, yet it would be sent with each write
+            return false; // no ACL could hold such a long identity, yet each write would carry it
         }
         return addWithinLimit(identity) && (!operators.include(identity) || addWithinLimit(Identity.SUPER));
     }

@@ -15,7 +15,7 @@ import java.util.HexFormat;
 import java.util.Set;
 
 /**
- * The clients that bypass all ACLs on this peer: those with a configured operator identity, and those that know the
+ * The clients that bypass all ACLs on this peer: clients with a configured operator identity, and clients that know the
  * token in the data directory. Anyone who can read that token can read all the data anyway.
  */
 public final class Operators {

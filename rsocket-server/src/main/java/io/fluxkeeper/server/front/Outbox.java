@@ -24,7 +24,11 @@ public final class Outbox {
     /** Flushes to run at the end of the batch. Confined to the event loop. */
     private final List<Runnable> unflushed = new ArrayList<>();
 
-    /** @param filled called on the replica thread for the first output of a batch */
+    /**
+     * Creates the outbox of an event loop.
+     *
+     * @param filled called on the replica thread for the first output of a batch
+     */
     Outbox(EventLoop loop, Consumer<Outbox> filled) {
         this.loop = loop;
         this.filled = filled;

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 
 /**
  * Limits the memory used by the partly received frames of all connections. Waiting for memory could deadlock, because
- * other incomplete frames may hold all of it. Instead, when it runs out, the connection with the oldest incomplete
- * frame is closed. So clients that never finish their frames cannot harm those that do. Used by all event loops.
+ * other incomplete frames may hold all of it. Instead, the connection with the oldest incomplete frame is closed when
+ * memory runs out. So clients that never finish their frames cannot harm other clients. Used by all event loops.
  */
 public final class PartialFrameBudget {
     private final long max;
@@ -52,13 +52,21 @@ public final class PartialFrameBudget {
 
         private boolean closed;
 
-        /** @param close closes the connection and sends the client the reason */
+        /**
+         * Creates the account of a new connection.
+         *
+         * @param close closes the connection and sends the client the reason
+         */
         public FrameAccount(Channel channel, Consumer<String> close) {
             this.channel = channel;
             this.close = close;
         }
 
-        /** @param now the bytes buffered for an incomplete frame, or 0 if there is none */
+        /**
+         * Updates this connection's usage, and evicts connections if the budget is exceeded.
+         *
+         * @param now the bytes buffered for an incomplete frame, or 0 if there is none
+         */
         public void setBuffered(long now) {
             long before = held;
             held = now;
@@ -100,7 +108,7 @@ public final class PartialFrameBudget {
                 return;
             }
             long leaving = held;
-            bytes.addAndGet(-leaving); // release now, or more connections would be evicted before that loop runs
+            bytes.addAndGet(-leaving); // subtract now, or more connections would be evicted meanwhile
             channel.eventLoop().execute(() -> {
                 evict(frameNumber);
                 bytes.addAndGet(leaving);

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies passwords on a dedicated thread, because the hash is deliberately slow. Results are cached: when thousands
- * of clients reconnect at once, most of them share a few users, and a client with a wrong password keeps retrying it.
+ * Verifies passwords on a dedicated thread, because the hash is deliberately slow. Results are cached for two reasons:
+ * thousands of reconnecting clients usually share a few users, and a client with a wrong password keeps retrying.
  */
 final class PasswordChecks {
     /** The cache is cleared when it reaches this size. */
@@ -24,7 +24,7 @@ final class PasswordChecks {
 
     private static final int KEY_BYTES = 32;
 
-    /** Hashed when there is no real hash, so that timing does not reveal which users exist. */
+    /** Used in place of a missing password hash, so that timing does not reveal which users exist. */
     private static final PasswordHash DUMMY_HASH =
             new PasswordHash(PasswordHash.ITERATIONS, new byte[PasswordHash.SALT_BYTES], new byte[KEY_BYTES]);
 
@@ -37,7 +37,11 @@ final class PasswordChecks {
     private final FairExecutor executor =
             new FairExecutor("fluxkeeper-passwords", MemoryBudgets.ofThisJvm().authentication());
 
-    /** @param hash null if the user does not exist or has no password */
+    /**
+     * A login attempt.
+     *
+     * @param hash the stored password hash; null if the user does not exist or has no password
+     */
     record Attempt(
             InetAddress address, String user, @Nullable PasswordHash hash, String password) {}
 
@@ -86,8 +90,9 @@ final class PasswordChecks {
     }
 
     /**
-     * Includes the stored hash, so that a password change invalidates the result. Includes the name, because otherwise
-     * all unknown users would share cache entries, and a fast rejection would reveal that a name is unknown.
+     * Computes the cache key of an attempt. The key covers the stored hash, so that a password change invalidates the
+     * cached result. It also covers the user name. Otherwise all unknown users would share cache entries, and a fast
+     * rejection would reveal that a name is unknown.
      */
     private ByteBuffer fingerprint(Attempt attempt) {
         PasswordHash hash = attempt.hash == null ? DUMMY_HASH : attempt.hash;

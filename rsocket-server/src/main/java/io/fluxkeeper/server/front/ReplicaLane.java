@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * Confined to the connection's event loop.
  */
 public final class ReplicaLane {
-    /** How long to wait before trying the mailbox again, which processes thousands of inputs in that time. */
+    /** The delay before a held input is offered again. The replica handles thousands of inputs in that time. */
     private static final long RETRY_MILLIS = 2;
 
     /** A held input, which may still change until the mailbox accepts it. */
@@ -32,7 +32,11 @@ public final class ReplicaLane {
     private final ClientSource source = new ClientSource();
     private final ArrayDeque<Waiting> held = new ArrayDeque<>();
 
-    /** @param whenDrained called when the last held input has been accepted */
+    /**
+     * Creates the input path of one connection.
+     *
+     * @param whenDrained called when the last held input has been accepted
+     */
     public ReplicaLane(EventLoop loop, Mailbox mailbox, Runnable whenDrained) {
         this.loop = loop;
         this.mailbox = mailbox;
@@ -44,7 +48,7 @@ public final class ReplicaLane {
         return !held.isEmpty();
     }
 
-    /** @return false if the input was rejected for lack of room */
+    /** Sends the input if possible. Returns false if the mailbox is full or earlier inputs are still held. */
     public boolean offer(ReplicaInput input) {
         return held.isEmpty() && mailbox.client(source, input);
     }

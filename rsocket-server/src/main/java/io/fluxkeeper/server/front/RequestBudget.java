@@ -15,15 +15,16 @@ import java.util.function.LongSupplier;
  * The memory budget for the pending requests of all connections, measured by {@link RequestCost}. Used by all event
  * loops.
  *
- * <p>Each connection has a small private allowance, which {@link Admission} charges with the connection. So a client
- * that sends one small request at a time is never rejected, and never touches shared state. Beyond that, a connection
- * borrows from the budget according to {@link FairShare}, and never more than it leaves free for others.
+ * <p>Each connection has a small private allowance, which {@link Admission} counts as part of the connection's memory.
+ * So a client that sends one small request at a time is never rejected, and never touches shared state. Beyond the
+ * allowance, a connection borrows from the budget according to {@link FairShare}. A large borrower may hold no more
+ * than the amount that remains free.
  */
 public final class RequestBudget {
     /** Enough for one request of 1 KiB. */
     public static final int ALLOWANCE_BYTES = 1_536;
 
-    /** A borrowing connection is closed if its client reads nothing for this long while others are being rejected. */
+    /** A borrowing connection is closed if its client reads nothing for this long while other clients are rejected. */
     static final Duration STALL = Duration.ofSeconds(20);
 
     /** While the budget is ample, connections borrow this much ahead, to save an atomic operation per request. */
@@ -52,7 +53,11 @@ public final class RequestBudget {
         return borrowed.get();
     }
 
-    /** @param close closes the connection with a reason; called on the channel's event loop */
+    /**
+     * Creates the share of a new connection.
+     *
+     * @param close closes the connection with a reason; called on the channel's event loop
+     */
     public ConnectionShare open(Channel channel, Consumer<String> close) {
         ConnectionShare account = new ConnectionShare(channel, close);
         open.add(account);
@@ -60,9 +65,9 @@ public final class RequestBudget {
     }
 
     /**
-     * Caps the charge for a request, which may be larger than the whole budget, at five eighths of the budget. Such a
-     * request is admitted only while at most a quarter is in use, so only one is pending at a time and the reserve
-     * stays free.
+     * Caps the charge for a request at five eighths of the budget, because a request may be larger than the whole
+     * budget. A capped request is admitted only while at most a quarter of the budget is in use. So only one is pending
+     * at a time, and the part reserved for small borrowers stays free.
      */
     private long capped(long cost) {
         return Math.min(cost, ALLOWANCE_BYTES + max / 8 * 5);
@@ -74,8 +79,8 @@ public final class RequestBudget {
     }
 
     /**
-     * Closes the largest stalled borrower, because reads queued behind unread responses could hold the budget forever.
-     * Runs only while connections are being rejected, at most once a second.
+     * Closes the largest borrower whose client has stopped reading. Otherwise requests queued behind unread responses
+     * could hold the budget forever. Runs only while requests are being rejected, at most once a second.
      */
     private void closeStalledBorrower() {
         long now = nanoTime.getAsLong();
@@ -102,10 +107,10 @@ public final class RequestBudget {
         /** The part of {@link #held} that the replica keeps even if the connection ends. */
         private long outliving;
 
-        /** Borrowed from the budget. Read by the sweep. */
+        /** The bytes borrowed from the budget. Also read by {@link RequestBudget#closeStalledBorrower}. */
         private volatile long credit;
 
-        /** When the sweep last saw the client reading, or holding little of the budget. */
+        /** When the last stall check found the client reading, or holding little of the budget. */
         private volatile long healthyNanos = nanoTime.getAsLong();
 
         private boolean closed;
@@ -116,8 +121,10 @@ public final class RequestBudget {
         }
 
         /**
+         * Charges a request to the budget.
+         *
          * @param outlives whether the replica executes the request even if its connection ends
-         * @return whether there was room
+         * @return false if the budget is exhausted or the connection is closed
          */
         public boolean tryAcquire(long cost, boolean outlives) {
             long size = capped(cost);
@@ -131,8 +138,8 @@ public final class RequestBudget {
         }
 
         /**
-         * Like {@link #tryAcquire}, for a connection that can wait. It leaves a quarter of the budget to clients that would
-         * be rejected instead.
+         * Like {@link #tryAcquire}, for a connection that can wait and retry. Leaves a quarter of the budget free for
+         * clients that cannot wait and would get an error.
          */
         public boolean tryAcquireLowPriority(long cost) {
             long needed = held + capped(cost) - ALLOWANCE_BYTES;
@@ -181,9 +188,11 @@ public final class RequestBudget {
         }
 
         /**
-         * The replica drops the requests of a closed connection without answering them, except for numbered writes.
+         * Closes this share. The replica drops the requests of a closed connection without answering them, except for
+         * writes with a cxid.
          *
-         * @return releases the dropped requests; to be run once, on any thread, when the replica has dropped them
+         * @return an action that releases the memory of the dropped requests; run it once, on any thread, after the
+         *     replica has dropped them
          */
         public Runnable close() {
             closed = true;
@@ -194,7 +203,11 @@ public final class RequestBudget {
             return () -> borrowed.addAndGet(-dropped);
         }
 
-        /** @param continues whether the previous sweep was recent enough for its observations to count */
+        /**
+         * Whether the client has held much of the budget without reading for {@link RequestBudget#STALL}.
+         *
+         * @param continues whether the previous check was recent enough for its observations to count
+         */
         private boolean isStalled(long now, boolean continues) {
             if (!continues || credit <= FairShare.smallHolding(max) || channel.isWritable()) {
                 healthyNanos = now;

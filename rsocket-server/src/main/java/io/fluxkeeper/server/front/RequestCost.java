@@ -13,20 +13,24 @@ import org.jspecify.annotations.Nullable;
  * times its size, and each write is logged with all identities of its client.
  */
 public final class RequestCost {
-    /** The objects that carry any request to the replica and back. */
+    /** The memory of the objects that carry a request to the replica and back. */
     private static final int REQUEST_BYTES = 256;
 
-    /** A decoded operation, condition, read or ACL entry. */
+    /** The memory of a decoded operation, condition, read or ACL entry. */
     private static final int ENTRY_BYTES = 128;
 
     private static final int STRING_BYTES = 48;
 
-    /** A page of the client list is built all at once, however slowly the client reads it. */
+    /** The charge for listing clients. A page of that list is built at once, however slowly it is read. */
     private static final int CLIENT_PAGE_BYTES = 256 << 10;
 
     private RequestCost() {}
 
-    /** @param identityBytes from {@link Admission.Ticket#identityBytes} */
+    /**
+     * The memory of any pending request, excluding its decoded lists.
+     *
+     * @param identityBytes from {@link Admission.Ticket#identityBytes}
+     */
     public static int base(int wireBytes, int identityBytes) {
         return REQUEST_BYTES + wireBytes + identityBytes;
     }
@@ -64,7 +68,7 @@ public final class RequestCost {
         long bytes = (long) entries * ENTRY_BYTES;
         if (request instanceof FifoRequest.Write write) {
             for (int i = 0; i < write.operations().size(); i++) {
-                bytes += ofAcl(write.operations().get(i).newAcl(), 0); // auth has been expanded already
+                bytes += ofAcl(write.operations().get(i).newAcl(), 0); // auth entries are already expanded
             }
         } else if (request instanceof FifoRequest.Restore restore) {
             ZooKeeperWatches.RestoredWatches paths = restore.watched();
@@ -86,7 +90,10 @@ public final class RequestCost {
         return bytes;
     }
 
-    /** An entry of the scheme {@code auth} stands for the client's identities, up to the size limit of an ACL. */
+    /**
+     * The memory of an ACL. Includes the client's identities, up to the size limit of an ACL, because an {@code auth}
+     * entry expands to them.
+     */
     private static int ofAcl(@Nullable List<Acl> acl, int identityBytes) {
         if (acl == null) {
             return 0;

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Times the requests of clients of all protocols, by route and outcome, on all event loops. The timers are kept in an
- * array, since looking one up by its tags costs more than the rest of a request here.
+ * Times client requests of all protocols, by route and outcome. Used by all event loops. The timers are kept in an
+ * array, because a lookup by tags would cost more than the rest of a request's handling.
  */
 public final class RequestTimers {
     /** A route index beyond {@link Routes#ALL}, for requests that could not be parsed. */
@@ -36,6 +36,8 @@ public final class RequestTimers {
     }
 
     /**
+     * Records the duration of a request.
+     *
      * @param route an index into {@link Routes#ALL}, or one of the constants above
      * @param refused the error code, or null on success
      */

@@ -50,7 +50,7 @@ final class RevocationWatcher implements FrontStream {
     private final AtomicBoolean watching = new AtomicBoolean();
     private volatile long number;
 
-    /** Further connections to check, which are not registered with the port. */
+    /** Connections that must be checked too, but are not registered with the {@link FrontPort}. */
     private final Set<FrontConnection> registered = ConcurrentHashMap.newKeySet();
 
     /** Written on the replica's thread, read by event loops. */
@@ -76,7 +76,7 @@ final class RevocationWatcher implements FrontStream {
         mailbox.internal(new ReplicaInput.Demanded(number, Long.MAX_VALUE));
     }
 
-    /** @return an action that unregisters the connection */
+    /** Adds a connection to check for revoked credentials, and returns an action that removes it again. */
     Runnable register(FrontConnection connection) {
         registered.add(connection);
         return () -> registered.remove(connection);
@@ -127,7 +127,7 @@ final class RevocationWatcher implements FrontStream {
         }
     }
 
-    /** @return whether the update may have revoked a credential */
+    /** Caches the new state of an account, and returns whether the update may have revoked a credential. */
     private boolean put(ZnodePath path, @Nullable Stat stat, byte @Nullable [] data) {
         if (stat == null || path.equals(USERS)) {
             return false;
@@ -153,7 +153,10 @@ final class RevocationWatcher implements FrontStream {
         }
     }
 
-    /** Subscribes again while there are connections, since they would otherwise outlive their users. */
+    /**
+     * Resubscribes if any connection is open. Without the watch, connections would stay open after their user is
+     * removed.
+     */
     @Override
     public void end(ServerReply.Refused why) {
         LOG.debug("the watch on the accounts has ended: {}", why.message());

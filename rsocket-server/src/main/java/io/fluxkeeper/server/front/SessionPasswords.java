@@ -5,8 +5,8 @@ import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 
 /**
- * Generates session passwords on event loops. The generator is seeded once by the system; after that it never reads
- * {@code /dev/urandom}, which would block (NIST SP 800-90A, Hash_DRBG).
+ * Generates session passwords on event loops. The generator (Hash_DRBG of NIST SP 800-90A) is seeded once by the
+ * system. After that it never reads {@code /dev/urandom}, which could block the event loop.
  */
 public final class SessionPasswords {
     private final SecureRandom random;

@@ -5,7 +5,10 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
-/** Logs events that clients can cause at will: a few per minute, and how many were left out. Thread-safe. */
+/**
+ * A rate-limited log for events that clients can cause at will. Writes a few messages per minute, and reports how many
+ * were suppressed. Thread-safe.
+ */
 public final class ThrottledLog {
     static final int LINES_PER_MINUTE = 20;
 

@@ -11,12 +11,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Limits how long an event loop reads from one connection before it turns to the next. Netty limits only the bytes, and
- * a megabyte of tiny malformed requests takes seconds to refuse. So each read is sized by the cost per byte of the last
- * one.
+ * Limits how long an event loop reads from one connection before it turns to the next. Netty limits only the bytes, but
+ * rejecting a megabyte of tiny malformed requests takes seconds. Each read is therefore sized according to the
+ * processing time per byte of the previous read.
  */
 public final class TimeSlicedReads extends AdaptiveRecvByteBufAllocator {
-    @SuppressWarnings("deprecation") // Netty 4.1, which Spring Boot 3 brings, has only this name
+    @SuppressWarnings("deprecation") // Netty 4.1, used by Spring Boot 3, has only the deprecated name
     public static final ChannelOption<RecvByteBufAllocator> OPTION = ChannelOption.RCVBUF_ALLOCATOR;
 
     static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);

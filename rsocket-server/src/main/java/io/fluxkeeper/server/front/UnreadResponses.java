@@ -19,11 +19,14 @@ import org.slf4j.event.Level;
 
 /**
  * The last-resort limit on output that clients have not read, across all connections. Large responses and watch items
- * are produced only as fast as they are read, and stay well below it. Errors, small responses and keep-alives cannot be
- * deferred, so at this limit the connection that has gone longest without reading is closed. Used by all event loops.
+ * are produced only as fast as clients read them, and stay well below this limit. Errors, small responses and
+ * keep-alives cannot be deferred, so at the limit the connection that has gone longest without reading is closed. Used
+ * by all event loops.
  */
 public final class UnreadResponses {
-    /** Backlogs are charged in whole steps, rounded down: a connection that keeps up never touches shared state. */
+    /**
+     * Backlogs are rounded down to a multiple of this, so that a connection that keeps up never touches shared state.
+     */
     private static final int STEP_BYTES = 4 << 10;
 
     /** Netty does not report write progress on a socket, so a connection with a backlog is sampled. */
@@ -36,7 +39,7 @@ public final class UnreadResponses {
     private final long max;
     private final AtomicLong bytes = new AtomicLong();
 
-    /** Orders the moments at which connections were seen to read. */
+    /** A logical clock that timestamps each connection's last observed read progress. */
     private final AtomicLong sequence = new AtomicLong();
 
     private final Set<Meter> backlogged = ConcurrentHashMap.newKeySet();
@@ -62,12 +65,19 @@ public final class UnreadResponses {
         return pending == null ? 0 : pending.totalPendingWriteBytes() + (long) pending.size() * FRAME_OVERHEAD_BYTES;
     }
 
-    /** @param backlog supplies the memory of all unsent output of the channel; called on its event loop */
+    /**
+     * Starts counting the channel's unread output against the limit.
+     *
+     * @param backlog supplies the memory of all unsent output of the channel; called on the channel's event loop
+     */
     public void monitor(Channel channel, LongSupplier backlog) {
         channel.pipeline().addFirst(new Meter(channel, backlog));
     }
 
-    /** Never evicts the last backlogged connection, which is covered by the per-connection limits. */
+    /**
+     * Evicts connections until the total is within the limit. The last backlogged connection is never evicted, because
+     * the per-connection limits cover it.
+     */
     private synchronized void makeRoom() {
         while (bytes.get() > max && backlogged.size() > 1) {
             backlogged.stream()
@@ -103,7 +113,7 @@ public final class UnreadResponses {
             sample();
         }
 
-        /** Errors are produced while reading, and may be queued above Netty without a flush. */
+        /** Also samples after reads, because a read may produce error responses that RSocket queues without a flush. */
         @Override
         public void channelReadComplete(ChannelHandlerContext context) {
             context.fireChannelReadComplete();

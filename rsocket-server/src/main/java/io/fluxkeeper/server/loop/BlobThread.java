@@ -26,7 +26,7 @@ public final class BlobThread implements BlobTasks, WorkerThread.Work {
     private final Timer reads;
     private final WorkerThread thread;
 
-    /** Bounded by the demand of one fetch per link, in each direction. */
+    /** Needs no limit, because each link has at most one flow-controlled fetch in each direction. */
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
     public BlobThread(BlobFiles values, Mailbox mailbox, PeerMeters meters, PeerFailure failure) {

@@ -3,20 +3,20 @@ package io.fluxkeeper.server.loop;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Identifies one connection to the mailbox. Its inputs stay in order, and are served round-robin with those of other
- * connections.
+ * Identifies one client connection to the mailbox. The mailbox keeps each connection's inputs in order, and serves
+ * connections round-robin under load.
  */
 public final class ClientSource {
     // Each counter has one writer, which saves two atomic operations per request.
     private int added;
     private final AtomicInteger taken = new AtomicInteger();
 
-    /** On the connection's event loop. */
+    /** Counts an input added to the mailbox. Called on the connection's event loop. */
     void added() {
         added++;
     }
 
-    /** On the replica's thread. */
+    /** Counts an input removed from the mailbox. Called on the replica thread. */
     void taken() {
         taken.lazySet(taken.getPlain() + 1);
     }

@@ -35,8 +35,8 @@ public final class JournalThread implements WorkerThread.Work {
     private static final Logger LOG = LoggerFactory.getLogger(JournalThread.class);
 
     /**
-     * Within this distance of the free space minimum, fast writers could use up the space reserved for deletes between
-     * two checks.
+     * When free space is within this many bytes of the minimum, it is checked more often. Otherwise fast writers could
+     * use up the space reserved for deletes between two checks.
      */
     private static final long NEAR_FLOOR_BYTES = 1L << 30;
 
@@ -82,6 +82,8 @@ public final class JournalThread implements WorkerThread.Work {
     private long spaceCheckAtNanos = System.nanoTime();
 
     /**
+     * Creates the thread without starting it.
+     *
      * @param committed the last transaction known to be committed at startup
      * @param ensembleId the ensemble id in the journal at startup, or 0 if there was none
      */
@@ -129,8 +131,8 @@ public final class JournalThread implements WorkerThread.Work {
     }
 
     /**
-     * Notes that everything up to {@code zxid} is applied. This is persisted when the journal is idle, so it does not
-     * wake the thread.
+     * Records that everything up to {@code zxid} is committed and applied. Does not wake the thread, because the
+     * position is persisted only when the journal is idle.
      */
     public void committed(Zxid zxid) {
         committed = zxid;
@@ -300,6 +302,8 @@ public final class JournalThread implements WorkerThread.Work {
     }
 
     /**
+     * The journal thread's intervals and its minimum of free disk space.
+     *
      * @param idleAfter the idle time after which the committed position is persisted
      * @param spaceCheckInterval how often free space is checked
      * @param freeBytesMin the minimum free space, or 0 for none. Below it, all writes except deletes are rejected;

@@ -3,9 +3,9 @@ package io.fluxkeeper.server.loop;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 
 /**
- * The replica's input queue. Thread-safe and non-blocking. It has four lanes with separate limits, served in this order
- * with a quota each: internal, live, log, clients. Inputs are processed in order within a lane, or within a connection
- * for the clients' lane.
+ * The replica's input queue. Thread-safe and non-blocking. It consists of four queues, called lanes, with separate
+ * limits. They are served in this order, each up to a quota: internal, live, log, clients. Inputs are processed in
+ * order within a lane; in the clients' lane, only within each connection.
  */
 public interface Mailbox {
     /** Queues a tick, a journal or store completion, a link event or a connection close. Never rejected. */

@@ -6,15 +6,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Measures how much of the time the whole process is paused, by how late a sleeping thread wakes up. The operating
- * system schedules such a thread promptly even when the other threads are busy, so unlike lost ticks this tells a
- * stopped or throttled process from one under full load.
+ * Measures the share of time for which the whole process is paused, by observing how late a sleeping thread wakes up.
+ * The operating system schedules such a thread promptly even when the other threads are busy. Unlike missed ticks, this
+ * measurement can therefore distinguish a stopped or throttled process from a fully loaded one.
  */
 public final class PauseMonitor implements WorkerThread.Work {
 
     /**
-     * Waking up 50 times a second costs a busy peer one percent of its CPU time, so this is used only after a late
-     * wake-up.
+     * The sleep time after a late wake-up. It is not used all the time, because waking up 50 times a second costs a
+     * busy peer one percent of its CPU time.
      */
     private static final long SHORT_SLEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 

@@ -14,14 +14,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * The meters of one peer, all tagged with {@code peer}. Closing removes them from the registry, so that a peer
- * restarted in the same process is measured instead of its predecessor. Meters created after closing are removed
- * immediately. Thread-safe.
+ * The meters of one peer, all tagged with {@code peer}. Closing removes the meters from the registry, so that a peer
+ * restarted in the same process can register new ones. Meters created after closing are removed immediately.
+ * Thread-safe.
  */
 public final class PeerMeters implements AutoCloseable {
     private final MeterRegistry registry;
     private final Tags tags;
-    /** Guarded by this object, as are the next two. */
+    /** This field and the next two are guarded by this object's lock. */
     private final List<Meter> meters = new ArrayList<>();
     /** Keeps the suppliers of function counters alive, because the registry references them only weakly. */
     private final List<Supplier<Number>> counterSources = new ArrayList<>();
@@ -66,7 +66,7 @@ public final class PeerMeters implements AutoCloseable {
                 .register(registry));
     }
 
-    /** Creates a timer without percentiles. There is one per route and outcome, and percentiles cost memory. */
+    /** Creates a timer without percentiles. They would cost too much memory with a timer per route and outcome. */
     public Timer requestTimer(String name, String description, String... moreTags) {
         return track(Timer.builder(name)
                 .description(description)

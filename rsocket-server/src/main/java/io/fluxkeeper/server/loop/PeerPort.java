@@ -21,7 +21,10 @@ public interface PeerPort {
      */
     default void linkWith(SortedMap<PeerId, String> peers) {}
 
-    /** Performs a snapshot transfer step: PinSnapshot, ReleaseSnapshot, FetchSnapshot, DiscardSnapshot or InstallSnapshot. */
+    /**
+     * Performs a snapshot transfer step: PinSnapshot, ReleaseSnapshot, FetchSnapshot, DiscardSnapshot or
+     * InstallSnapshot.
+     */
     void stateTransfer(ReplicaEffect.StateTransfer effect);
 
     /** Fetches copies of damaged blobs from a linked peer. Never called on a port without links. */

@@ -13,6 +13,8 @@ public final class RecentTimes {
     private final AtomicLong count = new AtomicLong();
 
     /**
+     * Statistics of the recorded durations.
+     *
      * @param times the number of samples
      * @param medianNanos 0 if there are no samples
      * @param longestNanos 0 if there are no samples

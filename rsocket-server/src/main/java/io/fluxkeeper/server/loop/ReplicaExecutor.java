@@ -20,6 +20,10 @@ public interface ReplicaExecutor extends Executor {
     /** Stops the ticks. One that is already due may still fire. */
     void stopTicks();
 
-    /** @return completes when no task is running; a task that is already scheduled may still run */
+    /**
+     * Stops the executor. A task that is already scheduled may still run.
+     *
+     * @return a future that completes when no task is running
+     */
     CompletableFuture<Void> stop();
 }

@@ -20,11 +20,11 @@ public interface ReplicaListener {
     /** Everything up to {@code zxid} has been applied here. */
     void applied(Zxid zxid);
 
-    /** The states of these peers differ from this leader's, and no quorum agrees on the correct one. */
+    /** The states of these peers differ from this leader's state, and no quorum agrees on which state is correct. */
     void statesDiffer(Zxid zxid, List<PeerId> peers);
 
     /**
-     * A request was allowed that the ACLs would have rejected if they were enforced.
+     * A request was allowed only because ACLs are not being enforced.
      *
      * @param first whether this is the first report of this violation
      */
@@ -46,6 +46,6 @@ public interface ReplicaListener {
     /** A transaction hit a bug and was rejected by all peers. */
     void defect(Zxid zxid, RuntimeException defect);
 
-    /** Follows {@code ShutDown} once any leader transfer has finished, so the peer can stop. */
+    /** The peer can now stop. Called after a {@code ShutDown} input, once any leader transfer has finished. */
     void readyToStop();
 }

@@ -28,8 +28,8 @@ public final class ReplicaLoop {
     private final List<ReplicaEffect> effects = new ArrayList<>();
 
     /**
-     * Whether an iteration is scheduled or running. The thread that sets it submits the task. True until the loop
-     * starts.
+     * Whether an iteration is scheduled or running. The thread that sets this flag submits the task. Initially true, so
+     * that no iteration is submitted before {@link #start}.
      */
     private final AtomicBoolean scheduled = new AtomicBoolean(true);
     /** Written once, before the first iteration is submitted. */
@@ -42,14 +42,16 @@ public final class ReplicaLoop {
     private final StallHistory longTurns = new StallHistory();
 
     /**
-     * The start of the busy period that is not recorded in the stall history yet. Also written by the thread that
-     * schedules an iteration.
+     * The start of the busy period that has not been recorded in the stall history yet. Written by the replica thread,
+     * and by the thread that schedules an iteration.
      */
     private long dueNanos;
     /** The wall clock time of the current batch. Confined to the replica thread. */
     private long nowMillis;
 
     /**
+     * Creates a loop, which runs once {@link #start} is called.
+     *
      * @param executor runs one task at a time, in order
      * @param clockMillis the wall clock, read once per batch
      * @param batchSizes receives the size of each non-empty batch, for metrics

@@ -15,8 +15,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replica's mailbox. Many threads add inputs, and the replica thread processes them in batches. Each round of a
- * batch gives every lane its quota, so that no lane starves.
+ * The replica's mailbox. Many threads add inputs, and the replica thread processes them in batches. A batch serves the
+ * lanes (see {@link Mailbox}) in rounds, each up to a quota, so that no lane starves.
  *
  * <p>A batch that handles a tick also handles every input that was queued at that time. Session expiry at the end of
  * the batch can therefore trust that a session past its deadline really was silent.
@@ -52,7 +52,11 @@ public final class ReplicaMailbox implements Mailbox {
      */
     private final AtomicBoolean tickPending = new AtomicBoolean();
 
-    /** @param wakeUp called on any thread after an input is added; must be cheap and must not block */
+    /**
+     * Creates an empty mailbox.
+     *
+     * @param wakeUp called on any thread after an input is added; must be cheap and must not block
+     */
     public ReplicaMailbox(MailboxBounds bounds, Runnable wakeUp) {
         this(bounds, wakeUp, System::nanoTime);
     }
@@ -148,8 +152,9 @@ public final class ReplicaMailbox implements Mailbox {
     }
 
     /**
-     * Notifies the links whose log frames this batch has handled. Runs on the replica thread after the batch's effects,
-     * which have already woken the links' event loops; separate wake-ups would cost a system call each.
+     * Notifies the links whose log frames this batch has handled, so that they can grant new credit. Runs on the
+     * replica thread after the batch's effects. The effects have already woken the links' event loops, which saves a
+     * system call per link.
      */
     void releaseFrames() {
         log.handled.forEach(Runnable::run);
@@ -260,7 +265,11 @@ public final class ReplicaMailbox implements Mailbox {
         }
     }
 
-    /** @param item a {@link ReplicaInput}, or a {@link Runnable} to run in order with the inputs of its source */
+    /**
+     * An entry of the clients' lane.
+     *
+     * @param item a {@link ReplicaInput}, or a {@link Runnable} to run in order with the inputs of its source
+     */
     private record ClientInput(ClientSource source, Object item) {}
 
     private final class ClientLane extends Lane {

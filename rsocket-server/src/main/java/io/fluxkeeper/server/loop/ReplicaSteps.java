@@ -13,7 +13,11 @@ public interface ReplicaSteps {
 
     boolean hasMoreToDo();
 
-    /** @param size updated now and after each batch */
+    /**
+     * Adapts a replica to the loop.
+     *
+     * @param size receives the replica's size figures, now and after each batch
+     */
     static ReplicaSteps of(Replica replica, StateSize size) {
         size.publish(replica);
         SecurityWarning warning = new SecurityWarning();

@@ -13,16 +13,18 @@ import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Paces the {@link Scrubber} on the store's thread, and ends with that thread. */
+/** Runs the {@link Scrubber} on the store thread at a limited rate, until that thread ends. */
 public final class ScrubSchedule {
     private static final Logger LOG = LoggerFactory.getLogger(ScrubSchedule.class);
 
-    /** The scrubber pauses for at least this many times as long as it has worked. */
+    /** After each step, the scrubber pauses for at least this multiple of the step's duration. */
     static final int REST_PER_WORK = 100;
 
     private static final long FILE_CHECK_NANOS = Duration.ofSeconds(5).toNanos();
 
     /**
+     * How often and how fast to scrub.
+     *
      * @param interval the delay from startup, or from the end of a pass, to the next pass; zero disables scrubbing
      * @param bytesPerSecond the maximum read rate
      */

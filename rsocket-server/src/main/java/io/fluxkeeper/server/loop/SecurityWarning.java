@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 final class SecurityWarning {
     private static final Logger LOG = LoggerFactory.getLogger(SecurityWarning.class);
 
-    /** Never reset, or a client could fill the log by setting and removing an ACL. */
+    /** Never reset; otherwise a client could flood the log by repeatedly setting and removing an ACL. */
     private boolean logged;
 
     void check(Replica replica) {

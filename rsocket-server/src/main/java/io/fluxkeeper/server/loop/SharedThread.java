@@ -15,7 +15,11 @@ public final class SharedThread implements ReplicaExecutor {
     /** Written by the threads that start and stop the peer; null while there are no ticks. */
     private volatile @Nullable Ticks ticks;
 
-    /** @param thread runs one task at a time, in order, and outlives the replica */
+    /**
+     * Wraps an existing thread.
+     *
+     * @param thread runs one task at a time, in order, and outlives the replica
+     */
     public SharedThread(ScheduledExecutorService thread) {
         this.thread = thread;
     }

@@ -25,13 +25,13 @@ public interface StoragePort {
 
     void readChanges(ReplicaEffect.ReadChanges request);
 
-    /** The peer serves, so state files that were set aside may no longer be needed. */
+    /** Reports that the peer is serving clients, so state files that were set aside may no longer be needed. */
     void serving(boolean following);
 
     void readBlob(ReplicaEffect.ReadBlob request);
 
     void declareBlobsLost(ReplicaEffect.DeclareBlobsLost lost);
 
-    /** The in-memory log no longer refers to the blobs of these entries. */
+    /** Reports that the in-memory log no longer refers to the blobs of the entries up to this zxid. */
     void entriesForgotten(Zxid upTo);
 }

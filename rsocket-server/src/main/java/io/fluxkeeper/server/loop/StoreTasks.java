@@ -24,7 +24,9 @@ public interface StoreTasks {
     @FunctionalInterface
     interface StoreTask {
         /**
-         * @param inUse the current store; a task owns the pins that it takes
+         * Runs on the store thread.
+         *
+         * @param inUse the current store; a task that pins a version of it must also close the pin
          * @param files all state files in the data directory
          * @throws IOException if the current store has failed, which stops the peer; a task must catch any failure that
          *     it can handle itself

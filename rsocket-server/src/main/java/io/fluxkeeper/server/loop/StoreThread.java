@@ -42,7 +42,7 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
     /** Compaction looks for unreferenced blobs at least this often, however little is written. */
     private static final Duration COMPACTION_INTERVAL = Duration.ofMinutes(1);
 
-    /** On a full disk, compaction runs this soon after each checkpoint, by which time the journal has been trimmed. */
+    /** When disk space is low, compaction runs this long after each checkpoint. The journal is trimmed by then. */
     private static final Duration COMPACTION_AFTER_COMMIT = Duration.ofMillis(300);
 
     private volatile BooleanSupplier diskLow = () -> false;
@@ -218,8 +218,8 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
     }
 
     /**
-     * Releases back-pressure once the queue is at most half full. Must also be called on an empty queue: it may have
-     * drained just before the replica set the flag, and a throttled replica sends no further deltas.
+     * Releases back-pressure once the queue is at most half full. Must also be called when the queue is empty: the
+     * queue may have drained just before the replica set the flag, and a throttled replica sends no further deltas.
      */
     private void releaseBackPressure() {
         if (behind
@@ -231,8 +231,9 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
     }
 
     /**
-     * A checkpoint of many scattered znodes rewrites most pages, however many changes it covers. Slow checkpoints are
-     * therefore spaced out to use about 2% of this thread's time, within the limits on interval and uncommitted bytes.
+     * Returns the delay until the next checkpoint. When writes are scattered over the tree, a checkpoint rewrites most
+     * pages, regardless of the number of changes. Slow checkpoints are therefore spaced out to use about 2% of this
+     * thread's time, within the limits on interval and uncommitted bytes.
      */
     private long intervalNanos() {
         long least = settings.commitInterval().toNanos();
@@ -313,6 +314,8 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
     private record Task(StoreTask task) implements Work {}
 
     /**
+     * When to write checkpoints, and when to signal back-pressure.
+     *
      * @param commitBytes the limit on uncommitted bytes, which triggers a checkpoint; they are held on the heap, so the
      *     default is a share of it
      * @param commitInterval the time from the first uncommitted change to a checkpoint; up to ten times longer if

@@ -7,10 +7,14 @@ final class Ticks {
     private final long tickNanos;
     private final Runnable tick;
     private final LongSupplier nanoTime;
-    /** On the {@code nanoTime} clock. */
+    /** When the next tick is due, on the {@code nanoTime} clock. */
     private long dueNanos;
 
-    /** @param nanoTime a monotonic clock, such as System.nanoTime */
+    /**
+     * Schedules the first tick for one tick time from now.
+     *
+     * @param nanoTime a monotonic clock, such as System.nanoTime
+     */
     Ticks(long tickNanos, Runnable tick, LongSupplier nanoTime) {
         this.tickNanos = tickNanos;
         this.tick = tick;

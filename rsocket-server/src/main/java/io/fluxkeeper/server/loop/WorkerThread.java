@@ -60,7 +60,7 @@ public final class WorkerThread {
         try {
             boolean last;
             do {
-                state.set(RUNNING); // must come first, or it could erase the wake-up of an unseen stop
+                state.set(RUNNING); // before reading stopping, or this could erase the wake-up from stop()
                 last = stopping;
                 long parkNanos = work.runOnce();
                 if (!last && parkNanos > 0) {

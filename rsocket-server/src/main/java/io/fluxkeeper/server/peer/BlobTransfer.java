@@ -27,8 +27,9 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Copies individual blobs between peers, on a stream beside a link's lanes. The request lists blob references. The
- * response has the blobs that the other peer can read, in parts that each start with the reference.
+ * Copies individual blobs between peers, on a separate RSocket stream of their link. The request lists blob references.
+ * The response contains the blobs that the responding peer can read, split into parts. Each part starts with its blob's
+ * reference.
  */
 final class BlobTransfer {
     private static final Logger LOG = LoggerFactory.getLogger(BlobTransfer.class);
@@ -45,7 +46,8 @@ final class BlobTransfer {
     private final Mailbox mailbox;
 
     /**
-     * Cancelling a worker of a plain executor does not interrupt the thread; an interrupt would close the file channel.
+     * Wraps a plain executor, so that cancellation does not interrupt the blob thread. An interrupt would close the
+     * file channel.
      */
     private final Scheduler valueThread;
 
@@ -88,9 +90,9 @@ final class BlobTransfer {
     }
 
     /**
-     * Never blocks.
+     * Starts fetching blobs from another peer. Never blocks.
      *
-     * @param link null if the link is down
+     * @param link the link to that peer, or null if the link is down
      */
     void fetch(ReplicaEffect.FetchBlobs wanted, @Nullable PeerLink link) {
         if (link == null) {
@@ -159,7 +161,7 @@ final class BlobTransfer {
             }
         }
 
-        /** Keeps the blobs that arrived before the stream failed. */
+        /** Finishes the fetch. Blobs that have arrived are kept even if the stream failed. */
         void end(@Nullable Throwable failure) {
             if (failure != null) {
                 LOG.warn("Could not fetch values from peer {}: {}", wanted.from(), PeerLink.reasonOf(failure));

@@ -16,8 +16,9 @@ final class DialFailureLog {
     private @Nullable String lastAnswer;
 
     /**
+     * Records a failed attempt, and returns the message to log, or null if nothing should be logged.
+     *
      * @param answered whether the reason came from the other peer
-     * @return the line to log, or null if there is nothing to log
      */
     @Nullable String messageFor(String reason, boolean answered, long nowNanos) {
         if (answered) {

@@ -12,9 +12,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Tracks the configured peers that report a different ensemble id than this peer's data directory. A single such peer
- * may itself be misconfigured, so it is only denied a link. If a quorum reports the same other id, this peer's
- * directory or configuration is wrong. It can then never be part of a quorum, so it is safe to stop it.
+ * Tracks the configured peers whose ensemble id differs from the id in this peer's data directory. A single such peer
+ * may itself be misconfigured, so it is only denied a link. If a quorum reports the same foreign id, this peer's
+ * directory or configuration is wrong. This peer can then never join a quorum, so stopping it is safe.
  *
  * <p>Synchronized, because links run on different event loops.
  */
@@ -31,9 +31,12 @@ public final class ForeignPeers {
     private boolean outvoted;
 
     /**
+     * Creates a tracker with no reports.
+     *
      * @param ensembleId supplies the ensemble id of this peer's data directory, or 0 if it has none yet; called on
      *     event loops
-     * @param whenOutvoted called once, on an event loop, with a message that continues "the data directory …"
+     * @param whenOutvoted called once, on an event loop, when a quorum reports the same foreign id; receives the rest
+     *     of a sentence that starts with "the data directory"
      */
     public ForeignPeers(Ensemble ensemble, LongSupplier ensembleId, Consumer<String> whenOutvoted) {
         this.self = ensemble.self();

@@ -17,17 +17,18 @@ import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 
 /**
- * One lane of a link: a bidirectional RSocket request-channel. A channel opens only with its first element, so each
- * side starts with a hello that names the lane. Confined to the link's event loop. Signals from a failing connection
- * may arrive on other threads, but they only close the link, which is thread-safe.
+ * One lane of a link: an ordered, bidirectional message stream, implemented as an RSocket request-channel. A channel
+ * opens only with its first element, so each side starts with a hello frame that names the lane. Confined to the link's
+ * event loop. A failing connection may signal on other threads, but such signals only close the link, which is
+ * thread-safe.
  */
 final class LaneStream implements CoreSubscriber<Payload> {
-    /** Credit for log frames, which may be large. Replenished when half of it is used. */
+    /** The flow-control credit of the log lane, whose frames may be large. Replenished when half is used. */
     static final int LOG_PREFETCH = 4;
 
     /**
-     * Credit for live frames, which are small. Also replenished when half is used, because a request per frame would
-     * double the traffic on an idle link.
+     * The flow-control credit of the live lane, whose frames are small. Replenished only when half is used, because
+     * granting credit after each frame would double the traffic on an idle link.
      */
     static final int LIVE_PREFETCH = 16;
 
@@ -50,9 +51,11 @@ final class LaneStream implements CoreSubscriber<Payload> {
     private int handled;
 
     /**
-     * @param lane null on the accepting side, which learns it from the dialler's hello
-     * @param incoming on the accepting side, the inbound frames, subscribed together with the outbound half; null on
-     *     the dialling side
+     * Creates one end of a lane.
+     *
+     * @param lane null on the accepting side, which learns the lane from the dialler's hello
+     * @param incoming the inbound frames on the accepting side, where they are subscribed to together with the outbound
+     *     frames; null on the dialling side
      */
     LaneStream(PeerLink link, @Nullable Lane lane, @Nullable Publisher<Payload> incoming) {
         this.link = link;
@@ -101,8 +104,8 @@ final class LaneStream implements CoreSubscriber<Payload> {
     }
 
     /**
-     * Whether the queue exceeds {@code bytesMax}. The replication window admits a long message of any length, so parts
-     * of long messages get an extra allowance.
+     * Whether the queue exceeds {@code bytesMax}. The replication window lets a single message of any length through,
+     * so the parts of {@link LongMessages} get an extra allowance.
      */
     boolean holdsMoreThan(long bytesMax) {
         if (outgoing.queuedBytes <= bytesMax) {
@@ -134,7 +137,7 @@ final class LaneStream implements CoreSubscriber<Payload> {
         }
     }
 
-    /** Counts a handled live frame, and returns credit once half of it is used. */
+    /** Counts a handled frame of the live lane, and replenishes the sender's credit once half is used. */
     void liveFrameHandled() {
         handled++;
         if (handled == LIVE_PREFETCH / 2) {
@@ -226,8 +229,8 @@ final class LaneStream implements CoreSubscriber<Payload> {
 
         @Override
         public void cancel() {
-            // RSocket cancels this half before it reports the cause to the receiving half. Defer, so that the more
-            // useful reason wins.
+            // RSocket cancels the sending half before it reports the cause to the receiving half. Delay the close, so
+            // that the link is closed with that cause and not with this generic reason.
             link.onLoopLater(() -> link.onLoopLater(() -> link.close("the peer cancelled a lane")));
         }
 
@@ -259,7 +262,8 @@ final class LaneStream implements CoreSubscriber<Payload> {
         }
 
         /**
-         * Null while the lane is unknown: the accepting side sends its hello only after it has received the dialler's.
+         * Returns the hello frame, or null while the lane is unknown. The accepting side learns the lane from the
+         * dialler's hello.
          */
         private @Nullable Payload hello() {
             Lane named = lane;

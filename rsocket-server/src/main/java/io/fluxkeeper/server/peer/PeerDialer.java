@@ -58,7 +58,11 @@ final class PeerDialer {
     private boolean refusedByHost;
     private boolean stopped;
 
-    /** @param addresses peer addresses, looked up for each attempt; must contain the slot's peer */
+    /**
+     * Creates a dialler for the slot's peer.
+     *
+     * @param addresses peer addresses, looked up for each attempt; must contain the slot's peer
+     */
     PeerDialer(
             PeerLinksConfig config,
             Map<PeerId, InetSocketAddress> addresses,

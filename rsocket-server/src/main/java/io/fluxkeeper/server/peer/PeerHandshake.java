@@ -47,7 +47,12 @@ record PeerHandshake(int peer, int target, long ensembleId, String consensus, lo
                 .toByteArray();
     }
 
-    /** @throws MalformedBytesException if this is not a handshake of our version; the message is sent to the caller */
+    /**
+     * Parses a handshake.
+     *
+     * @throws MalformedBytesException if the bytes are not a handshake of this protocol version; the exception's
+     *     message is sent to the dialling peer
+     */
     static PeerHandshake read(BinaryReader in) {
         if (in.remaining() > BYTES_MAX) {
             throw new MalformedBytesException("the peer handshake is longer than " + BYTES_MAX + " bytes");
@@ -99,7 +104,10 @@ record PeerHandshake(int peer, int target, long ensembleId, String consensus, lo
                 + " to " + Long.toHexString(ourEnsembleId);
     }
 
-    /** The rejection message for a second process with the same peer id. {@link #isDuplicateProcessRejection} recognizes it. */
+    /**
+     * The rejection message for a second process with the same peer id. {@link #isDuplicateProcessRejection} recognizes
+     * it.
+     */
     String duplicateProcessRejection(String whereFirst) {
         return "peer " + peer + " runs already: another process of it" + whereFirst + " is linked with peer " + target;
     }

@@ -29,11 +29,11 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * One connection to another peer. It runs on its event loop, which also encodes and decodes messages. The replica
- * thread only queues frames, and wakes the loop once for many of them.
+ * One connection to another peer. It runs on one event loop, which also encodes and decodes messages. The replica
+ * thread only queues frames, and wakes the loop once for many frames.
  *
- * <p>States: connecting, open (hellos exchanged on both lanes), up (numbered by its {@link PeerSlot}), closed. Any
- * error closes the link permanently.
+ * <p>States: connecting, open (both {@link LaneStream}s have exchanged their hello frames), up (numbered by the
+ * {@link PeerSlot}), closed. Any error closes the link permanently.
  */
 final class PeerLink implements LiveConnection.Listener {
     /** The largest payload that is sent or accepted. The transport's limit adds room for RSocket's header. */
@@ -79,7 +79,11 @@ final class PeerLink implements LiveConnection.Listener {
     private @Nullable LaneStream logLane;
     private @Nullable LaneStream liveLane;
 
-    /** @param whenClosed called once with the close reason, on the event loop, after the slot has been notified */
+    /**
+     * Creates a link in the connecting state.
+     *
+     * @param whenClosed called once with the close reason, on the event loop, after the slot has been notified
+     */
     PeerLink(
             Shared shared,
             PeerSlot slot,
@@ -173,7 +177,8 @@ final class PeerLink implements LiveConnection.Listener {
             liveLane = stream;
         }
         if (logLane != null && liveLane != null) {
-            // Do this before answering the last hello, so that a link rejected here never comes up on the other side.
+            // Notify the slot before answering the last hello. If the slot rejects the link, the other side then never
+            // sees the link come up.
             slot.established(this);
         }
         stream.flush();
@@ -198,7 +203,7 @@ final class PeerLink implements LiveConnection.Listener {
         });
     }
 
-    /** Queues the frame. On the replica thread. */
+    /** Queues the frame for sending. Called on the replica thread. */
     void send(SendFrame frame) {
         if (closed) {
             return;
@@ -211,7 +216,7 @@ final class PeerLink implements LiveConnection.Listener {
         wake();
     }
 
-    /** Schedules one task on the event loop for all work that has arrived since the last one started. Thread-safe. */
+    /** Schedules {@link #drain} on the event loop, unless a drain is already pending or running. Thread-safe. */
     private void wake() {
         if (wakeups.getAndIncrement() == 0) {
             onLoopLater(this::drain);
@@ -229,7 +234,7 @@ final class PeerLink implements LiveConnection.Listener {
 
     private void returnCredit() {
         if (handledLogFrames.get() >= LaneStream.LOG_PREFETCH / 2 && !closed && logLane != null) {
-            logLane.request(handledLogFrames.getAndSet(0)); // return all credit: no later wake-up is due
+            logLane.request(handledLogFrames.getAndSet(0)); // return all credit now: no further wake-up will come
         }
     }
 
@@ -293,7 +298,7 @@ final class PeerLink implements LiveConnection.Listener {
         slot.metrics().sent(bytes);
     }
 
-    /** Handles a frame after the hello. LinkDown is raised on this same loop, so no message is delivered after it. */
+    /** Handles any frame but the hello. LinkDown is reported on the same event loop, so no message can follow it. */
     void received(LaneStream stream, BinaryReader in) {
         if (closed) {
             return;

@@ -30,9 +30,9 @@ import reactor.netty.DisposableServer;
 import reactor.netty.resources.LoopResources;
 
 /**
- * The links to all other peers. A link is one TCP connection with two ordered lanes in each direction, dialled by the
- * peer with the larger id. The first error closes a link permanently, and a new one is dialled. Each lane delivers a
- * prefix of the frames sent on it: whole, in order and without gaps.
+ * The links to all other peers. A link is one TCP connection, dialled by the peer with the larger id. It carries two
+ * ordered message streams in each direction: the log lane and the live lane. The first error closes a link permanently,
+ * and a new link is dialled. Each lane delivers a prefix of the frames sent on it: whole, in order and without gaps.
  */
 public final class PeerLinks implements PeerPort {
     private static final Logger log = LoggerFactory.getLogger(PeerLinks.class);
@@ -51,9 +51,11 @@ public final class PeerLinks implements PeerPort {
     private volatile @Nullable DisposableServer server;
 
     /**
-     * @param foreign supplies this peer's ensemble id and tracks peers that report another
+     * Creates the links, which stay inactive until {@link #start}.
+     *
+     * @param foreign supplies this peer's ensemble id, and tracks peers that report a different id
      * @param codec encodes and decodes all peer messages
-     * @param loaders creates the loader for a received snapshot, given the last change of the current state
+     * @param loaders creates the loader for a received snapshot, given the zxid of the current state's last change
      * @param loops the event loops; the caller must dispose of them after {@link #stop}
      */
     public PeerLinks(
@@ -148,7 +150,7 @@ public final class PeerLinks implements PeerPort {
         wanted.step().handledBy(new Steps(wanted.lastChange()));
     }
 
-    /** For each linked peer that supports repair, a function that sends it a request. From any thread. */
+    /** Returns a function that sends a repair request, for each linked peer that supports repair. Thread-safe. */
     public SortedMap<PeerId, Function<byte[], Mono<byte[]>>> repairSources() {
         SortedMap<PeerId, Function<byte[], Mono<byte[]>>> sources = new TreeMap<>();
         for (PeerId peer : remotePeers.peers()) {
@@ -191,7 +193,7 @@ public final class PeerLinks implements PeerPort {
 
         @Override
         public void onInstallSnapshot(Effect.InstallSnapshot install) {
-            // A pin must not outlive its store.
+            // End outgoing transfers first, because they read from the store that is about to be closed.
             snapshotSender.releaseAll("the state is being replaced");
             storeThread.install(install.file(), install.keepOld());
         }

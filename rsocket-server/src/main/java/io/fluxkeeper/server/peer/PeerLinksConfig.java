@@ -117,7 +117,8 @@ public record PeerLinksConfig(
         public static final Bounds DEFAULT = new Bounds(16L << 20, 4L << 20, 16_384, 64);
 
         /**
-         * Adds room in the live lane for forwarded requests, because closing the link on overflow would lose them all.
+         * Returns bounds whose live lane also has space for this many bytes of forwarded requests. An overflow would
+         * close the link and lose all of those requests.
          */
         public Bounds withRequests(long bytes) {
             return new Bounds(logQueueBytesMax, liveQueueBytesMax + bytes, unencodedFramesMax, connectionsMax);

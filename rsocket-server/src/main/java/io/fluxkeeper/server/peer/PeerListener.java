@@ -36,7 +36,10 @@ final class PeerListener {
     /** The key under which rejections of unidentified callers are logged. */
     private static final int UNKNOWN = 0;
 
-    /** How long further rejections of the same claimed id go unlogged, since any caller can cause them at will. */
+    /**
+     * After a rejection is logged, further rejections of the same claimed id are not logged for this long. Any caller
+     * can cause rejections, and must not be able to flood the log.
+     */
     private static final long QUIET_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final PeerLinksConfig config;
@@ -80,7 +83,7 @@ final class PeerListener {
         new Caller(connection).serve();
     }
 
-    /** An accepted connection. Handles its handshake, and then reports keep-alive timeouts to its link. */
+    /** An accepted connection. Handles the handshake, and then forwards keep-alive timeouts to the link. */
     private final class Caller implements LiveConnection.Listener {
         private final Connection connection;
         /** Null until the SETUP is accepted. Confined to the event loop. */
@@ -177,11 +180,11 @@ final class PeerListener {
     }
 
     /**
-     * Notifies the replica if a caller that is not in this peer's configuration treats this peer as a member of another
-     * ensemble. Such a claim can stop a peer that has data, so with TLS the caller's certificate must then match its
-     * address.
+     * Notifies the replica when a caller that is not in this peer's configuration treats this peer as a member of
+     * another ensemble. Such a claim can stop a peer that has data. If this peer has data and uses TLS, the claim
+     * therefore counts only when the caller's certificate matches the caller's address.
      *
-     * @return whether the replica was notified
+     * @return whether the caller was reported to the replica
      */
     private boolean reportClaim(PeerHandshake caller, Channel channel) {
         long ours = foreign.ensembleId();
@@ -195,7 +198,7 @@ final class PeerListener {
         }
         String host = channel.remoteAddress() instanceof InetSocketAddress remote ? remote.getHostString() : null;
         boolean claims = ours == 0 || config.tls().verifyHost(channel, host) == null;
-        // The live lane is bounded. A dropped report is repeated when the caller reconnects.
+        // The mailbox may drop this report when full. The report is repeated when the caller reconnects.
         boolean unused = shared.mailbox()
                 .live(new ReplicaInput.ForeignPeer(new PeerId(caller.peer()), caller.ensembleId(), claims));
         return true;

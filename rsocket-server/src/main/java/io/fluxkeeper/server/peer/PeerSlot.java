@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Mono;
 
 /**
- * Holds the link to one peer. At most one link is up, and a newer connection takes over only after the LinkDown of the
- * older one. Synchronized, because the two may be on different event loops.
+ * Holds the link to one peer. At most one link is up: a newer connection takes over only after LinkDown has been
+ * reported for the older one. Synchronized, because the two connections may run on different event loops.
  */
 final class PeerSlot {
     private static final Logger log = LoggerFactory.getLogger(PeerSlot.class);
@@ -31,6 +31,8 @@ final class PeerSlot {
     private boolean stopped;
 
     /**
+     * Creates a slot with no link.
+     *
      * @param lastLink the last link number that this process assigned, shared by all slots
      * @param whenUp called when a link comes up, before the mailbox is notified
      * @param whenDown called with the number of a link that went down, before the mailbox is notified
@@ -69,7 +71,7 @@ final class PeerSlot {
         return current;
     }
 
-    /** Called when both lanes of a connection are open. The link comes up once the previous one is down. */
+    /** Called when a new connection is fully open. Its link comes up once the previous link is down. */
     synchronized void established(PeerLink link) {
         if (stopped) {
             link.close("links to peer " + peer + " are no longer accepted");
@@ -105,14 +107,17 @@ final class PeerSlot {
         return last.onClosed();
     }
 
-    /** Reports that the other peer rejected the link because it is linked to another process with this peer's id. */
+    /**
+     * Reports that the other peer rejected the link, because another process with this peer's id is already connected
+     * there.
+     */
     void reportDuplicateProcess(String why) {
         mailbox.internal(new ReplicaInput.Consensus(new Input.DuplicateId(peer, why)));
     }
 
     /** Reports that the other peer belongs to a different ensemble. */
     void reportForeignEnsemble(long ensembleId) {
-        // The live lane is bounded. A dropped report is repeated on the next connection attempt.
+        // The mailbox may drop this report when full. The report is repeated on the next connection attempt.
         boolean unused = mailbox.live(new ReplicaInput.ForeignPeer(peer, ensembleId, false));
     }
 

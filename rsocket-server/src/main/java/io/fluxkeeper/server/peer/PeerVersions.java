@@ -8,9 +8,9 @@ import io.rsocket.Payload;
 import java.nio.ByteBuffer;
 
 /**
- * The versions that a peer supports. The dialler sends them in the SETUP metadata, and the acceptor in the metadata of
- * each lane's hello. The first release neither reads nor writes this metadata, so it can still link with newer
- * releases.
+ * The versions that a peer supports. The dialling peer sends them in the SETUP metadata. The accepting peer sends them
+ * in the metadata of the first frame of each {@link LaneStream}. The first release neither reads nor writes this
+ * metadata, so it can still link with newer releases.
  *
  * @param protocolMin the oldest supported version of the peer protocol
  * @param protocolMax the newest supported version; two peers use the newest that both support
@@ -23,10 +23,10 @@ record PeerVersions(int protocolMin, int protocolMax, int semanticsMax) {
     private static final int MAGIC = 0x464b5056;
     private static final int BYTES = 4 * Integer.BYTES;
 
-    /** From this version of the peer protocol on, {@link MembershipState} opens the log lane. */
+    /** The first version of the peer protocol in which each side starts by sending {@link MembershipState}. */
     private static final int GREETING = 3;
 
-    /** The versions of this program. Version 2 is version 1 with this metadata. */
+    /** The versions that this release supports. Protocol version 2 differs from 1 only by this metadata. */
     static PeerVersions local() {
         return new PeerVersions(1, GREETING, SemanticsVersion.known());
     }

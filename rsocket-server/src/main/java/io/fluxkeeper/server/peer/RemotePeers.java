@@ -22,8 +22,8 @@ import reactor.core.publisher.Mono;
 import reactor.netty.resources.LoopResources;
 
 /**
- * The changing set of peers that this peer keeps links to: a slot for each, and a dialler for each with a smaller id.
- * Updated by the replica thread, which never blocks here, and read by event loops.
+ * The changing set of peers that this peer keeps links to. Each has a {@link PeerSlot}, and each peer with a smaller id
+ * also has a {@link PeerDialer}. Updated by the replica thread, which never blocks here, and read by event loops.
  */
 final class RemotePeers {
     private static final Logger log = LoggerFactory.getLogger(RemotePeers.class);
@@ -78,7 +78,7 @@ final class RemotePeers {
         return partner == null ? null : partner.slot;
     }
 
-    /** In id order. */
+    /** The ids of the remote peers, in ascending order. */
     Set<PeerId> peers() {
         return Collections.unmodifiableSet(partners.keySet());
     }
@@ -160,7 +160,7 @@ final class RemotePeers {
         partners.put(peer, new RemotePeer(slot, own));
     }
 
-    /** Of each pair of peers, the one with the larger id dials. */
+    /** Starts dialling the peer if its id is smaller than ours. Peers with larger ids dial this peer. */
     private void dial(PeerId peer) {
         RemotePeer partner = partners.get(peer);
         if (started

@@ -15,8 +15,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Carries the requests of {@code core.repair} as streams beside a link's lanes. A response may exceed a frame, so it
- * goes in parts.
+ * Carries the requests of {@code core.repair} between peers, each on a separate RSocket stream of their link. A
+ * response may be larger than a frame, so it is sent in parts.
  */
 final class RepairTransfer {
 

@@ -61,8 +61,10 @@ final class SnapshotReceiver implements CoreSubscriber<Payload> {
     }
 
     /**
-     * @param lastChange the last change of the current state
-     * @param link null if the link is already down
+     * Starts fetching a snapshot.
+     *
+     * @param lastChange the zxid of the current state's last change
+     * @param link the link to the sending peer, or null if the link is already down
      */
     static void start(Shared shared, Effect.FetchSnapshot wanted, Zxid lastChange, @Nullable PeerLink link) {
         if (link == null) {

@@ -30,9 +30,10 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * The leader's side of snapshot transfers. Pins a version of the state and streams it in parts, as fast as the follower
- * requests them. Offers are confined to the store thread. Each pin is closed there exactly once, by whichever comes
- * first: the end of the stream, {@link #release}, loss of the link, or {@code stateTransferMax}.
+ * The leader's side of snapshot transfers. Pins a version of the state, which keeps that version readable, and streams
+ * it in parts as fast as the follower requests them. Offers are confined to the store thread. That thread unpins each
+ * version exactly once: when the stream ends, {@link #release} is called, the link goes down, or
+ * {@code stateTransferMax} passes.
  */
 final class SnapshotSender {
     /** The target size of a chunk. A single larger row makes a larger chunk. */
@@ -52,8 +53,8 @@ final class SnapshotSender {
     private final EventLoop timer;
     private final Links links;
     /**
-     * Runs reads on the store thread, which owns the pins. Cancelling a worker of a plain executor drops its tasks
-     * without interrupting the thread; an interrupt would break the MVStore.
+     * Runs snapshot reads on the store thread. The scheduler wraps a plain executor, so that cancellation drops tasks
+     * without interrupting the thread. An interrupt would break the MVStore.
      */
     private final Scheduler storeScheduler;
     /** Offers by transfer number. Confined to the store thread. */
@@ -68,7 +69,9 @@ final class SnapshotSender {
         this.storeScheduler = Schedulers.fromExecutor(task -> storeThread.execute((inUse, files) -> task.run()));
     }
 
-    /** Pins the state and reports SnapshotPinned. SnapshotReleased always follows. */
+    /**
+     * Pins the current state for a transfer and sends SnapshotPinned to the replica. SnapshotReleased always follows.
+     */
     void offer(Effect.PinSnapshot wanted) {
         storeThread.execute((inUse, files) -> {
             inUse.commit(); // the last checkpoint may be ten seconds old
@@ -88,12 +91,12 @@ final class SnapshotSender {
         });
     }
 
-    /** Cancels a transfer, unless it has ended. From any thread. */
+    /** Cancels a transfer, unless it has already ended. Thread-safe. */
     void release(long transfer, String reason) {
         storeThread.execute((inUse, files) -> close(transfer, reason));
     }
 
-    /** Cancels the transfers over that link. From any thread. */
+    /** Cancels all transfers that use the given link. Thread-safe. */
     void linkDown(long link) {
         storeThread.execute((inUse, files) -> {
             for (Offer offer : List.copyOf(offers.values())) {
@@ -104,7 +107,7 @@ final class SnapshotSender {
         });
     }
 
-    /** Cancels all transfers. From any thread. */
+    /** Cancels all transfers. Thread-safe. */
     void releaseAll(String reason) {
         storeThread.execute((inUse, files) -> {
             for (Offer offer : List.copyOf(offers.values())) {
@@ -174,12 +177,12 @@ final class SnapshotSender {
         mailbox.internal(new ReplicaInput.Consensus(input));
     }
 
-    /** A pinned state being sent. On the store thread. */
+    /** A snapshot that has been offered to a follower. Confined to the store thread. */
     private static final class Offer {
         private final Effect.PinSnapshot wanted;
         private final StateStore.Pin pin;
         private @Nullable Future<?> deadline;
-        /** Null until it is fetched. */
+        /** Null until the follower starts to fetch the snapshot. */
         private @Nullable Iterator<StateChunk> chunks;
         /** The chunk that has been partly sent, if any. */
         private ChunkParts.@Nullable Outgoing currentChunk;

@@ -4,10 +4,10 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides how many snapshot parts may be in flight. Heartbeats queue behind them on the same connection, and a peer
- * whose heartbeats are late is considered dead, so the window is what the link can carry in a fraction of that timeout.
- * A fast link gets a large window, because the leader reads parts only between its checkpoints, and then reads all that
- * were requested.
+ * Decides how many snapshot parts may be in flight. Heartbeats queue behind the parts on the same connection, and a
+ * peer whose heartbeats are late is considered dead. The window is therefore limited to what the link can carry in a
+ * fraction of the heartbeat timeout. A fast link needs a large window, because the leader can read parts only between
+ * checkpoints, and then reads all requested parts at once.
  */
 final class SnapshotWindow {
     static final int PARTS_MIN = 4;
@@ -26,7 +26,11 @@ final class SnapshotWindow {
     private long arrivals;
     private long lastNanos;
 
-    /** @param nanos the arrival time, from System.nanoTime */
+    /**
+     * Records the arrival of a part.
+     *
+     * @param nanos the arrival time, from System.nanoTime
+     */
     void arrived(long nanos) {
         if (arrivals > 0) {
             gaps[(int) (arrivals % gaps.length)] = nanos - lastNanos;

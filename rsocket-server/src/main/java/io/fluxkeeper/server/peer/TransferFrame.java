@@ -12,12 +12,18 @@ sealed interface TransferFrame {
     int END = 2;
 
     /**
+     * A piece of an encoded chunk.
+     *
      * @param bytes at most {@link ChunkParts#PART_BYTES_MAX}
      * @param last whether this part completes its chunk
      */
     record Part(byte[] bytes, boolean last) implements TransferFrame {}
 
-    /** @param chunks the number of chunks sent, so that a truncated stream is detected */
+    /**
+     * The last frame of a transfer.
+     *
+     * @param chunks the number of chunks sent, so that a truncated stream is detected
+     */
     record End(StateMeta meta, long chunks) implements TransferFrame {}
 
     /**
@@ -61,7 +67,11 @@ sealed interface TransferFrame {
                 .toByteArray();
     }
 
-    /** @throws MalformedBytesException if the bytes are neither a part nor an end frame */
+    /**
+     * Parses a frame.
+     *
+     * @throws MalformedBytesException if the bytes are neither a part nor an end frame
+     */
     static TransferFrame read(BinaryReader in) {
         int tag = in.readByte();
         TransferFrame frame = switch (tag) {

@@ -4,8 +4,8 @@ import io.fluxkeeper.core.PeerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that another peer's versions are compatible with this peer. The replica raises the required version, and event
- * loops check it.
+ * Checks that another peer's versions are compatible with this peer's. The replica thread raises the required semantics
+ * version, and event loops run the check.
  */
 final class VersionCheck {
     private final PeerId self;

@@ -40,7 +40,7 @@ public record RepairDirectory(
         }
     }
 
-    /** Answers repair requests on the store's thread. */
+    /** Returns a function that answers repair requests on the store thread. */
     public Function<byte[], Mono<byte[]>> responder(StoreTasks store) {
         RepairResponder responder = new RepairResponder(files, states, self, RepairResponder.PAGE_BYTES);
         return request -> Mono.<byte[]>create(sink -> store.execute((inUse, ignored) -> {

@@ -41,8 +41,8 @@ public final class RepairThread implements WorkerThread.Work {
     /** A snapshot from a leader is the simpler repair, so wait this many checks for an election to finish. */
     private static final int LEADERLESS_CHECKS = 2;
     /**
-     * With {@code --accept-loss}, wait this many checks for missing peers and their copies. Well below that flag's own
-     * timeout.
+     * With {@code --accept-loss}, wait this many checks for absent peers, which may have intact copies. This is well
+     * below the time after which that flag forces a new ensemble.
      */
     private static final int ABSENT_PEER_CHECKS = 10;
     /** Look for deleted files once in this many checks. */
@@ -53,7 +53,7 @@ public final class RepairThread implements WorkerThread.Work {
      */
     private static final int PAUSE_CHECKS_MAX = 64;
 
-    /** The running peer. Any thread may call it. */
+    /** The running peer. All methods are thread-safe. */
     public interface Peer {
 
         Membership membership();
@@ -67,7 +67,11 @@ public final class RepairThread implements WorkerThread.Work {
         /** Whether the scrubber has found damage in the current state file. */
         boolean isStateDamaged();
 
-        /** @param repaired the repaired state to install between stop and start, or null for a plain restart */
+        /**
+         * Restarts the peer within this process.
+         *
+         * @param repaired the repaired state to install between stop and start, or null for a plain restart
+         */
         void restart(@Nullable RepairResult repaired);
     }
 
@@ -158,8 +162,10 @@ public final class RepairThread implements WorkerThread.Work {
     }
 
     /**
-     * Restarts if files have been deleted, because an orderly stop rewrites them. It cannot rewrite the journal,
-     * without which the start would fail.
+     * Restarts the peer if data files have been deleted, because an orderly stop rewrites them. Does not restart while
+     * the journal is missing too: a stop cannot rewrite the journal, and the start would fail.
+     *
+     * @return whether a restart was triggered
      */
     private boolean restartsForDeletedFiles() throws IOException {
         List<String> deleted = new ArrayList<>(FileJournal.missingCompanions(directory.files()));

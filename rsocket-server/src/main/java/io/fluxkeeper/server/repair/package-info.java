@@ -1,4 +1,4 @@
-/** Runs {@code core.repair} beside a peer, and answers the repair requests of other peers. */
+/** Runs {@code core.repair} in the background of a running peer, and answers the repair requests of other peers. */
 @NullMarked
 package io.fluxkeeper.server.repair;
 

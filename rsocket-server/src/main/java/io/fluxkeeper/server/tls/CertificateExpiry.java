@@ -21,7 +21,11 @@ final class CertificateExpiry {
         this.files = files;
     }
 
-    /** @throws IllegalArgumentException naming a file that cannot be used */
+    /**
+     * Reads the expiry times from the certificate files.
+     *
+     * @throws IllegalArgumentException naming a file that cannot be used
+     */
     void read() {
         own = expiryTimes(files.ownCertificates()).min().orElse(0);
         ca = expiryTimes(files.authorities()).max().orElse(0);

@@ -20,7 +20,11 @@ final class HostnameMatcher {
 
     private HostnameMatcher() {}
 
-    /** @param host a host name or a textual IP address */
+    /**
+     * Whether the certificate is valid for the host.
+     *
+     * @param host a host name or a textual IP address
+     */
     static boolean matches(X509Certificate certificate, String host) {
         byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
         for (List<?> name : names(certificate)) {

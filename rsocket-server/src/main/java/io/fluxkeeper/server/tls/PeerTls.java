@@ -28,6 +28,8 @@ public final class PeerTls implements AutoCloseable {
     }
 
     /**
+     * Loads the certificate files.
+     *
      * @param files must include the CAs of all peers' certificates
      * @param plainAllowed whether links without TLS are allowed too, while an ensemble migrates to TLS
      * @throws IllegalArgumentException naming a file that cannot be used
@@ -58,9 +60,10 @@ public final class PeerTls implements AutoCloseable {
     }
 
     /**
-     * Returns why the connection cannot be accepted as coming from the peer at this host, or null if it can.
+     * Checks that the connection's certificate is valid for the calling peer's host.
      *
-     * @param host the peer's host in the configuration
+     * @param host the calling peer's host in the configuration
+     * @return the reason for rejecting the connection, or null if it is acceptable
      */
     public @Nullable String verifyHost(Channel channel, @Nullable String host) {
         if (PortTls.isMissing(channel)) {

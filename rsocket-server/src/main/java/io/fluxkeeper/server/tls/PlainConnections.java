@@ -11,7 +11,10 @@ final class PlainConnections {
 
     private final AtomicInteger open = new AtomicInteger();
 
-    /** A running total, because connections of commands and health checks are too short to show in the gauge. */
+    /**
+     * A running total, because connections from the command line and from health checks are too short to show in the
+     * gauge.
+     */
     private final AtomicLong opened = new AtomicLong();
 
     void add(Channel channel) {

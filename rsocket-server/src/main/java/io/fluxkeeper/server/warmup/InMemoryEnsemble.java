@@ -43,7 +43,7 @@ final class InMemoryEnsemble {
     private static final int PEERS = 3;
     private static final int TICK_MILLIS = 50;
     private static final long INCARNATION = 1;
-    /** The link number that each peer uses for its one link to each other peer. */
+    /** The number of every link. One number is enough, because links are never reopened. */
     private static final long LINK = 1;
     /** The limit on rounds of batches until all peers are idle. An election, the longest case, takes about twenty. */
     private static final int ROUNDS_MAX = 1_000;
@@ -60,7 +60,11 @@ final class InMemoryEnsemble {
         }
     }
 
-    /** @param broadcasts creates a consensus instance with empty persistent state */
+    /**
+     * Creates the replicas and links them.
+     *
+     * @param broadcasts creates a consensus instance with empty persistent state
+     */
     InMemoryEnsemble(Function<Ensemble, AtomicBroadcast> broadcasts, PeerFrameCodec frames) {
         this.frames = frames;
         TreeSet<PeerId> ids = new TreeSet<>();
@@ -124,7 +128,7 @@ final class InMemoryEnsemble {
         throw new IllegalStateException("no answer to " + request);
     }
 
-    /** @return the watch items that are available immediately */
+    /** Starts a watch, and returns the items that are available immediately. */
     List<WatchItem> watch(PeerId peer, ClientRequest.Watch request, long items) {
         InMemoryPeer node = peerById(peer);
         node.watch(request, items);
@@ -213,7 +217,7 @@ final class InMemoryEnsemble {
             return taken;
         }
 
-        /** @return whether there was anything to do */
+        /** Processes one batch of inputs, and returns whether there was anything to do. */
         boolean drain() {
             if (inputs.isEmpty() && !replica.hasMoreToDo()) {
                 return false;

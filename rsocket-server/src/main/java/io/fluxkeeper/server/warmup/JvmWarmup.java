@@ -35,6 +35,8 @@ public final class JvmWarmup {
     private int answered;
 
     /**
+     * Creates the in-memory ensemble for the warm-up.
+     *
      * @param broadcasts creates a consensus instance with empty persistent state
      * @param frames the codec for that algorithm's peer messages
      */

@@ -28,14 +28,14 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 
 /**
- * Maintains the znode that lists the ensemble's addresses for ZooKeeper clients. Curator watches it and connects to the
- * addresses in it. Each peer that serves such clients registers only its own port, at startup. It also periodically
- * removes peers that have left the ensemble, since they cannot remove themselves.
+ * Maintains the znode that lists the ensemble's addresses for ZooKeeper clients. Curator watches this znode and
+ * connects to the listed addresses. Each peer with a ZooKeeper port registers that port at startup. Each such peer also
+ * periodically removes the entries of former members, which cannot remove themselves.
  */
 final class ConfigZnode implements Disposable {
     static final String PATH = "/zookeeper/config";
 
-    /** Clients may read it. */
+    /** The znode's ACL: read-only for everyone. */
     static final List<Acl> ACL = List.of(new Acl(Acl.READ, Identity.ANYONE));
 
     private static final ZnodePath ZNODE = new ZnodePath(PATH);
@@ -61,14 +61,18 @@ final class ConfigZnode implements Disposable {
     private int attempts;
 
     /**
-     * Null while the members come from the peers' startup configuration; no entry is removed then, because peers may
-     * return.
+     * The current members. Null while the membership still comes from the peers' startup configuration; no entry is
+     * removed then, because an absent peer may return.
      */
     private @Nullable Set<PeerId> members;
 
     private volatile boolean disposed;
 
-    /** @param address null to leave this peer unlisted */
+    /**
+     * Creates the maintainer for one peer.
+     *
+     * @param address the address to advertise, or null to leave this peer unlisted
+     */
     ConfigZnode(FrontServices front, EventLoop loop, PeerId peer, @Nullable HostPort address) {
         this.front = front;
         this.loop = loop;
@@ -167,7 +171,10 @@ final class ConfigZnode implements Disposable {
         return data == null ? "" : new String(data, StandardCharsets.UTF_8);
     }
 
-    /** ZooKeeper's parser requires two distinct peer ports. Clients connect to neither. */
+    /**
+     * Makes up a second port number, because ZooKeeper's parser requires distinct quorum and election ports. Clients
+     * use neither field.
+     */
     private static int otherPort(int port) {
         return port == 1 ? 2 : port - 1;
     }

@@ -7,7 +7,11 @@ import java.util.Locale;
 final class ConnectionLine {
     private ConnectionLine() {}
 
-    /** @param brief whether to omit the session's fields */
+    /**
+     * Formats one connection, as listed by {@code cons} and {@code stat}.
+     *
+     * @param brief whether to omit the session's fields
+     */
     static String of(ZooKeeperConnection connection, boolean brief) {
         TrafficStats traffic = connection.traffic();
         String counts = " " + connection.channel().remoteAddress() + "[1](queued=" + connection.unanswered()

@@ -17,7 +17,9 @@ import java.util.List;
  * fast as the socket accepts them, so a burst needs no buffers per connection. Confined to the connection's event loop.
  */
 final class EventQueue implements UnsentEvents.Backlog {
-    /** The limit on encoded events in flight. More are encoded when the socket has accepted these. */
+    /**
+     * The limit on the bytes of encoded events in flight. More events are encoded once the socket has accepted some.
+     */
     private static final int CHUNK_BYTES = 8 << 10;
 
     /** After writing this many bytes, yield to the event loop's other connections. */
@@ -63,6 +65,8 @@ final class EventQueue implements UnsentEvents.Backlog {
     private boolean draining;
 
     /**
+     * Creates the queue of one connection.
+     *
      * @param responsesWritten called when queued responses have been passed to the channel
      * @param tooSlow closes the connection
      */
@@ -144,7 +148,7 @@ final class EventQueue implements UnsentEvents.Backlog {
         return bytesInFlight < CHUNK_BYTES;
     }
 
-    /** @return the bytes written */
+    /** Writes the next response or the next chunk of events, and returns the number of bytes written. */
     private int writeHead() {
         if (entries.element() instanceof Events events) {
             return writeChunk(events);

@@ -18,7 +18,11 @@ final class FourLetterWords {
         this.traffic = services.traffic();
     }
 
-    /** @param port the local port on which the command arrived */
+    /**
+     * Returns the response to a four-letter word.
+     *
+     * @param port the local port on which the command arrived
+     */
     static String answer(String word, ServerReply.Overview overview, ZooKeeperServices services, int port) {
         ServerReply.Status status = overview.status();
         if (word.equals("ruok")) {

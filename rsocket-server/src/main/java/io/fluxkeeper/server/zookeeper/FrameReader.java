@@ -23,7 +23,8 @@ final class FrameReader extends ByteToMessageDecoder {
     /** Decides when frames are admitted. */
     interface Gate {
         /**
-         * Whether the next frame may be passed on now. If not, {@link #resume} must be called once it may.
+         * Whether the next frame may be passed on now. After returning false, the gate must call
+         * {@link FrameReader#resume} when it is ready.
          *
          * @param in holds the frame at {@code offset}, after its length prefix; must not be modified
          */
@@ -44,8 +45,8 @@ final class FrameReader extends ByteToMessageDecoder {
     private boolean frameWaiting;
 
     /**
-     * Whether the client's final bytes are arriving. Reading must then continue to the end, because Netty cannot resume
-     * it.
+     * Whether the client has closed its side and the remaining input is arriving. Reading must not be paused then,
+     * because Netty could not resume it.
      */
     private boolean readingToEnd;
 

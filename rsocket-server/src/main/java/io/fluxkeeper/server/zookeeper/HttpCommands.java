@@ -42,7 +42,11 @@ public final class HttpCommands {
         return NAMES.get(name.toLowerCase(Locale.ROOT));
     }
 
-    /** @param command a primary name, as returned by {@link #canonicalName} */
+    /**
+     * Returns the fields of a command's JSON response.
+     *
+     * @param command a primary name, as returned by {@link #canonicalName}
+     */
     public Map<String, @Nullable Object> answer(String command, ServerReply.Overview overview) {
         Map<String, @Nullable Object> answer = new LinkedHashMap<>();
         switch (command) {

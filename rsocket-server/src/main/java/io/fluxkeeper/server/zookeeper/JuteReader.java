@@ -16,7 +16,7 @@ final class JuteReader {
 
     private final ByteBuf frame;
 
-    /** @param frame must be released by the caller */
+    /** Wraps a frame, which the caller must still release. */
     JuteReader(ByteBuf frame) {
         this.frame = frame;
     }

@@ -37,7 +37,11 @@ final class OperationReader {
         this.identities = identities;
     }
 
-    /** @throws RejectedOperationException if the operation is invalid in any state of the tree */
+    /**
+     * Decodes the fields that follow the operation's path.
+     *
+     * @throws RejectedOperationException if the operation is invalid regardless of the tree's state
+     */
     Operation read(int kind, String path, JuteReader in) {
         switch (kind) {
             case OpCode.CREATE, OpCode.CREATE_2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL -> {

@@ -22,8 +22,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session of a client that has yet to meet {@code access.required}; ZooKeeper's protocol opens the session before
- * the client can authenticate. It ends with its connection. Used on the connection's event loop, except where noted.
+ * The session of a client that has not met {@code access.required} yet. ZooKeeper's protocol opens the session before
+ * the client can authenticate. A session that is still provisional is closed when its connection ends. Used on the
+ * connection's event loop, except where noted.
  */
 final class ProvisionalSession {
     private static final long ADMISSION_RETRY_MILLIS = 50;
@@ -86,7 +87,7 @@ final class ProvisionalSession {
                 .value();
     }
 
-    /** Retries until there is room, or until the connection's deadline for getting a session closes it. */
+    /** Tries to get a provisional slot. Retries until one is free, or until the setup timeout closes the connection. */
     private void admit(long sessionsMax, Runnable connect) {
         if (resolved) {
             return;
@@ -99,7 +100,7 @@ final class ProvisionalSession {
         }
     }
 
-    /** The replica has answered a request of the connection. */
+    /** Called when the replica has answered one of the connection's requests. */
     void answered(PendingZooKeeperRequest asked, ServerReply reply) {
         if (reply instanceof ServerReply.SessionOpened opened) {
             session = opened;
@@ -114,7 +115,7 @@ final class ProvisionalSession {
         disconnectNow();
     }
 
-    /** The client has sent credentials; it is not evicted while they are being checked. */
+    /** Called when the client has sent credentials. The session is not evicted while they are being checked. */
     void authenticating() {
         evictable = false;
         activeNanos = System.nanoTime();
@@ -147,7 +148,10 @@ final class ProvisionalSession {
         }
     }
 
-    /** Attaches the session first, since its client may have moved it to another connection to keep it alive. */
+    /**
+     * Closes the session, and retries until that succeeds. Attaches the session first, because the client may have
+     * moved the session to another connection to keep it alive.
+     */
     private void close(ServerReply.SessionOpened opened) {
         evictable = false;
         if (resolved) {

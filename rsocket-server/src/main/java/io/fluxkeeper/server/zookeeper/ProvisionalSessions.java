@@ -14,7 +14,8 @@ import java.util.Set;
  */
 final class ProvisionalSessions {
     /**
-     * Each peer may use this fraction of {@code sessionsMax}, so even seven peers leave some for authenticated clients.
+     * A peer's provisional sessions are limited to {@code sessionsMax} divided by this number. Even seven peers then
+     * leave some sessions for authenticated clients.
      */
     private static final int SHARE_DIVISOR = 8;
 
@@ -24,8 +25,8 @@ final class ProvisionalSessions {
     private int count;
 
     /**
-     * Adds the session if there is room. Otherwise evicts a session of the address that has the most, to make room for
-     * a retry.
+     * Adds the session if the limit allows. Otherwise returns false, and evicts a session of the address that has the
+     * most, so that a retry can succeed.
      */
     boolean tryAdd(ProvisionalSession session, long sessionsMax) {
         Optional<ProvisionalSession> victim;

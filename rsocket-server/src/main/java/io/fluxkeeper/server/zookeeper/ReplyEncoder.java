@@ -47,8 +47,9 @@ final class ReplyEncoder {
     }
 
     /**
-     * @param withReadOnly whether the connect request had the readOnly flag; the client expects it back only in that
-     *     case
+     * Encodes the response to a successful connect request.
+     *
+     * @param withReadOnly whether the request had the readOnly flag; the client expects the flag back only in that case
      */
     ByteBuf connected(ServerReply.SessionOpened opened, boolean withReadOnly) {
         return connected(opened.timeoutMillis(), opened.session().value(), opened.password(), withReadOnly);
@@ -100,7 +101,11 @@ final class ReplyEncoder {
         out.setInt(start, out.writerIndex() - start - Integer.BYTES);
     }
 
-    /** @param applied all watch events up to this zxid have been sent to the client */
+    /**
+     * Encodes the response to a request.
+     *
+     * @param applied all watch events up to this zxid have been sent to the client
+     */
     ByteBuf answer(PendingZooKeeperRequest asked, ServerReply reply, Zxid applied) {
         long size = ResponseSize.counted(reply);
         ByteBuf out = size == 0 ? begin() : begin((int) size);
@@ -236,7 +241,8 @@ final class ReplyEncoder {
     }
 
     /**
-     * Writes one result per operation: 0 for those before the failed one, its error, and NOT_TRIED for those after it.
+     * Writes one result per operation: 0 before the failed operation, the error code for the failed operation, and
+     * NOT_TRIED after it.
      */
     private static void writeRefusedMulti(ByteBuf out, PendingZooKeeperRequest asked, Refused refused) {
         Integer reported = refused.failedOperation();
@@ -303,7 +309,11 @@ final class ReplyEncoder {
         return allocator.buffer().writeInt(0);
     }
 
-    /** @param bytes the expected size of the data or names; growing the buffer later would briefly double its memory */
+    /**
+     * Allocates a frame for a large response.
+     *
+     * @param bytes the expected size of the data or names; growing the buffer later would briefly double its memory
+     */
     private ByteBuf begin(int bytes) {
         return allocator.buffer(HEADER_AND_STAT_BYTES + bytes).writeInt(0);
     }

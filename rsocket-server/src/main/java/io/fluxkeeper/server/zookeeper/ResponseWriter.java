@@ -17,7 +17,7 @@ import java.time.Duration;
 
 /**
  * Writes a connection's output, on its event loop. Large responses are flow-controlled: the replica gets credit for
- * more when the client has read one. Watch events arrive regardless, and wait in an {@link EventQueue}.
+ * more when the client has read one. Watch events have no flow control, and wait in an {@link EventQueue}.
  */
 final class ResponseWriter {
     /** The limit on unread small responses. Above it, no more requests are read from the client. */
@@ -41,6 +41,8 @@ final class ResponseWriter {
     private final EventQueue events;
 
     /**
+     * Creates the writer of one connection.
+     *
      * @param whenDrained called when the client has read output that may have paused its requests
      * @param tooSlow closes the connection because of its unread events
      */

@@ -12,7 +12,11 @@ import org.jspecify.annotations.Nullable;
 final class TrafficStats {
     private static final long MILLI = 1_000_000;
 
-    /** @param atNanos when the response was sent, by {@link System#nanoTime} */
+    /**
+     * Describes the most recent response.
+     *
+     * @param atNanos when the response was sent, by {@link System#nanoTime}
+     */
     record LastResponse(int operation, int xid, Zxid zxid, long tookNanos, long atNanos) {}
 
     private final AtomicLong received = new AtomicLong();
@@ -26,7 +30,7 @@ final class TrafficStats {
         add(received, 1);
     }
 
-    /** @return the request's latency in nanoseconds */
+    /** Records a response, and returns the request's latency in nanoseconds. */
     long answered(PendingZooKeeperRequest request, Zxid applied) {
         long now = System.nanoTime();
         long took = now - request.startNanos();
@@ -35,7 +39,10 @@ final class TrafficStats {
         return took;
     }
 
-    /** The sum is written last and read first, so that a reader never sees an average above the maximum. */
+    /**
+     * Records a latency. The sum is written last and read first, so that a reader never sees an average above the
+     * maximum.
+     */
     void sent(long tookNanos) {
         if (tookNanos > longest.getPlain()) {
             longest.lazySet(tookNanos);

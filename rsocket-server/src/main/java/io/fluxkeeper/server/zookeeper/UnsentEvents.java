@@ -24,10 +24,10 @@ final class UnsentEvents {
 
     private final long max;
 
-    /** The number of queued selections from each batch. */
+    /** For each event batch, the number of queued {@link EventBatch.Selection}s that refer to it. */
     private final IdentityHashMap<EventBatch, Integer> batches = new IdentityHashMap<>();
 
-    /** The number of queued selections of each connection. */
+    /** For each connection, the number of its queued {@link EventBatch.Selection}s. */
     private final Map<Backlog, Integer> backlogs = new HashMap<>();
 
     /** The connection being evicted. Its events will free memory, so no other connection is evicted meanwhile. */
@@ -52,7 +52,7 @@ final class UnsentEvents {
         return ++lastNumber;
     }
 
-    /** The events have been sent or dropped. */
+    /** Stops counting events that have been sent or dropped. */
     synchronized void remove(Backlog backlog, EventBatch.Selection events) {
         boolean last = batches.merge(events.batch(), -1, UnsentEvents::sumOrNone) == null;
         bytes -= events.heapBytes() + (last ? weightOf(events.batch()) : 0);
@@ -73,8 +73,8 @@ final class UnsentEvents {
     }
 
     /**
-     * Caps a batch's weight, so that a single burst never evicts a client. Its paths were already on the heap, in the
-     * tree or in a request.
+     * Returns the bytes to charge for a batch, capped so that a single burst never evicts a client. The cap is safe
+     * because the batch's paths were already on the heap, in the tree or in a request.
      */
     private long weightOf(EventBatch batch) {
         return Math.min(batch.heapBytes(), max / 2);

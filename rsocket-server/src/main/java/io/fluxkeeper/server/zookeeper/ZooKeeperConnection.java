@@ -44,7 +44,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         implements FrontConnection, FrameReader.Gate {
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperConnection.class);
 
-    /** Smaller than a session's write window, so that all pending requests may be writes. */
+    /** The limit on pending requests. Smaller than a session's write window, so that all of them may be writes. */
     static final int REQUESTS_MAX = 1_000;
 
     /** The initial delay before checking again whether there is memory for a request. */
@@ -90,7 +90,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     /** The total cost of the frame that is awaiting admission, or 0 until it is known. */
     private long cost;
 
-    /** The frame that has just been admitted, if admission had to decode it. */
+    /** The request that has just been admitted, if it was already decoded to compute its cost. */
     private @Nullable PendingZooKeeperRequest decoded;
 
     /** The request that was rejected for lack of authentication. Nothing is read after it. */
@@ -232,7 +232,10 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         resumeReading();
     }
 
-    /** Only a four-letter word can be given a reason: ZooKeeper's connect response has no field for one. */
+    /**
+     * Rejects a client that did not use TLS. The reason is sent only in reply to a four-letter word, because
+     * ZooKeeper's connect response has no field for it.
+     */
     private void refusePlain(Object message) {
         if (message instanceof ByteBuf) {
             close("this port requires TLS");
@@ -253,7 +256,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         Zxid seen = new Zxid(Math.max(0, frame.readLong()));
         int timeout = Math.max(1, frame.readInt());
         long named = frame.readLong();
-        long wanted = named < 0 ? Long.MAX_VALUE : named; // from a ZooKeeper server id above 127; treat as expired
+        long wanted = named < 0 ? Long.MAX_VALUE : named; // negative if a ZooKeeper myid is above 127; treat as expired
         byte[] password = frame.readBytes();
         withReadOnly = frame.remaining() > 0;
         boolean opens = wanted == 0 || password == null;
@@ -337,8 +340,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     }
 
     /**
-     * The response may be large (a list of all connections) and is built at once, so it is charged until the connection
-     * closes.
+     * Sends the response to a four-letter word and closes the connection. The response is built at once and may list
+     * all connections, so it is charged to the request budget until the connection closes.
      */
     private void answerWord(String word, String answer) {
         if (budget.tryAcquire(answer.length(), false)) {
@@ -412,8 +415,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     }
 
     /**
-     * Charges a frame to the request budget. A frame that must wait is kept as bytes; the decoded form that gave its
-     * cost is dropped.
+     * Charges a frame to the request budget. Computing the cost may require decoding the frame. If the frame then has
+     * to wait, the decoded request is dropped and only the bytes are kept.
      */
     private boolean chargeRequest(ByteBuf in, int offset, int bytes) {
         PendingZooKeeperRequest request = null;

@@ -35,7 +35,11 @@ public final class ZooKeeperListener {
     /** The protocol cannot tell a client why it is rejected, so the reason is logged for the operator. */
     private final ThrottledLog refusals = new ThrottledLog(LOG, Level.WARN);
 
-    /** @param meters for the request timers */
+    /**
+     * Creates the listener without starting it.
+     *
+     * @param meters the registry for the request timers
+     */
     public ZooKeeperListener(FrontServices front, ZooKeeperSettings settings, PeerMeters meters, LoopResources loops) {
         this.services = new ZooKeeperServices(front, settings, new RequestTimers(meters));
         this.loops = loops;

@@ -18,8 +18,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes one request. A request that is invalid in any state of the tree becomes a {@link FifoRequest.Refuse}, which
- * is answered in request order, as in ZooKeeper.
+ * Decodes one request. A request that is invalid regardless of the tree's state becomes a {@link FifoRequest.Refuse},
+ * which is answered in request order, as in ZooKeeper.
  */
 final class ZooKeeperRequestReader {
     /**
@@ -52,8 +52,8 @@ final class ZooKeeperRequestReader {
     }
 
     /**
-     * Returns and clears the user credential of the request just read, which must be verified asynchronously. Null if
-     * it had none.
+     * Returns and clears the user credential of the request just read, or null if the request had none. The caller must
+     * verify the credential asynchronously.
      */
     byte @Nullable [] takeUserCredential() {
         byte[] taken = userCredential;
@@ -61,7 +61,11 @@ final class ZooKeeperRequestReader {
         return taken;
     }
 
-    /** @throws MalformedFrameException if the frame is not a valid request */
+    /**
+     * Decodes the request in a frame.
+     *
+     * @throws MalformedFrameException if the frame is not a valid request
+     */
     PendingZooKeeperRequest read(JuteReader in, int baseCost) {
         int xid = in.readInt();
         int operation = in.readInt();
@@ -183,7 +187,7 @@ final class ZooKeeperRequestReader {
         };
     }
 
-    /** @return the opcode of a multi's next operation, or null after the last one */
+    /** Reads the header of a multi's next operation. Returns the opcode, or null after the last operation. */
     private static @Nullable Integer next(JuteReader in) {
         int kind = in.readInt();
         boolean done = in.readBoolean();

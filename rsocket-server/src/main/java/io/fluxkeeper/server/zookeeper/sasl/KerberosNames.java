@@ -15,7 +15,7 @@ record KerberosNames(String realm, boolean withoutHost, boolean withoutRealm) {
     /** Excludes backslashes: an escaped slash or at sign could make one principal look like another. */
     private static final Pattern NAME = Pattern.compile("([^/@\\\\]+)(/[^/@\\\\]+)?(@[^/@\\\\]+)");
 
-    /** @return null unless the principal has one or two components and a realm */
+    /** Returns the principal's name in ACLs, or null unless the principal has one or two components and a realm. */
     @Nullable String aclName(String principal) {
         Matcher name = NAME.matcher(principal);
         if (!name.matches()) {

@@ -23,7 +23,11 @@ final class KerberosService implements SaslMechanism {
     private final String service;
     private final KerberosNames names;
 
-    /** @param principal such as {@code zookeeper/host1@REALM} */
+    /**
+     * Creates the mechanism for this peer's keys.
+     *
+     * @param principal this peer's service principal, such as {@code zookeeper/host1@REALM}
+     */
     KerberosService(KerberosPrincipal principal, KeyTab keys, KerberosNames names) {
         this.self = new Subject(true, Set.of(principal), Set.of(), Set.of(keys));
         this.service = principal.getName().split("/", 2)[0];

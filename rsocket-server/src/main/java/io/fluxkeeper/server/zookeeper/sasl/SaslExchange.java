@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 public final class SaslExchange {
     private static final Logger LOG = LoggerFactory.getLogger(SaslExchange.class);
 
-    /** More than twice as many as any mechanism here needs. */
+    /** The limit on tokens per exchange, more than twice what any supported mechanism needs. */
     static final int TOKENS_MAX = 8;
 
     /** Tickets from Windows domains can be up to 48,000 bytes long. */
