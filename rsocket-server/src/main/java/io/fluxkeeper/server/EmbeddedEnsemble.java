@@ -96,7 +96,11 @@ public final class EmbeddedEnsemble {
                 .then(Mono.fromRunnable(() -> members.remove(peer)));
     }
 
-    /** @param votes whether the peer is a voter once the change is complete */
+    /**
+     * Submits a membership change for one peer, and waits until it is complete.
+     *
+     * @param votes whether the peer is a voter once the change is complete
+     */
     private Mono<Void> change(PeerId peer, String wanted, boolean votes) {
         return Mono.usingWhen(
                 Mono.fromCallable(() -> operatorOfAnotherPeer(peer))
@@ -113,8 +117,8 @@ public final class EmbeddedEnsemble {
     }
 
     /**
-     * An operator token is valid at one peer only, so this picks one: preferably a serving peer other than the one
-     * being added or removed.
+     * Returns a builder that connects as an operator. An operator token is valid at one peer only, so this method picks
+     * a peer, preferably a serving one that is not being added or removed.
      */
     private FluxkeeperClientBuilder operatorOfAnotherPeer(PeerId changing) throws IOException {
         Map.Entry<PeerId, FluxkeeperServer> chosen = running.entrySet().stream()

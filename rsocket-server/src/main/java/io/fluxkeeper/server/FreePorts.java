@@ -27,7 +27,10 @@ final class FreePorts {
     /** Ports in use by this process; guarded by itself. */
     private static final Set<Integer> IN_USE = new HashSet<>();
 
-    /** Claims this process's block by staying bound to its first port; guarded by {@link #IN_USE}. */
+    /**
+     * A socket that stays bound to the first port of this process's block, to claim the block; guarded by
+     * {@link #IN_USE}.
+     */
     private static @Nullable Socket claim;
 
     private FreePorts() {}

@@ -115,7 +115,12 @@ public final class Main {
         return restores ? run(Path.of(args[1]), Arrays.copyOfRange(args, 2, args.length)) : run((Path) null, args);
     }
 
-    /** @param backup the backup to restore into the data directory; null to run the peer */
+    /**
+     * Parses the flags, then runs the peer or restores a backup.
+     *
+     * @param backup the backup to restore into the data directory; null to run the peer
+     * @return the exit code
+     */
     private int run(@Nullable Path backup, String... args) {
         Flags flags = new Flags();
         CommandLine commandLine = new CommandLine(flags).setCaseInsensitiveEnumValuesAllowed(true);
@@ -130,7 +135,7 @@ public final class Main {
                 return OK;
             }
             ConfigText text = flags.toText();
-            setUnlessGiven(LOG_FORMAT, text.get(ConfigKey.LOG_FORMAT)); // config warnings use it too
+            setUnlessGiven(LOG_FORMAT, text.get(ConfigKey.LOG_FORMAT)); // first, so config warnings use it
             ServerConfig config = ServerConfig.of(text);
             if (backup == null) {
                 AuditFile.configure(text.get(ConfigKey.AUDIT), config.data());
@@ -233,7 +238,9 @@ public final class Main {
     /** The process that hosts a peer and forwards stop requests to it. */
     interface HostProcess {
         /**
-         * @param timeout after which the process ends even if the peer has not stopped
+         * Arranges for the peer to stop when the process is asked to end.
+         *
+         * @param timeout how long the peer may take to stop before the process ends anyway
          * @param code completed with the exit code, once the peer has stopped and the reason has been printed
          */
         void onStopRequest(FluxkeeperServer server, Duration timeout, CompletableFuture<Integer> code);

@@ -12,7 +12,7 @@ public final class PeerFailedException extends RuntimeException {
         super(cause instanceof StateDivergedException ? reason(cause) : part + " failed: " + reason(cause), cause);
     }
 
-    /** The message of a FileSystemException is just a path, without the problem. */
+    /** Describes the cause. Includes the type of a FileSystemException, whose message is only a path. */
     private static String reason(Throwable cause) {
         String message = cause.getMessage();
         return message == null || cause instanceof FileSystemException ? cause.toString() : message;

@@ -45,7 +45,10 @@ public record PeerStatus(
         return new PeerStatus(peer, role, membership, epoch, leader, serving, nowApplied, note);
     }
 
-    /** Whether the peer is blocked until an operator accepts data loss. Every such note mentions the flag. */
+    /**
+     * Whether the peer is blocked until an operator accepts data loss. In that case the note always mentions
+     * {@code --accept-loss}.
+     */
     public boolean needsOperator() {
         return note != null && note.contains("--accept-loss");
     }

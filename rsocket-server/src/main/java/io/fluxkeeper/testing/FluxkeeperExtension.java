@@ -69,14 +69,22 @@ public final class FluxkeeperExtension
 
     private record Owned(ClientProxy route, @Nullable Scope owner) {}
 
-    /** @param outer the enclosing scope; null for the outermost class, or for a test with its own ensemble */
+    /**
+     * A test or test class in progress.
+     *
+     * @param outer the enclosing scope; null for the outermost class, or for a test with its own ensemble
+     */
     private record Scope(String id, @Nullable Scope outer) {}
 
     private FluxkeeperExtension(int peers) {
         this.peers = peers;
     }
 
-    /** @param count 3 for an ensemble that survives the loss of its leader, 1 for the fastest startup */
+    /**
+     * Creates an extension with the given number of peers.
+     *
+     * @param count 3 for an ensemble that survives the loss of its leader, 1 for the fastest startup
+     */
     public static FluxkeeperExtension peers(int count) {
         if (count < 1) {
             throw new IllegalArgumentException("an ensemble must have 1 peer or more, not " + count);
@@ -167,7 +175,7 @@ public final class FluxkeeperExtension
         return running;
     }
 
-    /** Connects a new lasting client (one that renews expired sessions), with a session timeout of two seconds. */
+    /** Connects a new client that has a session timeout of two seconds and replaces expired sessions. */
     public FluxkeeperClient client() {
         return client(SESSION_TIMEOUT);
     }

@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 import reactor.netty.NettyPipeline;
 
 /**
- * Bounds the connections of the admin port and the memory that they hold. A new connection may be a probe, so it is never
- * refused: at a limit, another connection is closed instead. Confined to the port's single event loop.
+ * Limits the number of connections to the admin port, and their memory use. A new connection may be a probe, so it is
+ * never refused: at a limit, another connection is closed instead. Confined to the port's single event loop.
  */
 final class AdminConnections {
     private static final Logger LOG = LoggerFactory.getLogger(AdminConnections.class);
@@ -44,7 +44,7 @@ final class AdminConnections {
     /** The memory budget for the request bodies and unsent responses of all operators. */
     static final long OPERATOR_BYTES_MAX = 16 << 20;
 
-    /** The memory budget for the unsent responses of all other clients. */
+    /** The memory budget for the unsent responses of all clients that are not operators. */
     static final long PUBLIC_BYTES_MAX = 4 << 20;
 
     /** The limit on the estimated heap use of one connection's unanswered requests, excluding bodies. */
@@ -73,7 +73,10 @@ final class AdminConnections {
         return channel.attr(KEY).get();
     }
 
-    /** Closes the least recently used connection of the address that has the most, sparing operators' requests. */
+    /**
+     * Closes the least recently used connection of the address with the most connections. Connections with an operator
+     * request in progress are spared.
+     */
     private void evictOne() {
         List<Client> candidates =
                 clients.stream().filter(client -> !client.operator).toList();
@@ -130,9 +133,9 @@ final class AdminConnections {
         }
 
         /**
-         * Counts the request as an operator's until its response is sent.
+         * Marks the current request as an operator request until its response is sent.
          *
-         * @return false if too many are in progress
+         * @return false if too many operator requests are in progress
          */
         boolean beginOperatorRequest() {
             operator = clients.stream().filter(client -> client.operator).count() < OPERATOR_REQUESTS_MAX;
@@ -159,7 +162,7 @@ final class AdminConnections {
             if (clients.contains(this)) {
                 context.fireChannelRead(message);
             } else {
-                ReferenceCountUtil.release(message); // the codec still decodes what it has buffered
+                ReferenceCountUtil.release(message); // the codec keeps emitting buffered messages after the close
             }
         }
 

@@ -11,8 +11,8 @@ import reactor.core.publisher.Mono;
 /** One endpoint of the admin port. */
 public interface AdminEndpoint {
     /**
-     * Handles a read on the port's event loop, and must not block. A {@link AdminRequestException} is sent to the client; other
-     * errors are logged.
+     * Handles a read on the port's event loop, and must not block. An {@link AdminRequestException} is sent to the
+     * client; other errors are logged.
      */
     Mono<AdminResponse> answer(AdminRequest query);
 
@@ -26,7 +26,7 @@ public interface AdminEndpoint {
         return false;
     }
 
-    /** Whether this endpoint accepts a {@link AdminWrite}. */
+    /** Whether this endpoint accepts an {@link AdminWrite}. */
     default boolean canChange() {
         return false;
     }

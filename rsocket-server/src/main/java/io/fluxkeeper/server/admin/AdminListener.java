@@ -29,7 +29,10 @@ import reactor.netty.http.server.HttpServerRequest;
 import reactor.netty.http.server.HttpServerResponse;
 import reactor.netty.resources.LoopResources;
 
-/** The admin port's HTTP server: routes each request to a {@link AdminEndpoint}, authorizes it, and sends the response. */
+/**
+ * The admin port's HTTP server: routes each request to an {@link AdminEndpoint}, authorizes the request, and sends the
+ * response.
+ */
 public final class AdminListener {
     private static final Logger LOG = LoggerFactory.getLogger(AdminListener.class);
 
@@ -50,8 +53,8 @@ public final class AdminListener {
     private record Opened(OperatorAuthenticator operators, Map<String, AdminEndpoint> pages) {}
 
     /**
-     * @param loops a dedicated single event loop, so that this port responds when others are stuck; the caller disposes
-     *     of it
+     * @param loops a dedicated single event loop, so that this port responds even if the other event loops are stuck;
+     *     the caller disposes of it
      * @param tls the TLS setup; probes and scrapers may use plain HTTP even if TLS is required
      */
     public AdminListener(HealthState vitals, PrometheusExporter metrics, LoopResources loops, PortTls tls) {
@@ -232,7 +235,10 @@ public final class AdminListener {
         });
     }
 
-    /** Reactor Netty would prefetch 128 parts of a stream, whatever their size, for a client that does not read. */
+    /**
+     * Sends the parts one at a time. Otherwise Reactor Netty would prefetch 128 parts, whatever their size, even for a
+     * client that does not read.
+     */
     private static Mono<Void> sendOneByOne(HttpServerResponse response, Flux<byte[]> parts) {
         return response.sendHeaders()
                 .then()

@@ -30,12 +30,12 @@ public final class AdminQuery {
         this.scheduler = scheduler;
     }
 
-    /** Returns the reply. A rejection is signalled as a {@link AdminEndpoint.AdminRequestException} error. */
+    /** Returns the reply. A rejection is signalled as an {@link AdminEndpoint.AdminRequestException} error. */
     Mono<ServerReply> submit(ClientRequest request) {
         return submit(request, OPERATOR);
     }
 
-    /** @param who the caller's identities, which the ACL of a new znode may refer to */
+    /** Like {@link #submit(ClientRequest)}, with the caller's identities, which the ACL of a new znode may refer to. */
     Mono<ServerReply> submit(ClientRequest request, List<Identity> who) {
         return submit((number, handle) -> new ReplicaInput.Requested(number, handle, request, NO_PASSWORD, who));
     }

@@ -16,8 +16,9 @@ public final class AdminRequest {
     private final @Nullable String token;
 
     /**
-     * @param uri the raw URI; an {@link IllegalArgumentException} is thrown if it cannot be decoded
+     * @param uri the raw URI
      * @param token the caller's bearer token, or null
+     * @throws IllegalArgumentException if the URI cannot be decoded
      */
     AdminRequest(String uri, @Nullable String accept, @Nullable String token) {
         QueryStringDecoder decoder = new QueryStringDecoder(uri);
@@ -31,7 +32,10 @@ public final class AdminRequest {
         return path;
     }
 
-    /** Formats the request for the audit log. Only the path parameter is kept, since others might hold a secret. */
+    /**
+     * Formats the request for the audit log. Only the {@code path} parameter is kept, since other parameters might hold
+     * a secret.
+     */
     String forAudit() {
         List<String> znodes = parameters.getOrDefault("path", List.of());
         return znodes.isEmpty() ? path : path + "?path=" + znodes.get(0);

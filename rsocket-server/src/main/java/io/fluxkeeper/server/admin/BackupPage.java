@@ -26,8 +26,9 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * {@code /backup}: streams a consistent snapshot of the whole state. The store pins that version during the transfer,
- * which makes the state file grow, so only one backup runs at a time, for at most {@link #TIME_MAX}.
+ * {@code /backup}: streams a consistent snapshot of the whole state. The store keeps the snapshot's version pinned
+ * (protected from compaction) during the transfer, which makes the state file grow. Therefore only one backup runs at a
+ * time, for at most {@link #TIME_MAX}.
  */
 public final class BackupPage implements AdminEndpoint {
     static final String PATH = "/backup";
@@ -42,7 +43,7 @@ public final class BackupPage implements AdminEndpoint {
 
     private static final int POLLS_MAX = 200;
 
-    /** A backup starts with a checkpoint, which takes seconds under load. */
+    /** The timeout for the start of the response. A backup begins with a checkpoint, which takes seconds under load. */
     private static final Duration BEGIN_MAX = Duration.ofSeconds(45);
 
     private final AdminQuery inquiry;
@@ -52,7 +53,8 @@ public final class BackupPage implements AdminEndpoint {
     private final AtomicBoolean busy = new AtomicBoolean();
 
     /**
-     * The current store; confined to the store thread. Installing a snapshot replaces it, which invalidates any pin.
+     * The current store; confined to the store thread. Installing a snapshot replaces the store, which aborts a backup
+     * in progress.
      */
     private @Nullable StateStore currentStore;
 
@@ -107,7 +109,10 @@ public final class BackupPage implements AdminEndpoint {
                                 "this peer's store is lagging; try another peer, or try again later")));
     }
 
-    /** Fails on timeout, which aborts the connection; a normal end would look like a complete backup. */
+    /**
+     * Limits the stream's duration. A timeout is an error, which aborts the connection, because a normal end would look
+     * like a complete backup.
+     */
     static Flux<byte[]> within(Duration time, Flux<byte[]> parts) {
         Mono<byte[]> late = Mono.error(
                 () -> new IOException("the backup was not downloaded within " + time.toMinutes() + " minutes"));
@@ -128,7 +133,7 @@ public final class BackupPage implements AdminEndpoint {
         private final BackupWriter writer = new BackupWriter();
         private boolean released;
 
-        /** Pins the state; empty if the store has not yet applied {@code least}. */
+        /** Takes the snapshot for the backup; empty if the store has not yet applied the zxid {@code least}. */
         Mono<PinnedState> tryPin(Zxid least) {
             return Mono.create(sink -> store.execute((inUse, files) -> {
                 inUse.commit(); // include the changes since the last checkpoint

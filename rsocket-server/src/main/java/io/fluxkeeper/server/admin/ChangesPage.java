@@ -21,10 +21,10 @@ import reactor.core.scheduler.Schedulers;
 
 /**
  * {@code /changes?path=/a}: streams the changes to a subtree as server-sent events. The first event gives the starting
- * zxid, so a client that reads the tree after it misses nothing. For a slow client, several changes to one znode are
- * conflated into the last.
+ * zxid, so a client that reads the tree after that event misses nothing. If the client is slow, it receives only the
+ * last of several changes to a znode.
  *
- * @param token this peer's operator token, used to connect to its client port
+ * @param token this peer's operator token, used to connect to the peer's client port
  */
 public record ChangesPage(AdminQuery inquiry, PeersByClient peers, String token) implements AdminEndpoint {
     /** The heartbeat interval. Heartbeats detect a client that has disconnected. */

@@ -7,13 +7,15 @@ import java.net.URISyntaxException;
 import java.util.function.Predicate;
 
 /**
- * Detects cross-site requests (CSRF). Browsers attach the client certificate to those too, so the certificate must not
- * authenticate them. Web pages cannot change the headers that this class reads.
+ * Detects cross-site requests (CSRF). Browsers attach the client certificate to cross-site requests too, so the
+ * certificate must not authenticate them. Web pages cannot change the headers that this class reads.
  */
 final class CrossSiteRequests {
     private CrossSiteRequests() {}
 
     /**
+     * Whether a page of another origin sent the request.
+     *
      * @param isOwnHost whether a host name or address belongs to this peer; guards against DNS rebinding, which makes a
      *     foreign page same-origin
      */

@@ -27,7 +27,7 @@ public record FindPage(AdminQuery inquiry) implements AdminEndpoint {
 
     private static final int LISTED_AT_ONCE = 1_000;
 
-    /** Shorter than the request timeout. */
+    /** The time limit of a search; shorter than the request timeout, so that a partial result can still be sent. */
     private static final Duration TIME_MAX = Duration.ofSeconds(3);
 
     @Override

@@ -87,7 +87,11 @@ public final class HealthState {
         }
     }
 
-    /** @param words the peer's status, as it is logged */
+    /**
+     * Records a change in the peer's status.
+     *
+     * @param words the status as text, as it appears in the log
+     */
     public synchronized void changed(boolean serving, String words) {
         long until = now.serving && !serving ? notZero(nanoTime.getAsLong()) : now.servedUntilNanos;
         now = new HealthSnapshot(now.stage, serving, until, words);
@@ -103,7 +107,7 @@ public final class HealthState {
         warnings = source;
     }
 
-    /** A problem that needs an operator but is no reason to take this peer out of service; null for none. */
+    /** Returns a problem that needs an operator but does not make this peer unready; null if there is none. */
     public @Nullable String warning() {
         return warnings.get();
     }

@@ -20,7 +20,10 @@ public record HoldersPage(AdminQuery inquiry) implements AdminEndpoint {
     private static final int ITEMS_MAX = 100;
     private static final int PAGE_CHILDREN_MAX = 1_000;
 
-    /** The holder may have any name, so all children must be read. A znode with more children than this is rejected. */
+    /**
+     * A znode with more children than this is rejected. Finding the holder requires reading all children, because its
+     * name can sort anywhere.
+     */
     private static final int CHILDREN_MAX = 20_000;
 
     @Override
@@ -31,7 +34,7 @@ public record HoldersPage(AdminQuery inquiry) implements AdminEndpoint {
                 .flatMap(line -> line.size() > 0 ? Mono.just(json(line.participants(), line.size())) : leases(path));
     }
 
-    /** Curator's semaphore has its znodes one level deeper. */
+    /** Reads the path as a Curator semaphore, which keeps its znodes one level deeper than a lock. */
     private Mono<AdminResponse> leases(ZnodePath path) {
         return Mono.zip(
                 lineIfAny(path.child(LockQueueView.LEASES)),

@@ -77,7 +77,8 @@ final class OperatorAuthenticator {
     /**
      * Records the request and its result in the audit log.
      *
-     * @param who read when the response is ready, so it includes identities authenticated in the meantime
+     * @param who the caller's identities; read only once the response is ready, so that identities authenticated during
+     *     the request are included
      */
     Mono<AdminResponse> audited(
             HttpServerRequest request, Identities who, AdminRequest query, Mono<AdminResponse> answer) {

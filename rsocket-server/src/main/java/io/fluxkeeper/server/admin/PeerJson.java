@@ -13,7 +13,11 @@ import org.jspecify.annotations.Nullable;
 final class PeerJson {
     private PeerJson() {}
 
-    /** @param newest the highest zxid among all peers */
+    /**
+     * Builds the JSON for a peer's status.
+     *
+     * @param newest the highest zxid among all peers, from which the lag is computed
+     */
     static Map<String, @Nullable Object> status(
             String address, ServerReply.Status status, int connections, Zxid newest) {
         Map<String, @Nullable Object> json = new LinkedHashMap<>();

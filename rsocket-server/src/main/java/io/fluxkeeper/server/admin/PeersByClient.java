@@ -12,8 +12,9 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * Connects to the peers' client ports for an endpoint, and decides which credentials may be forwarded. An operator
- * token is never sent to another peer, and a user's token only over a connection that the user could also use.
+ * Connects to the peers' client ports on behalf of an endpoint, and decides which credentials may be forwarded. An
+ * operator token is never sent to another peer. A user's token is sent to another peer only over TLS or loopback, or if
+ * {@code access.plain} is set.
  *
  * @param own the address of this peer
  * @param tls null if this peer has no TLS for clients
@@ -23,11 +24,11 @@ import reactor.core.scheduler.Schedulers;
 public record PeersByClient(
         List<String> addresses, String own, @Nullable TlsFiles tls, boolean tlsRequired, boolean plain) {
     /**
-     * Sends a request without credentials, and on failure retries with the caller's token, if that is safe. Any failure
-     * triggers the retry, because a peer that requires authentication may close the connection before its rejection
-     * arrives.
+     * Sends a request without credentials. If that fails, retries with the caller's token, provided that the token may
+     * be sent to this address. Any failure triggers the retry, because a peer that requires authentication may close
+     * the connection before its rejection arrives.
      *
-     * @param request must fail if the peer rejects it
+     * @param request sends the request with the given builder; it must signal an error if the peer rejects the request
      */
     <T> Mono<T> query(String address, @Nullable String token, Function<FluxkeeperClientBuilder, Mono<T>> request) {
         return Mono.defer(() -> request.apply(builder(address, tlsRequired)))
@@ -39,7 +40,7 @@ public record PeersByClient(
                         .subscribeOn(Schedulers.boundedElastic()));
     }
 
-    /** Returns null if the token must not be sent to that address. */
+    /** Returns a builder that authenticates with the token, or null if the token must not be sent to that address. */
     private @Nullable FluxkeeperClientBuilder authenticated(String address, String token) {
         boolean ofUser = token.indexOf(':') >= 0;
         if (address.equals(own)) {

@@ -20,7 +20,7 @@ import java.util.SortedSet;
 import java.util.function.Function;
 
 /**
- * A configuration key. {@code rsocket-server/docs/reference/configuration.md} documents each key, and a test checks that it does.
+ * A configuration key. A test checks that {@code rsocket-server/docs/reference/configuration.md} documents every key.
  *
  * @param name the key's path in the YAML file, separated by dots
  * @param defaultText the default value as text; empty if there is none
@@ -211,7 +211,11 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
         return Collections.unmodifiableList(ALL);
     }
 
-    /** @throws ConfigException with the key and the allowed values */
+    /**
+     * Parses a value of this key.
+     *
+     * @throws ConfigException if the value is invalid; the message names the key and the allowed values
+     */
     T parse(String text) {
         try {
             return parser.apply(text.strip());

@@ -27,7 +27,10 @@ final class ConfigValues {
 
     private static final Pattern QUANTITY = Pattern.compile("(\\d{1,18}) ?([A-Za-z]*)");
 
-    /** The schemes allowed in {@code access.required}. Any client can satisfy the other schemes. */
+    /**
+     * The schemes allowed in {@code access.required}. Requiring any other scheme would be pointless, because every
+     * client can satisfy it.
+     */
     private static final Set<String> REQUIRABLE_SCHEMES = Set.of("user", "sasl", "x509");
 
     /** The schemes that a connection can authenticate with; an operator with any other scheme could never match. */

@@ -24,7 +24,11 @@ final class LegacyDataDirectory {
         }
     }
 
-    /** @param earlier the directory name as older releases read it */
+    /**
+     * Returns the configured directory {@code said}, unless it is missing and the legacy directory exists.
+     *
+     * @param earlier the directory name as older releases read it
+     */
     static Path orElse(Path said, String earlier) {
         if (Files.exists(said) || !isIn(earlier) || Path.of(earlier).equals(said)) {
             return said;

@@ -45,7 +45,12 @@ final class LiteralYaml {
         }
     }
 
-    /** @param asYaml the value as YAML reads it, which differs from the text for some numbers and booleans */
+    /**
+     * A scalar value.
+     *
+     * @param typed the literal text
+     * @param asYaml the value as YAML reads it, which differs from the literal text for some numbers and booleans
+     */
     record Scalar(int line, String typed, String asYaml) implements Node {
         @Override
         public boolean isEmpty() {
@@ -57,7 +62,7 @@ final class LiteralYaml {
 
     record MappingNode(int line, Map<String, Node> nodes) implements Node {}
 
-    /** @return null if the file is empty or has only comments */
+    /** Returns the root node, or null if the file is empty or has only comments. */
     static @Nullable Node parse(String yaml, String source) {
         try (YAMLParser parser = YAML.createParser(yaml)) {
             JsonToken first = parser.nextToken();
@@ -127,7 +132,10 @@ final class LiteralYaml {
                 source + ": line " + parser.currentTokenLocation().getLineNr() + " " + what);
     }
 
-    /** Builds the syntax error. For a tab or a no-break space, reports that line instead of the parser's later one. */
+    /**
+     * Builds the exception for a syntax error. If the file has a tab indent or a no-break space, the message names that
+     * line, because the parser would blame a later line.
+     */
     private static ConfigException malformed(JsonProcessingException malformed, String yaml, String source) {
         String reason = reason(malformed);
         int line = malformed.getLocation() == null ? 0 : malformed.getLocation().getLineNr();

@@ -163,13 +163,20 @@ public record ServerConfig(
                 AuditSettings.OFF);
     }
 
-    /** Returns the peer's address, or a placeholder if its id is not in the ensemble, which the constructor rejects. */
+    /**
+     * Returns the peer's address. For an id that is not in the ensemble, returns a placeholder, so that the constructor
+     * can report the invalid id.
+     */
     private static PeerAddress addressOf(PeerId id, SortedMap<PeerId, PeerAddress> ensemble) {
         PeerAddress own = ensemble.get(id);
         return own == null ? new PeerAddress(DEFAULT_CLIENTS.host(), 0, 0) : own;
     }
 
-    /** @throws ConfigException with the key and the allowed values */
+    /**
+     * Parses and validates a configuration.
+     *
+     * @throws ConfigException if a value is invalid; the message names the key and the allowed values
+     */
     public static ServerConfig of(ConfigText text) {
         EnsembleTiming timing = new EnsembleTiming(
                 text.get(ConfigKey.TICK_TIME),

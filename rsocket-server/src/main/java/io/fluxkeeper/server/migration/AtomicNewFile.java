@@ -22,7 +22,7 @@ public final class AtomicNewFile {
 
     private AtomicNewFile() {}
 
-    /** Lets a command fail before it does the work for a file that {@link #write} would reject. */
+    /** Fails if the file exists, so that a command can fail early instead of in {@link #write}. */
     public static void requireNone(Path file) throws IOException {
         if (Files.exists(file)) {
             throw new IOException(alreadyExists(file));
@@ -46,7 +46,10 @@ public final class AtomicNewFile {
         }
     }
 
-    /** A rename would replace a file that was created in the meantime, whereas a hard link fails. */
+    /**
+     * Gives the finished file its name through a hard link, which fails if the name was taken in the meantime. A rename
+     * would overwrite the other file.
+     */
     private static void publish(Path finished, Path file) throws IOException {
         try {
             if (!tryLink(finished, file)) {
@@ -65,11 +68,14 @@ public final class AtomicNewFile {
         } catch (FileAlreadyExistsException taken) {
             throw taken;
         } catch (UnsupportedOperationException | FileSystemException unsupported) {
-            return false; // any other cause makes the fallback fail too
+            return false; // if the cause is something else, the fallback fails too
         }
     }
 
-    /** Reserves the name with an empty file, and replaces only that. A crash in between leaves the empty file. */
+    /**
+     * Reserves the name with an empty file, then renames the finished file over it. A crash in between leaves the empty
+     * file.
+     */
     private static void reserveAndRename(Path finished, Path file) throws IOException {
         Files.createFile(file);
         try {

@@ -47,7 +47,7 @@ final class SnappyFile extends InputStream {
         return count;
     }
 
-    /** @return false at the end of the file */
+    /** Decompresses the next block if the current one is used up. Returns false at the end of the file. */
     private boolean fill() throws IOException {
         while (!block.isReadable()) {
             int first = in.read();

@@ -28,7 +28,11 @@ final class TxnLogEntry {
         this.bytes = bytes;
     }
 
-    /** @param log positioned just after the header that gave {@code sum} and {@code length} */
+    /**
+     * Reads the body of an entry.
+     *
+     * @param log the log, positioned just after the entry's header, which holds {@code sum} and {@code length}
+     */
     static TxnLogEntry read(InputStream log, long sum, int length) throws IOException {
         if (length > JuteFileReader.BYTES_MAX) {
             throw new DamagedFileException("it has a transaction of " + length + " bytes");
@@ -45,8 +49,8 @@ final class TxnLogEntry {
     }
 
     /**
-     * Fails unless this invalid entry is a torn write. A corrupt, oversized length looks like one, because it extends
-     * over intact transactions into the zero padding or past the end of the file.
+     * Fails unless this invalid entry is a torn write. An entry whose length field is corrupt and too large also looks
+     * torn, because it extends over intact transactions into the zero padding or past the end of the file.
      */
     void requireTorn() throws DamagedFileException {
         if (endsEarlier() || coversAnother()) {

@@ -36,7 +36,10 @@ final class ZooKeeperConversion {
     private static final String CONFIG = "/zookeeper/config";
     private static final long NO_ENSEMBLE = 1;
 
-    /** Imported values are stored inline, not as blobs, and this is the largest size that an inline value ever had. */
+    /**
+     * The largest value that can be imported. Imported values are stored inline, not as blobs, and no release has
+     * stored a larger value inline.
+     */
     private static final int VALUE_BYTES_MAX = 1920 << 10;
 
     /** The znodes that cannot be imported, each with the reason. */

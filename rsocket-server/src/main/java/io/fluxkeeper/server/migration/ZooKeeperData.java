@@ -175,7 +175,7 @@ final class ZooKeeperData {
                         + " are missing from the logs: check --logs, copy the logs after the snapshots, or use another server's files");
     }
 
-    /** @return false if the last transaction is torn, as after a crash */
+    /** Replays one log. Returns false if its last transaction is torn, as after a crash. */
     private static boolean replay(ZooKeeperTree tree, InputStream log, long snapshot) throws IOException {
         JuteFileReader reader = new JuteFileReader(log);
         try {

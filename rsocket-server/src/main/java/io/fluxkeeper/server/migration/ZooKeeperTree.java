@@ -63,7 +63,10 @@ final class ZooKeeperTree {
         }
     }
 
-    /** Closes a session. Since ZooKeeper 3.6, the record lists its ephemeral znodes, which the snapshot may lack. */
+    /**
+     * Closes a session. Since ZooKeeper 3.6, the record lists the session's ephemeral znodes, which the snapshot may
+     * lack.
+     */
     private void close(long session, long zxid, JuteFileReader record) throws IOException {
         for (String path : Objects.requireNonNullElse(owned.remove(session), Set.<String>of())) {
             ZooKeeperZnode znode = znodes.get(path);

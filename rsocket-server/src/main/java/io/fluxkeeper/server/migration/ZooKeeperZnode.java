@@ -14,7 +14,10 @@ final class ZooKeeperZnode {
 
     byte @Nullable [] data;
 
-    /** Null for the open ACL. Empty if the snapshot refers to an ACL that it lacks, until the log supplies it. */
+    /**
+     * Null for the open ACL. Empty if the snapshot refers to an ACL that is missing from its ACL table; replaying the
+     * log may fill it in.
+     */
     @Nullable List<Acl> acl;
 
     long czxid;

@@ -30,7 +30,7 @@ public final class AuditFile {
         System.setProperty(AUDIT, "on");
         System.setProperty(FILE, target.in(data).toString());
         try {
-            DiskFiles unused = new DiskFiles(data); // create it now; Logback would make it world-readable
+            DiskFiles unused = new DiskFiles(data); // create the directory now; Logback would make it world-readable
         } catch (IOException cannot) {
             System.clearProperty(AUDIT); // startup will fail too, and report the cause
         }

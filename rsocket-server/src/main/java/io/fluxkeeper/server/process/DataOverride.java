@@ -11,8 +11,8 @@ import java.nio.file.Path;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks a {@code --data} flag that overrides {@code data:} in the file. Service units pass the flag, so an operator who moves the
- * data and edits only the file would otherwise start a peer with an empty tree.
+ * Checks a {@code --data} flag that overrides {@code data:} in the file. Service units pass the flag, so an operator
+ * who moves the data and edits only the file would otherwise start a peer with an empty tree.
  */
 public final class DataOverride {
     /** Every data directory that has been used contains this file, even if the journal is elsewhere. */
@@ -21,6 +21,8 @@ public final class DataOverride {
     private DataOverride() {}
 
     /**
+     * Checks that the flag does not hide this peer's data.
+     *
      * @param inFile the data directory named in the configuration file
      * @throws ConfigException if that directory has this peer's data and the flag's directory has none
      */
@@ -51,7 +53,9 @@ public final class DataOverride {
         }
     }
 
-    /** Several peers on one machine may share a file, and differ in their flags. */
+    /**
+     * Several peers on one machine may share a configuration file, and each override its data directory with a flag.
+     */
     private static boolean belongsToAnotherPeer(ServerConfig config, Path directory) {
         try {
             PeerId writer = JournalRecovery.writerOf(new DiskFiles(directory));

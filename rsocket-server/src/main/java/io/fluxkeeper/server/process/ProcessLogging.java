@@ -15,10 +15,11 @@ public final class ProcessLogging {
     private ProcessLogging() {}
 
     /**
-     * Loads Logback's configuration file again. Logback first loads it when any class creates a logger, which can happen before
-     * the peer's configuration has been read. Existing loggers follow the new configuration.
+     * Reloads Logback's configuration file. Logback first loads the file when any class creates a logger, which can
+     * happen before the peer's configuration has been read. Existing loggers follow the new configuration.
      *
-     * <p>A program that calls {@link Main#execute} without naming a configuration file, or without Logback, keeps its logging.
+     * <p>Does nothing if a program calls {@link Main#execute} without Logback, or without naming a Logback
+     * configuration file.
      */
     public static void reload() {
         ILoggerFactory factory = LoggerFactory.getILoggerFactory();

@@ -1,4 +1,4 @@
-/** What only a peer in its own process needs: flags, logging setup, and the exit when the heap is exhausted. */
+/** Support for running a peer as a standalone process: flags, logging setup, and halting on heap exhaustion. */
 @NullMarked
 package io.fluxkeeper.server.process;
 

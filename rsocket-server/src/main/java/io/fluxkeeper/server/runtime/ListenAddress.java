@@ -32,7 +32,11 @@ final class ListenAddress {
         InetAddress find(String host) throws UnknownHostException;
     }
 
-    /** @param who who connects to this port, for the log message */
+    /**
+     * Returns the address to bind.
+     *
+     * @param who names the port's users in the log message, such as "peers" or "clients"
+     */
     InetSocketAddress of(HostPort configured, String who) {
         String host = configured.host();
         if (!isLoopbackByName(host) || !isForOthers(host)) {
@@ -60,8 +64,8 @@ final class ListenAddress {
     }
 
     /**
-     * Whether other machines are expected to connect. That is so if any peer is remote, or if a single peer's name
-     * resolves to 127.0.1.1, which the OS chose rather than the user.
+     * Whether other machines are expected to connect. They are if any peer is remote, or if a single peer's name
+     * resolves to 127.0.1.1, a mapping that comes from the OS rather than from the user.
      */
     private boolean isForOthers(String host) {
         return config.isAlone()

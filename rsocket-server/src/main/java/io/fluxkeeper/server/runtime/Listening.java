@@ -20,7 +20,11 @@ final class Listening {
 
     private Listening() {}
 
-    /** @param who who connects to this port, for error messages */
+    /**
+     * A port to bind.
+     *
+     * @param who names the port's users in error messages, such as "peers" or "clients"
+     */
     record Port(String who, HostPort address) {}
 
     /** Waits for a listener to bind its ports. On failure, throws an exception that names the port and the cause. */

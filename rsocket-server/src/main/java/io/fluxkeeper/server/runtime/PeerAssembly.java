@@ -116,13 +116,13 @@ public final class PeerAssembly implements PeerComponents {
     /** The event loops of the peer and client ports; disposed of last, when the data directory is released. */
     private final LoopResources loops = Loops.create("fluxkeeper-io", eventLoops());
 
-    /** Set before the other components are opened; null if the admin port is disabled. */
+    /** Opened before the other components; null if the admin port is disabled. */
     private @Nullable AdminPort admin;
 
     /** Shared by the replica and the client port; set when the replica is opened. */
     private @Nullable WatchBudget watchBudget;
 
-    /** Whether the state had a member list at the start; set when the replica is opened. */
+    /** Whether the recovered state had a member list at startup; set when the replica is opened. */
     private boolean hasMemberList;
     /** Set when the replica is opened. */
     private volatile @Nullable RepairDirectory directory;
@@ -137,7 +137,9 @@ public final class PeerAssembly implements PeerComponents {
         this.delaysBootstrap = delaysBootstrap;
     }
 
-    /** Skips the bootstrap delay: no existing ensemble can expect a member on ports that were just chosen. */
+    /**
+     * Creates an assembly without the bootstrap delay, for newly allocated ports, which no existing ensemble can know.
+     */
     public static PeerAssembly onFreshPorts() {
         return new PeerAssembly(false);
     }
@@ -232,7 +234,10 @@ public final class PeerAssembly implements PeerComponents {
         return config.peers().port() != 0 || !config.isAlone();
     }
 
-    /** Uses the clock and a random number instead of the disk, so that a wiped peer never reuses an incarnation. */
+    /**
+     * Returns the id of this run. It comes from the clock and a random number instead of the disk, so that a wiped peer
+     * never reuses an id.
+     */
     private static long incarnation() {
         return System.currentTimeMillis() << INCARNATION_RANDOM_BITS
                 | new SecureRandom().nextInt(1 << INCARNATION_RANDOM_BITS);
@@ -270,7 +275,10 @@ public final class PeerAssembly implements PeerComponents {
         }
     }
 
-    /** Runs only when the journal goes idle, so a thread per fsync is cheaper than a long-lived one. */
+    /**
+     * Runs an fsync on a new thread. This happens only when the journal goes idle, so a long-lived thread would not pay
+     * off.
+     */
     private static void inBackground(Runnable fsync) {
         Thread thread = new Thread(fsync, "fluxkeeper-sidecar");
         thread.setDaemon(true);
@@ -316,7 +324,7 @@ public final class PeerAssembly implements PeerComponents {
     private static AtomicBroadcast broadcast(
             ServerConfig config, Ensemble ensemble, SortedSet<PeerId> founders, RecoveredLog log) {
         SecureRandom random = new SecureRandom();
-        long freshEnsembleId = random.nextLong() >>> 1 | 1; // positive
+        long freshEnsembleId = random.nextLong() >>> 1 | 1; // positive and odd
         if (config.consensus() == Algorithm.MULTI_PAXOS) {
             PaxosLimits limits = PaxosLimits.DEFAULT.withHistory(
                     config.historyEntriesKept(),

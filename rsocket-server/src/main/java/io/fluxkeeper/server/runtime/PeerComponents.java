@@ -37,7 +37,10 @@ public interface PeerComponents {
     /** Opens the data directory and recovers. Blocks; called on a plain thread that is never interrupted. */
     Opened open(ServerConfig config) throws Exception;
 
-    /** Whether other voters hold the same data, so that they could repair this peer. Reads the disk; call it after {@link #open}. */
+    /**
+     * Whether other voters hold the same data, and could therefore repair this peer. Reads the disk; call it after
+     * {@link #open}.
+     */
     default boolean isReplicated() {
         return false;
     }

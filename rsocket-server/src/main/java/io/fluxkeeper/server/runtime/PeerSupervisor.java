@@ -34,7 +34,7 @@ public final class PeerSupervisor {
     /** The stop or kill action that the owner requested; null while the peer should run. */
     private volatile @Nullable Consumer<RunningPeer> ending;
 
-    /** Blocks until the peer listens. */
+    /** Starts the first peer, and blocks until it listens. */
     public PeerSupervisor(Supplier<RunningPeer> peers) throws Exception {
         this.peers = peers;
         this.current = peers.get();
@@ -54,7 +54,11 @@ public final class PeerSupervisor {
         return terminated;
     }
 
-    /** @param how the stop or kill action; also applied to a peer that is being restarted concurrently */
+    /**
+     * Ends the peer for good.
+     *
+     * @param how the stop or kill action; if a restart is in progress, it is also applied to the new peer
+     */
     public void end(Consumer<RunningPeer> how) {
         ending = how;
         how.accept(current);

@@ -90,7 +90,7 @@ public final class RunningPeer implements ReplicaListener {
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
     /** Written by the replica thread, read by any thread. */
     private volatile PeerStatus status;
-    /** Written by the starting thread before start() returns; null before. */
+    /** Written by the starting thread before {@link #start} returns; null until then. */
     private volatile @Nullable Addresses addresses;
     /** Written by the starting thread; null until the loop runs. */
     private volatile @Nullable ReplicaMailbox mailbox;
@@ -417,9 +417,9 @@ public final class RunningPeer implements ReplicaListener {
     }
 
     /**
-     * Waits for the first transaction of a new ensemble, which raises the semantics version; until then, newer requests
-     * are rejected and ACLs are ignored. The wait has a timeout, because that transaction is not proposed while a peer
-     * is missing or runs an older release.
+     * Reports the peer as ready. In a new ensemble, it first waits for the initial transaction, which raises the
+     * semantics version; until then, requests that need a newer version are rejected and ACLs are ignored. The wait has
+     * a timeout, because that transaction is not proposed while a peer is missing or runs an older release.
      */
     private void becomeReady() {
         if (status.applied().equals(Zxid.ZERO)) {
@@ -537,6 +537,8 @@ public final class RunningPeer implements ReplicaListener {
     }
 
     /**
+     * The addresses that the peer has bound.
+     *
      * @param webSocket null if WebSocket is disabled
      * @param zooKeeper null if the ZooKeeper port is disabled
      * @param peers null if there is no peer port
@@ -558,7 +560,11 @@ public final class RunningPeer implements ReplicaListener {
         return restart;
     }
 
-    /** @param repaired the repair to install before the restart; null if there is none */
+    /**
+     * A request to restart the peer.
+     *
+     * @param repaired the repair to install before the restart; null if there is none
+     */
     record Restart(@Nullable RepairResult repaired) {}
 
     private final class Repairs implements RepairThread.Peer {

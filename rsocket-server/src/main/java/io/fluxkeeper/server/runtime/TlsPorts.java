@@ -29,7 +29,11 @@ final class TlsPorts {
         }
     }
 
-    /** @param forProbes whether the port also serves probes, which have no client certificate */
+    /**
+     * Builds the TLS setup of a client or admin port.
+     *
+     * @param forProbes whether the port also serves probes, which have no client certificate
+     */
     static PortTls ofClients(ServerConfig config, boolean forProbes) {
         TlsSettings settings = config.tls();
         try {

@@ -66,7 +66,10 @@ public final class InspectCommand extends StoppedPeerTool {
                 .forEach(out::println);
     }
 
-    /** Returns null, and prints the reason, if the stored state cannot be used to determine outcomes. */
+    /**
+     * Prepares the lookup of transaction outcomes. If the stored state is unusable for that, prints the reason and
+     * returns null.
+     */
     private static @Nullable Outcomes outcomes(MvStateStores stores, JournalRecovery journal, TerminalOutput out) {
         if (journal.base().equals(Zxid.ZERO)) {
             return Outcomes.fromTheBeginning();

@@ -17,14 +17,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines the outcome of each journal entry; the journal stores requests, including rejected ones. Entries after the
- * checkpoint are re-executed in memory. Earlier ones are looked up in the change log, as far back as it goes.
+ * Determines the outcome of each journal entry, since the journal stores only requests, including rejected ones.
+ * Entries after the checkpoint are re-executed in memory. Earlier entries are looked up in the change log, as far back
+ * as that log goes.
  */
 final class Outcomes {
     /** One change to a znode. */
     record Changed(ChangeType type, String path) {}
 
-    /** @param refusal null if the transaction succeeded, or if the outcome comes from the change log */
+    /**
+     * The result of one transaction.
+     *
+     * @param refusal the error code; null if the transaction succeeded, or if the outcome comes from the change log
+     */
     record Outcome(List<Changed> changes, @Nullable ErrorCode refusal) {}
 
     private final StateMachine state;

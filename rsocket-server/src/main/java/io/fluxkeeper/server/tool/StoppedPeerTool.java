@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Base class of the commands that read a stopped peer's data directory. They lock it, so no peer can start on it. */
+/**
+ * Base class of the commands that read a stopped peer's data directory. They lock the directory, so that no peer can
+ * start meanwhile.
+ */
 abstract class StoppedPeerTool extends Tool {
     private static final String LOCK = "peer.lock";
 

@@ -101,7 +101,10 @@ final class FaultInjector {
         }
     }
 
-    /** Skips a victim that is already faulty, so that a fault injected by the scenario is not undone. */
+    /**
+     * Injects the fault unless the victim is already paused, killed or cut off. Otherwise the end of this fault could
+     * undo a fault that the scenario injected.
+     */
     private void injectIfHealthy(VirtualLoop victim, Duration longest, Consumer<Duration> fault) {
         if (nanosLeft() > 0 && victim.isRunning() && !world.network().isCutOff(victim.machine())) {
             fault.accept(Duration.ofNanos(Math.min(nanosLeft(), random.nextLong(longest.toNanos()))));

@@ -23,7 +23,10 @@ final class Network {
     private final Timeline timeline;
     private final RandomGenerator random;
 
-    /** Differs from run to run, since some races need a fast network and others a slow one. */
+    /**
+     * The width of the usual latency range. It differs from run to run, since some races need a fast network and others
+     * a slow one.
+     */
     private final long spreadNanos;
 
     private final Set<String> cutOff = new HashSet<>();
@@ -63,7 +66,10 @@ final class Network {
         return wire;
     }
 
-    /** Schedules the fault for when the process's next request, or the response to it, is likely to be in flight. */
+    /**
+     * Injects the fault shortly after the process next sends a message, when that request or its response is likely to
+     * be in flight.
+     */
     void injectOnNextSend(VirtualLoop process, Runnable fault) {
         pendingFaults.put(process, fault);
     }

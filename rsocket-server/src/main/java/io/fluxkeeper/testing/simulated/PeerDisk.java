@@ -25,14 +25,17 @@ import java.io.UncheckedIOException;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/** A peer's in-memory data directory, which survives restarts. Also creates the replica that starts from it. */
+/** A peer's in-memory data directory, which survives restarts. Also creates the replica from the recovered data. */
 final class PeerDisk {
     static final int TICK_MILLIS = (int) EnsembleTiming.DEFAULT.tickTime().toMillis();
 
-    /** Far smaller than a server's, so that a run takes little memory. */
+    /** Journal sizes far below a real server's, so that a run takes little memory. */
     private static final JournalSettings JOURNAL = new JournalSettings(64 << 10, 1 << 10, 4 << 10);
 
-    /** Also far smaller than a server's. A peer that has missed more entries receives a snapshot. */
+    /**
+     * How many log entries a peer keeps, far fewer than a real server. A peer that has missed more entries receives a
+     * snapshot.
+     */
     private static final int HISTORY_ENTRIES = 500;
 
     private static final long HISTORY_BYTES = 4L << 20;

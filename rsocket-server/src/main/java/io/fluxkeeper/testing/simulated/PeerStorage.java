@@ -51,7 +51,7 @@ final class PeerStorage implements StoragePort {
     private final BlobFiles values;
     private final List<JournalBatch> unsynced = new ArrayList<>();
 
-    /** The snapshots that other peers may fetch, by transfer id. */
+    /** The snapshots that are held open for other peers to fetch, by transfer id. */
     private final Map<Long, StateStore.Pin> offered = new HashMap<>();
 
     private StateStore store;
@@ -155,11 +155,15 @@ final class PeerStorage implements StoragePort {
     @Override
     public void committed(Zxid zxid) {}
 
-    /** No state file is ever set aside here. */
+    /** Does nothing: the simulation never keeps a damaged state file that would need cleaning up. */
     @Override
     public void serving(boolean following) {}
 
-    /** @param partners returns the storage at the other end of a link, or null if that peer is unreachable */
+    /**
+     * Performs one step of a snapshot transfer.
+     *
+     * @param partners returns the storage at the other end of a link, or null if that peer is unreachable
+     */
     void transfer(ReplicaEffect.StateTransfer transfer, LongFunction<@Nullable PeerStorage> partners) {
         Effect.SnapshotStep step = transfer.step();
         if (step instanceof Effect.PinSnapshot offer) {

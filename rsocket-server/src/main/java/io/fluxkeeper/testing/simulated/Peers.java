@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** The peers of a run: their disks, and the most recent process on each. */
+/** The peers of a run: each peer's disk and its most recently started process. */
 final class Peers {
     private static final String HOST = "127.0.0.1";
 

@@ -96,7 +96,7 @@ final class ReplicaHost implements PeerPort, ReplicaListener {
         mailbox.internal(new ReplicaInput.Consensus(input));
     }
 
-    /** Accepts a client connection. If it fails before the SETUP frame, the channel is simply closed. */
+    /** Accepts a client connection. If the connection fails before the SETUP frame, the channel is simply closed. */
     void accept(WireChannel channel) {
         listener.accept(channel, channel.begin()).subscribe(null, ended -> channel.hangUp());
     }

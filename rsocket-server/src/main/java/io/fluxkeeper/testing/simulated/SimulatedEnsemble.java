@@ -49,8 +49,8 @@ public final class SimulatedEnsemble {
     }
 
     /**
-     * Starts a process that connects a lasting client (one that renews expired sessions), with a session timeout of two
-     * seconds, and subscribes to the program. If the program fails, the run fails.
+     * Starts a process that connects a client and subscribes to the program. The client has a session timeout of two
+     * seconds and replaces expired sessions. If the program fails, the run fails.
      */
     public SimulatedProcess start(String name, Function<FluxkeeperClient, ? extends Publisher<?>> program) {
         return start(name, UnaryOperator.identity(), program);
@@ -71,7 +71,10 @@ public final class SimulatedEnsemble {
         return process;
     }
 
-    /** Connects a new lasting client for the scenario itself, which is never paused, killed or cut off. */
+    /**
+     * Connects a new client for the scenario itself. The client replaces expired sessions, and is never paused, killed
+     * or cut off.
+     */
     public FluxkeeperClient client() {
         return Objects.requireNonNull(await(builder().connect()));
     }
@@ -96,7 +99,7 @@ public final class SimulatedEnsemble {
         return await(result, World.DEFAULT_TIMEOUT);
     }
 
-    /** Like {@link #await(Mono)}; fails after that much virtual time. */
+    /** Like {@link #await(Mono)}, with {@code patience} as the timeout in virtual time. */
     public <T> @Nullable T await(Mono<T> result, Duration patience) {
         CompletableFuture<Signal<T>> end = result.materialize().toFuture();
         try {
@@ -121,7 +124,7 @@ public final class SimulatedEnsemble {
         runUntil(condition, World.DEFAULT_TIMEOUT);
     }
 
-    /** Like {@link #runUntil(BooleanSupplier)}; fails after that much virtual time. */
+    /** Like {@link #runUntil(BooleanSupplier)}, with {@code patience} as the timeout in virtual time. */
     public void runUntil(BooleanSupplier condition, Duration patience) {
         world.runUntil("a condition", condition, patience);
     }

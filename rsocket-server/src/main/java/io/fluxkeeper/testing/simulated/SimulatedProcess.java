@@ -13,8 +13,9 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * An instance of your application: a program and its client, on a separate simulated machine. Its timers, and any other
- * clients that it creates, are paused and killed with it. Only {@link #client} and {@link #expireSession} advance time.
+ * An instance of your application: a program and its client, on a separate simulated machine. Pausing or killing the
+ * process also pauses or kills its timers and any other clients that it has created. Of the methods here, only
+ * {@link #client} and {@link #expireSession} advance virtual time.
  */
 public final class SimulatedProcess {
     /** Longer than a leader needs to detect that it has lost its quorum, or that a session has expired. */
@@ -81,7 +82,10 @@ public final class SimulatedProcess {
         return done;
     }
 
-    /** Like {@code kill -9}: no more of its code runs, not even {@code doFinally}, and its session expires. */
+    /**
+     * Kills the process like {@code kill -9}: none of its code runs any more, not even {@code doFinally}, and its
+     * session expires.
+     */
     public void kill() {
         world.network().kill(loop);
     }

@@ -39,7 +39,7 @@ public final class Simulation {
         void run(SimulatedEnsemble ensemble) throws Exception;
     }
 
-    /** @param failure null if the run passed */
+    /** The result of one run; {@code failure} is null if the run passed. */
     record Outcome(Timeline timeline, @Nullable Throwable failure) {}
 
     private Simulation(int peerCount, Algorithm consensus, long firstSeed, int seedCount) {

@@ -26,7 +26,10 @@ final class Timeline {
     private final ArrayDeque<Runnable> atOnce = new ArrayDeque<>();
     private final ArrayDeque<Note> notes = new ArrayDeque<>();
 
-    /** The first failure. Atomic because another thread sets it if it wrongly calls into the simulation. */
+    /**
+     * The first failure of the run. Atomic, because a foreign thread that wrongly calls into the simulation also
+     * records a failure.
+     */
     private final AtomicReference<@Nullable AssertionError> failure = new AtomicReference<>();
 
     private VirtualLoop current = new VirtualLoop(this, "the test");

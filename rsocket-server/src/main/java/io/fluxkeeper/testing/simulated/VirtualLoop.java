@@ -15,7 +15,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 
-/** All threads of one simulated process, as an event loop on the timeline. It can be paused and killed. */
+/**
+ * A simulated process: one event loop on the timeline, which replaces all of the process's threads. It can be paused
+ * and killed.
+ */
 final class VirtualLoop extends AbstractEventLoop {
     private final Timeline timeline;
     private final String machine;
@@ -157,7 +160,7 @@ final class VirtualLoop extends AbstractEventLoop {
         }
 
         private void fire(Runnable task) {
-            if (setUncancellable()) { // it may have been cancelled during a pause
+            if (setUncancellable()) { // the timer may have been cancelled during a pause
                 task.run();
                 trySuccess(null);
             }

@@ -9,7 +9,7 @@ import reactor.core.scheduler.Schedulers;
 
 /**
  * Makes Reactor's schedulers use virtual time on the threads that run a simulation. Reactor has one factory per JVM, so
- * all other threads are delegated to the original schedulers.
+ * this factory delegates to the original schedulers on all other threads.
  */
 final class VirtualSchedulers implements Schedulers.Factory {
     private static final ThreadLocal<Timeline> OF_THREAD = new ThreadLocal<>();

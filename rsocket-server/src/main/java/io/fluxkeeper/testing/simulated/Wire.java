@@ -29,7 +29,7 @@ final class Wire {
         return from == process || to == process;
     }
 
-    /** @param arrival runs at the receiver */
+    /** Sends a message, represented by the task that runs at the receiver when the message arrives. */
     void send(Runnable arrival) {
         if (!closed) {
             inFlight.add(arrival);

@@ -24,8 +24,8 @@ final class WireChannel extends AbstractChannel {
     static final ByteBufAllocator BUFFERS = new HeapBuffers();
 
     /**
-     * The address that both ends report, from the documentation range (RFC 5737). It is not loopback, because a peer
-     * would then accept passwords and verify them on a real thread.
+     * The address that both ends report, from the documentation range (RFC 5737). On a loopback address, a peer would
+     * accept passwords and verify them on a real thread.
      */
     private static final InetSocketAddress ADDRESS = new InetSocketAddress("192.0.2.1", 0);
 
@@ -37,7 +37,7 @@ final class WireChannel extends AbstractChannel {
     private final Wire out;
     private boolean open = true;
 
-    /** Creates a connection; this object is its end at {@code here}. */
+    /** Creates both ends of a connection. This object is the end in the process {@code here}. */
     WireChannel(Network network, VirtualLoop here, VirtualLoop there) {
         this(network, here, there, null);
     }
@@ -66,7 +66,7 @@ final class WireChannel extends AbstractChannel {
         return other;
     }
 
-    /** Registers the channel. Must be called in its process, before any frame arrives. */
+    /** Registers the channel with its event loop. Must be called in the owning process, before any frame arrives. */
     DuplexConnection begin() {
         ChannelFuture unused = process.register(this);
         return new ChannelFrames(this);

@@ -62,7 +62,7 @@ final class Arguments {
                     .longValue());
         }
 
-        /** Parses ISO-8601, which the server configuration also accepts. */
+        /** Parses an ISO-8601 duration. */
         private static Duration iso(String text) {
             try {
                 return Duration.parse(text);
@@ -127,8 +127,9 @@ final class Arguments {
     }
 
     /**
-     * A zxid, then {@code +N} if only the first N changes of that transaction were seen, then {@code @} and the history number if it
-     * is known: {@code 4:17+2@9f3c01ab}.
+     * Parses a change position such as {@code 4:17+2@9f3c01ab}. It starts with a zxid. The optional {@code +N} means
+     * that only the first N changes of that transaction were seen. The optional history number after {@code @} detects
+     * that the ensemble was wiped or restored.
      */
     static final class PositionConverter implements ITypeConverter<ChangePosition> {
 

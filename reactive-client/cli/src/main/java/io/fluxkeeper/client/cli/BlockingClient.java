@@ -27,16 +27,16 @@ import reactor.core.publisher.Mono;
  * <p>The timeout covers a command from its first request to the response. It does not affect the connection's settings.
  */
 final class BlockingClient implements AutoCloseable {
-    /** A shorter timeout may run out while this process is still loading the classes it needs to connect. */
+    /** A timeout shorter than this may expire while the JVM is still loading the classes that it needs to connect. */
     private static final Duration SHORT = Duration.ofSeconds(3);
 
-    /** How long loading those classes may take on a slow machine. */
+    /** How long the JVM may take to load the client's classes on a slow machine. */
     private static final Duration STARTUP_MAX = Duration.ofSeconds(10);
 
     /** The maximum number of addresses listed in a message. */
     private static final int NAMED_MAX = 5;
 
-    /** How many classes a connection retry may load without the JVM counting as still starting. */
+    /** If a connection attempt loads more classes than this, the JVM counts as still starting. */
     private static final int RETRY_CLASSES_MAX = 20;
 
     /** If connecting takes more than 1/N of the timeout, that time is deducted from the wait for the response. */
@@ -122,7 +122,7 @@ final class BlockingClient implements AutoCloseable {
         tls.accept(forGood);
         credentials.forEach(forGood::authenticate);
         this.withSession = builder.connect();
-        this.lasting = Mono.defer(forGood::connect); // few commands need it, and with TLS it reads files
+        this.lasting = Mono.defer(forGood::connect); // deferred: few commands need it, and TLS setup reads files
         this.withoutSession = builder.withoutSession().connect();
         this.statuses = builder.statusOfAllPeers(timeout).collectList();
         this.statusesAt = places -> {
@@ -211,7 +211,10 @@ final class BlockingClient implements AutoCloseable {
                 .onErrorResume(failure -> Mono.just(new PeerResponse<>(address, null, failure)));
     }
 
-    /** Switches to a new session with an additional credential. If it is rejected, the old session stays in use. */
+    /**
+     * Switches to a new session with an additional credential. If the credential is rejected, the old session stays in
+     * use.
+     */
     void authenticate(String scheme, String credential) throws InterruptedException {
         FluxkeeperClientBuilder builder = allPeersBuilder.get().authenticate(scheme, credential);
         Mono<FluxkeeperClient> connecting = builder.connect();
@@ -353,7 +356,10 @@ final class BlockingClient implements AutoCloseable {
         return System.nanoTime() - startNanos;
     }
 
-    /** Closes the session, even if the thread was interrupted, which is how a waiting command is ended. */
+    /**
+     * Closes the session. This also works on an interrupted thread, because an interrupt is how a waiting command is
+     * stopped.
+     */
     @Override
     public void close() {
         FluxkeeperClient known = client;

@@ -25,10 +25,10 @@ public final class Cli {
 
     /**
      * Runs one command line on the calling thread. Interrupting the thread ends the command. The session is closed
-     * before this returns; the streams are flushed but not closed.
+     * before this method returns; the streams are flushed but not closed.
      *
-     * @param ending set it before an interrupt that should end everything; without it, an interrupt ends only one command
-     *     of the shell
+     * @param ending if this flag is set, an interrupt also ends the shell; otherwise it ends only the shell's current
+     *     command
      * @return the exit code
      */
     public static int run(String[] args, InputStream in, PrintStream out, PrintStream err, AtomicBoolean ending) {

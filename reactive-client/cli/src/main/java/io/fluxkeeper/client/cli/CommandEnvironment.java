@@ -3,7 +3,7 @@ package io.fluxkeeper.client.cli;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/** What all commands share: the streams, the output format and the service. */
+/** What all commands share: the streams, the output format and the client. */
 abstract class CommandEnvironment {
     private final Console console;
 
@@ -22,10 +22,13 @@ abstract class CommandEnvironment {
         return json;
     }
 
-    /** Returns the service, which connects on its first request. */
+    /** Returns the client, which connects on its first request. */
     abstract BlockingClient service();
 
-    /** Whether the command may read standard input, which the shell needs for its commands. */
+    /**
+     * Whether the command may read standard input. In the shell it may not, because the shell reads its commands from
+     * there.
+     */
     final boolean hasInput() {
         return !outlivesCommand();
     }

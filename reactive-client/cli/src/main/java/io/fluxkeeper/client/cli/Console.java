@@ -17,7 +17,8 @@ record Console(InputStream in, PrintStream stdout, PrintStream stderr, AtomicBoo
     static final Duration NOTICE_DELAY = Duration.ofSeconds(1);
 
     /**
-     * Commands must print through this or {@link #printError}; both escape terminal control characters in untrusted text.
+     * Returns standard output. Commands must print through this method or {@link #printError}, because both escape
+     * terminal control characters in untrusted text.
      */
     TerminalOutput out() {
         return new TerminalOutput(stdout);

@@ -48,6 +48,8 @@ final class ContextFile {
     private static final Pattern BLANK = Pattern.compile("[\\u00A0\\u2007\\u202F\\uFEFF]");
 
     /**
+     * One line of the file.
+     *
      * @param section the context that the line belongs to; null before the first header
      * @param key null for a comment or a header
      */

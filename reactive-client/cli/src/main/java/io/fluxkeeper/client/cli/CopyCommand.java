@@ -105,7 +105,10 @@ final class CopyCommand extends ServiceCommand {
         }
     }
 
-    /** Describes how source and destination would overlap in one ensemble; null if they would not. */
+    /**
+     * Describes how the source and destination paths overlap, assuming that they are in the same ensemble; null if they
+     * do not overlap.
+     */
     private @Nullable String overlap(BlockingClient service, BlockingClient other) {
         ZnodePath source = service.root().resolve(from);
         ZnodePath target = other.root().resolve(to);
@@ -147,7 +150,9 @@ final class CopyCommand extends ServiceCommand {
         return Cli.OK;
     }
 
-    /** Whether the destination exists. The root always does, so it counts only if it has user znodes. */
+    /**
+     * Whether the destination exists. The root counts as existing only if it has children other than reserved znodes.
+     */
     private boolean destinationExists(FluxkeeperClient target, BlockingClient other) throws InterruptedException {
         if (to.isRoot()) {
             return other.await(target.children("/", null, 2)).names().stream()

@@ -102,7 +102,7 @@ final class CreateCommand extends ServiceCommand {
     int run(BlockingClient service) throws InterruptedException {
         check();
         byte[] value = source.bytes(data, environment());
-        service.begin(); // the time spent reading the data does not count
+        service.begin(); // restart the timeout: reading the data must not count against it
         FluxkeeperClient client = service.forWrites();
         CreateSpec wanted = wanted().data(value);
         ServerReply.Created created;
@@ -140,7 +140,7 @@ final class CreateCommand extends ServiceCommand {
             try {
                 service.awaitWrite(client.create(path.substring(0, end), null, CreateMode.PERSISTENT, aclOrNull()));
             } catch (NodeExistsException there) {
-                // go on with the next level
+                // this parent already exists; continue with the next level
             }
         }
     }
@@ -165,7 +165,10 @@ final class CreateCommand extends ServiceCommand {
         return Cli.REFUSED;
     }
 
-    /** Which paths are valid depends on the mode, so a converter cannot check them. */
+    /**
+     * Validates the options and the path. A converter cannot validate the path, because the rules depend on the create
+     * mode.
+     */
     private void check() {
         if (container && (ephemeral || sequential)) {
             String other = ephemeral ? "--ephemeral" : "--sequential";

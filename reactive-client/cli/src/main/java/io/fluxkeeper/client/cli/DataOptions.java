@@ -73,7 +73,8 @@ final class DataOptions {
     }
 
     /**
-     * Warns that {@code @NAME} is stored literally, because other tools and {@link ArgumentFiles} read it as a file.
+     * Warns that a {@code @NAME} argument is stored literally. Users may expect it to name a file, as it does in other
+     * tools and in {@link ArgumentFiles}.
      */
     private static void warnOfFile(String typed, Console console) {
         if (typed.startsWith(AT + AT)) {

@@ -10,8 +10,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a program once per event, sequentially. The event is passed in environment variables and the data, if requested,
- * on standard input. The program inherits this process's output streams.
+ * Runs a program once per event, sequentially. The program gets the event in environment variables, and the znode's
+ * data, if requested, on standard input. It inherits this process's output streams.
  */
 final class EventProgram {
     /** How many events to prefetch while the program runs; later ones stay on the server. */

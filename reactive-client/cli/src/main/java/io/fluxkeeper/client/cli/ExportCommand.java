@@ -44,7 +44,11 @@ final class ExportCommand extends ServiceCommand {
     /** The paths whose data is damaged on every reachable peer. */
     private final SortedSet<String> lost = new TreeSet<>();
 
-    /** @param acl the ACL of the event's znode; null if it is open or was not requested */
+    /**
+     * An event of the exported subtree.
+     *
+     * @param acl the ACL of the event's znode; null if the ACL is open or was not requested
+     */
     private record Seen(TreeEvent event, @Nullable List<Acl> acl) {}
 
     @Override
@@ -54,7 +58,8 @@ final class ExportCommand extends ServiceCommand {
             environment().console().printError("NO_NODE: " + path + " does not exist");
             return Cli.REFUSED;
         }
-        // Znodes can change during the read, so the lines are consistent only after the final event. Spool them.
+        // Znodes can change during the read, so the lines are consistent only once the Exact event arrives. Spool them
+        // until then.
         try (SpooledLines lines = new SpooledLines()) {
             Optional<IOException> failure = service.awaitEnd(client.observe(
                             ObserveSpec.subtree(path.value()).includingData())

@@ -15,7 +15,7 @@ import reactor.core.Exceptions;
 final class Failures {
     private Failures() {}
 
-    /** @return the exit code */
+    /** Prints the failure and returns the exit code for it. */
     static int report(Throwable thrown, Console console) {
         Throwable failure = Exceptions.unwrap(thrown);
         if (failure instanceof InterruptedException) {

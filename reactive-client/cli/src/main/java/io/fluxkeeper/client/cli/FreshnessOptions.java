@@ -21,7 +21,7 @@ final class FreshnessOptions {
             description = "See at least this transaction: 4:17, or a number.")
     private @Nullable Zxid atLeast;
 
-    /** @param choice null if neither option was given */
+    /** Returns the selected consistency level; {@code choice} is null if neither option was given. */
     static Freshness of(@Nullable FreshnessOptions choice) {
         if (choice != null && choice.atLeast != null) {
             return Freshness.atLeast(choice.atLeast);

@@ -84,7 +84,11 @@ final class HandoverCommand extends ServiceCommand {
                 .orElse("no peer named by --connect knows the leader");
     }
 
-    /** @param epoch the old leader's epoch; the new leader has a higher one */
+    /**
+     * Polls the peers until one reports a new leader, and returns that leader.
+     *
+     * @param epoch the old leader's epoch; the new leader has a higher one
+     */
     private PeerId awaitLeader(BlockingClient service, long epoch) throws InterruptedException {
         long begun = System.nanoTime();
         while (System.nanoTime() - begun < service.timeout().toNanos()) {

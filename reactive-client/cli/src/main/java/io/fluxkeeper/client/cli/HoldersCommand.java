@@ -90,7 +90,7 @@ final class HoldersCommand extends ServiceCommand {
             throw new NoNodeException(
                     ServerReply.Refused.at(found.zxid(), ErrorCode.NO_NODE, path.value(), path + " does not exist"));
         }
-        if (!stat.ephemeralOwner().equals(SessionId.NONE)) { // an election on a single ephemeral znode: its owner leads
+        if (!stat.ephemeralOwner().equals(SessionId.NONE)) { // a single-znode election: the owner is the leader
             byte[] data = service.await(client.get(path.value())).data();
             return List.of(new Participant(true, stat.ctime(), LockQueueView.holderName(data), stat.ephemeralOwner()));
         }

@@ -21,15 +21,15 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /**
- * Base class of the commands that run a program while holding a lock. If the lock is at risk, the program is stopped
- * early enough for SIGTERM and SIGKILL to finish before another client can acquire it. Closing the session releases the
- * lock.
+ * Base class of the commands that run a program while holding a lock. If the lock may be lost, the program is stopped
+ * early enough for SIGTERM and SIGKILL to take effect before another client can acquire the lock. Closing the session
+ * releases the lock.
  */
 abstract class HoldingCommand extends ServiceCommand {
     /** The program gets SIGTERM when 1/N of the session timeout remains before the lock may be lost. */
     private static final int NOTICE_SHARE = 3;
 
-    /** The program has 1/N of that remaining time to exit before it gets SIGKILL. */
+    /** After SIGTERM, the program gets SIGKILL once 1/N of the time left on the lock has passed. */
     private static final int GRACE_SHARE = 2;
 
     @Option(
@@ -84,7 +84,7 @@ abstract class HoldingCommand extends ServiceCommand {
         }
     }
 
-    /** @return null if the lock was not acquired in time; this has already been reported to the user */
+    /** Acquires the lock. If it is not acquired in time, prints an error and returns null. */
     private @Nullable Lease acquire(BlockingClient service, FluxkeeperClient client, LockSpec spec)
             throws InterruptedException {
         Console console = environment().console();
@@ -108,8 +108,8 @@ abstract class HoldingCommand extends ServiceCommand {
     }
 
     /**
-     * Returns the error message if a full tree or a quota prevents creating the lock's znode, otherwise empty. The lock
-     * retries silently in that case, which looks like contention.
+     * Emits the error message if a full tree or a quota prevents creating the lock's znode; otherwise completes empty.
+     * The lock recipe retries these errors silently, which would look like contention to the user.
      */
     private Mono<String> capacityError(FluxkeeperClient client) {
         return client.exists(path.value())
@@ -121,13 +121,15 @@ abstract class HoldingCommand extends ServiceCommand {
                         failure -> isCapacityError(failure) ? Mono.justOrEmpty(failure.getMessage()) : Mono.empty());
     }
 
-    /** The lock itself reports or retries every other failure. */
+    /**
+     * Whether the tree is full or a quota is exceeded. The lock recipe reports or retries all other failures itself.
+     */
     private static boolean isCapacityError(FluxkeeperException failure) {
         return failure instanceof RefusedException refused
                 && (refused.code() == ErrorCode.TREE_FULL || refused.code() == ErrorCode.QUOTA_EXCEEDED);
     }
 
-    /** @return the program's exit code; null if it was stopped because the lock was about to be lost */
+    /** Runs the program and returns its exit code, or null if it was stopped because the lock was about to be lost. */
     private @Nullable Integer runUnder(Lease lease, Duration grace) throws InterruptedException {
         environment().console().out().flush();
         try (HeldProgram program = HeldProgram.start(command, lease, grace)) {

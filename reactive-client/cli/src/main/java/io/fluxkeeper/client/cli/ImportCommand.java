@@ -77,7 +77,7 @@ final class ImportCommand extends ServiceCommand {
     /** The parse error that ended the import, or null. Written by the reader thread. */
     private volatile @Nullable String unreadable;
 
-    /** The path in the first line, which {@link #into} replaces. */
+    /** The path in the file's first line. {@link #into} replaces this prefix in all paths. */
     private @Nullable String first;
 
     /**

@@ -10,7 +10,7 @@ final class JvmStartupDetector {
     private final int classesTolerated;
     private long loaded;
 
-    /** @param classesTolerated how many classes a process may load between two calls and still count as started */
+    /** @param classesTolerated the JVM counts as starting if it loads more classes than this between two calls */
     JvmStartupDetector(int classesTolerated) {
         this.classesTolerated = classesTolerated;
     }

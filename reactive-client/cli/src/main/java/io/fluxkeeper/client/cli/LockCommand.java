@@ -30,7 +30,7 @@ final class LockCommand extends HoldingCommand {
                 names = {"-n", "--try"},
                 order = 3,
                 description = "Fail immediately if the lock is held.")
-        @SuppressWarnings("UnusedVariable") // implied when --wait is absent from this group
+        @SuppressWarnings("UnusedVariable") // never read: if this group is present without --wait, --try was given
         private boolean tries;
 
         @Option(

@@ -25,7 +25,7 @@ import reactor.core.publisher.Mono;
         sortOptions = false,
         description = {"Lists the children of a znode, in order.", ""})
 final class LsCommand extends ServiceCommand {
-    /** Names to fetch ahead of printing. */
+    /** How many names to prefetch while printing. */
     private static final int AHEAD = 256;
 
     @ArgGroup
@@ -167,7 +167,7 @@ final class LsCommand extends ServiceCommand {
         return new BlockingFluxIterator<>(client.childNames(spec), AHEAD);
     }
 
-    /** Mutually exclusive options: a pinned listing covers only the child names of a single znode. */
+    /** Mutually exclusive options: {@code --pinned} works only for the plain child names of a single znode. */
     private static final class ListingMode {
         @Option(
                 names = "-l",
@@ -188,7 +188,11 @@ final class LsCommand extends ServiceCommand {
         private boolean pinned;
     }
 
-    /** @param denied the error if listing its children was denied; otherwise null */
+    /**
+     * A znode found by a recursive listing.
+     *
+     * @param denied the error message if listing the znode's children was denied; otherwise null
+     */
     private record Found(
             ZnodePath path, boolean hasChildren, @Nullable String denied) {}
 }

@@ -53,7 +53,7 @@ final class MultiCommand extends ServiceCommand {
             throw wrong("Missing required parameter: 'JSON', or --file FILE");
         }
         TransactionScript instructions = read(source.bytes(json, environment()));
-        service.begin(); // the time spent reading does not count
+        service.begin(); // restart the timeout: reading the input must not count against it
         FluxkeeperClient client = service.forWrites();
         List<Operation> operations = instructions.operations();
         if (operations == null) {

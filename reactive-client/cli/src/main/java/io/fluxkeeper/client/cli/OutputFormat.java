@@ -68,7 +68,10 @@ final class OutputFormat {
         return name + " ".repeat(NAME_WIDTH - name.length()) + value;
     }
 
-    /** Whether a stream that includes data has left this znode's out, because no peer has an intact copy. */
+    /**
+     * Whether an event lacks its znode's data because no peer has an intact copy. Only meaningful for streams that
+     * request data.
+     */
     static boolean lacksData(TreeEvent.OfZnode znode) {
         Stat stat = znode.stat();
         return znode.data() == null && stat != null && stat.dataLength() > 0;

@@ -5,7 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Prompts for a password. It is never passed as an argument, which other users of the machine could see. */
+/**
+ * Prompts for a password. Passwords are never passed as arguments, because other users of the machine can see those.
+ */
 final class PasswordPrompt {
     /** Longer than any valid credential. */
     private static final int BYTES_MAX = 1_000;

@@ -6,11 +6,13 @@ import io.fluxkeeper.client.cli.BlockingClient.PeerResponse;
 import java.util.List;
 import java.util.Objects;
 
-/** Reports the peers that failed to answer a request sent to each of them. */
+/** Reports the failures of a request that was sent to every peer. */
 final class PeerFailures {
     private PeerFailures() {}
 
-    /** @return the exit code: 0 if all peers answered, 3 if none was reachable, otherwise 1 */
+    /**
+     * Prints each failure, and returns the exit code: 0 if all peers answered, 3 if none was reachable, otherwise 1.
+     */
     static <T> int report(List<PeerResponse<T>> answers, Console console) {
         int failed = 0;
         boolean refused = false;

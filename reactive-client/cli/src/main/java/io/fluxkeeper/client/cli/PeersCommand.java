@@ -31,7 +31,7 @@ final class PeersCommand extends ServiceCommand {
             List.of("ADDRESS", "PEER", "ROLE", "REPLY", "QUORUM", "DISK", "LAG", "NOTE");
     private static final String NONE = "-";
 
-    /** Round trips per measurement. The fastest one counts, since the others may include local delays. */
+    /** Round trips per measurement. Only the fastest counts, since slower ones may include local delays. */
     private static final int ROUND_TRIPS = 5;
 
     /** The timeout for all round trips of one measurement; without a response by then, the value is omitted. */

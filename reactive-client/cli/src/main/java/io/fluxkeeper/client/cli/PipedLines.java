@@ -18,7 +18,9 @@ final class PipedLines {
 
     private final BufferedReader input;
 
-    /** Passes on each line, an empty value at end of input, or the read error. */
+    /**
+     * Hands each result of the reader thread to the caller: a line, an empty value at end of input, or a read error.
+     */
     private final SynchronousQueue<CompletableFuture<Optional<String>>> handOver = new SynchronousQueue<>();
 
     private boolean ended;

@@ -22,8 +22,8 @@ import reactor.core.publisher.Flux;
 /**
  * Deletes a subtree, children before parents, in transactions of up to {@link #BATCH_COUNT} znodes. Not thread-safe.
  *
- * <p>If the ensemble does not support subtree deletion, the client streams the tree while deleting it, so memory use
- * does not depend on its size. Znodes created in the meantime are deleted in another pass.
+ * <p>If the ensemble does not support subtree deletion, the client streams the subtree while deleting it, so memory use
+ * does not depend on the subtree's size. Znodes created in the meantime are deleted in another pass.
  */
 final class RecursiveDelete {
     /** Znodes per transaction. */
@@ -64,7 +64,7 @@ final class RecursiveDelete {
         return zxid;
     }
 
-    /** @return whether the whole subtree was deleted; false if new znodes keep appearing in it */
+    /** Deletes the subtree. Returns false if it gave up because new znodes keep appearing. */
     boolean run() throws InterruptedException {
         if (deleteOnServer()) {
             return true;
@@ -80,9 +80,9 @@ final class RecursiveDelete {
     }
 
     /**
-     * Deletes the subtree on the server.
+     * Deletes the subtree with server-side subtree deletion.
      *
-     * @return false if the ensemble does not support that
+     * @return false if the ensemble does not support subtree deletion
      */
     private boolean deleteOnServer() throws InterruptedException {
         boolean more = true;
@@ -108,7 +108,10 @@ final class RecursiveDelete {
         return true;
     }
 
-    /** Uses a linearizable read, because a lagging peer might not have the whole subtree yet. */
+    /**
+     * Fails if the subtree's root does not exist. The read is linearizable, because a lagging peer might not have the
+     * whole subtree yet.
+     */
     private void requireTop() throws InterruptedException {
         ServerReply.Existence found = service.await(client.existence(top.value(), Freshness.linearizable()));
         if (found.stat() == null && deleted == 0) {
@@ -117,7 +120,7 @@ final class RecursiveDelete {
         }
     }
 
-    /** @return whether there was anything to delete */
+    /** Makes one deletion pass over the subtree, and returns whether it found any znode. */
     private boolean deleteOnce() throws InterruptedException {
         boolean any = false;
         try (BlockingFluxIterator<TreeEvent> shown = new BlockingFluxIterator<>(state(), BATCH_COUNT)) {
@@ -144,7 +147,8 @@ final class RecursiveDelete {
     }
 
     /**
-     * Queues the finished znodes. Znodes arrive in path order, so one is finished unless it is an ancestor of the next.
+     * Moves the znodes whose descendants have all been read from the stack to the batch. Znodes arrive in path order,
+     * so only the ancestors of {@code next} can have more descendants to come.
      */
     private void completeUpTo(ZnodePath next) throws InterruptedException {
         while (!open.isEmpty() && !open.element().contains(next)) {
@@ -189,7 +193,7 @@ final class RecursiveDelete {
         if (refused.code() == ErrorCode.NO_NODE) {
             batch.remove(znode);
         } else if (refused.code() == ErrorCode.NOT_EMPTY) {
-            batch.removeIf(other -> other.contains(znode)); // and its ancestors
+            batch.removeIf(other -> other.contains(znode)); // skip the znode and its ancestors
         } else {
             throw refused;
         }

@@ -202,7 +202,7 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
         return context;
     }
 
-    /** Sets an option that the user did not give to the context's value. */
+    /** Copies the context's value for this key into the matching option, which the user did not set. */
     void applyContextValue(String key, Context said) {
         switch (key) {
             case Context.CONNECT ->
@@ -244,7 +244,7 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
         }
     }
 
-    /** The version of the jar; there is none when it runs from classes. */
+    /** Provides the version from the jar's manifest, or a placeholder when running from class files. */
     static final class Version implements IVersionProvider {
         @Override
         public String[] getVersion() {

@@ -14,7 +14,7 @@ abstract class ServiceCommand implements Callable<Integer> {
     @ParentCommand
     private @Nullable CommandEnvironment environment;
 
-    /** @return the exit code; {@link Failures} reports exceptions */
+    /** Runs the command and returns its exit code. Exceptions propagate to {@link Failures}, which reports them. */
     @Override
     public final Integer call() throws InterruptedException {
         BlockingClient service = environment().service();

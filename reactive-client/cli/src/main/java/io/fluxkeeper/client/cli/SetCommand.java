@@ -59,7 +59,7 @@ final class SetCommand extends ServiceCommand {
                     Objects.requireNonNull(spec).commandLine(), "Missing required parameter: 'DATA', or --file FILE");
         }
         byte[] value = source.bytes(data, environment());
-        service.begin(); // the time spent reading the data does not count
+        service.begin(); // restart the timeout: reading the data must not count against it
         FluxkeeperClient client = service.forWrites();
         ServerReply.DataSet reply = service.awaitWrite(
                 previous ? client.getAndSet(path.value(), value, version) : client.set(path.value(), value, version));

@@ -94,7 +94,7 @@ final class SettingsCommand extends ServiceCommand {
                 : line.put("min", setting.min()).put("max", setting.max());
     }
 
-    /** Describes which peers prevent raising the semantics version; null if all support the same version. */
+    /** Describes which peers prevent raising the semantics version; null if all peers support the same version. */
     private static @Nullable String heldBack(List<ServerReply.PeerVersion> peers) {
         TreeSet<Integer> known = new TreeSet<>();
         List<String> each = new ArrayList<>();

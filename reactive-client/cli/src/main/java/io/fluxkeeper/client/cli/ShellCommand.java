@@ -76,7 +76,7 @@ final class ShellCommand extends ServiceCommand {
         return run(new PipedLines(console.in())::next, service, console);
     }
 
-    /** @return the exit code of the last command */
+    /** Runs the command lines until exit or end of input, and returns the exit code of the last command. */
     private int run(Source lines, BlockingClient service, Console console) throws IOException, InterruptedException {
         int code = Cli.OK;
         for (String line = lines.next(); line != null; line = lines.next()) {

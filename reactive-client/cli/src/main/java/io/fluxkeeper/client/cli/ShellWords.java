@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Splits a line of the shell into words, as Bash does. Blanks separate words, except in quotes. A backslash escapes the
- * next character; in double quotes only one of {@link #ESCAPED}, and in single quotes none. A pair of quotes is an
- * empty word. A line that starts with {@code #} is a comment.
+ * Splits a line of the shell into words, as Bash does. Blanks separate words, except in quotes. Outside quotes, a
+ * backslash escapes any character. In double quotes it escapes only the characters of {@link #ESCAPED}, and in single
+ * quotes it is literal. An empty pair of quotes is an empty word. A line that starts with {@code #} is a comment.
  */
 final class ShellWords {
     private static final char NONE = 0;

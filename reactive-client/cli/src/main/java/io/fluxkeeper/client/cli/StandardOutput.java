@@ -6,7 +6,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Records why a write failed, which {@link java.io.PrintStream} does not expose. */
 final class StandardOutput extends OutputStream {
-    /** The OS error when the reader has exited, as with {@code | head}. It does not count as lost output. */
+    /**
+     * The OS error when the reading process has exited, as with {@code | head}. This error does not count as lost
+     * output.
+     */
     private static final String READER_ENDED = "Broken pipe";
 
     private final OutputStream target;

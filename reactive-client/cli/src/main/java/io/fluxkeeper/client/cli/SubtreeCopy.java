@@ -26,7 +26,8 @@ import reactor.core.publisher.Flux;
 
 /**
  * Copies a consistent snapshot of a subtree, optionally to another ensemble. It observes the source and replays each
- * event on the copy until the view is exact, so memory use does not depend on the subtree's size. Not thread-safe.
+ * event on the copy until the {@link TreeEvent.Exact} event arrives, so memory use does not depend on the subtree's
+ * size. Not thread-safe.
  *
  * <p>A subtree that fits in one transaction is copied atomically. Otherwise a marker znode exists next to the copy
  * until the copy is complete.
@@ -38,7 +39,7 @@ final class SubtreeCopy {
     /** The size limit of a transaction's paths and data; a single larger znode is sent alone. */
     private static final int BATCH_BYTES = 512 << 10;
 
-    /** Events to fetch ahead; each may have as much data as a znode. */
+    /** How many events to prefetch. The number is small, because each event carries a znode's data. */
     private static final int AHEAD = 16;
 
     /** The maximum number of attempts when the source stream resets. */
@@ -110,7 +111,7 @@ final class SubtreeCopy {
         return ephemerals;
     }
 
-    /** @return the source zxid that the copy corresponds to */
+    /** Copies the subtree, and returns the source zxid that the copy corresponds to. */
     Zxid run() throws InterruptedException {
         Flux<TreeEvent> state = source.observe(new ObserveSpec(plan.from, plan.depth, true))
                 .takeUntil(TreeEvent.Exact.class::isInstance);
@@ -130,7 +131,10 @@ final class SubtreeCopy {
         }
     }
 
-    /** Handles a reset: the first event, or a reconnect after the change log has dropped the missed changes. */
+    /**
+     * Restarts the copy after a reset event. The stream begins with a reset, and resets again if the changes missed
+     * during a reconnect are no longer in the change log.
+     */
     private void startOver() throws InterruptedException {
         if (++starts > STARTS_MAX) {
             throw refused(
@@ -229,7 +233,12 @@ final class SubtreeCopy {
         begun = false;
     }
 
-    /** @return false if the old destination is too large for one transaction, or the ensemble cannot delete subtrees */
+    /**
+     * Tries to write the whole copy in one transaction.
+     *
+     * @return false if the old destination is too large to delete in that transaction, or the ensemble cannot delete
+     *     subtrees
+     */
     private boolean copyAtomically() throws InterruptedException {
         List<Operation> all = new ArrayList<>(withAcls());
         if (plan.replace) {

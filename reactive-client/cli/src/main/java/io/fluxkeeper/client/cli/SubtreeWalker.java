@@ -40,6 +40,8 @@ final class SubtreeWalker {
     /** Receives the znodes, on the thread that runs the walk. */
     interface Visitor {
         /**
+         * Called for each znode.
+         *
          * @param branch the first-level branch that contains the znode
          * @param stat null if this client may not read the znode; its descendants are then skipped
          */
@@ -62,9 +64,9 @@ final class SubtreeWalker {
     }
 
     /**
-     * The children of a znode that sort after a given name.
+     * One page to request: the children of {@code parent} whose names sort after {@code after}.
      *
-     * @param branch null for the first level
+     * @param branch the first-level branch that the children belong to; null if {@code parent} is the subtree's root
      */
     private record Section(
             ZnodePath parent,
@@ -125,7 +127,7 @@ final class SubtreeWalker {
 
     private void visit(Section section, ServerReply.Listed page) {
         if (topStat == null) {
-            topStat = page.stat(); // the first response is always the top's first page
+            topStat = page.stat(); // the first response always lists the subtree's root
         }
         List<ListedChild> children = page.children();
         if (page.more() && !children.isEmpty()) {

@@ -51,7 +51,7 @@ final class TlsOptions implements Consumer<FluxkeeperClientBuilder> {
             description = "The host name to verify in the peers' certificates, for example when using a tunnel.")
     private @Nullable String serverName;
 
-    /** Sets an option that the user did not give to the context's value. */
+    /** Copies the context's value for this key into the matching option, which the user did not set. */
     void applyContextValue(String key, Context said) {
         switch (key) {
             case "tls" -> tls = Boolean.parseBoolean(said.get(key));

@@ -63,7 +63,12 @@ final class UsageErrors {
 
     private UsageErrors() {}
 
-    /** @param typed the whole command line, since the parser may report a word after the wrong one */
+    /**
+     * Returns the message for a usage error.
+     *
+     * @param typed the whole command line, which is searched for options of other tools, because picocli may blame a
+     *     later argument instead
+     */
     static String describe(ParameterException wrong, String... typed) {
         CommandLine parser = wrong.getCommandLine();
         for (String word : typed) {
@@ -130,9 +135,9 @@ final class UsageErrors {
     }
 
     /**
-     * Detects {@code -h HOST}: other tools take a host there, but here {@code -h} means help.
+     * Detects {@code -h HOST}. In other tools {@code -h} names a host, but here it means help.
      *
-     * @return the error message, or null if the user did ask for help
+     * @return the error message, or null if the user really asked for help
      */
     static @Nullable String hostAfterHelpError(ParseResult parsed) {
         ParseResult asked = parsed;

@@ -89,7 +89,7 @@ final class UsersCommand extends ServiceCommand {
 
     private void change(String action, String name, BlockingClient service) throws InterruptedException {
         String password = action.equals("passwd") || action.equals("add") && !noPassword ? password(name) : null;
-        service.begin(); // the time spent typing does not count
+        service.begin(); // restart the timeout: typing the password must not count against it
         UserAccounts users = service.forWrites().users();
         String token = null;
         if (action.equals("add")) {

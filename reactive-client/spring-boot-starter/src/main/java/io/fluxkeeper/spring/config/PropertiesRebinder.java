@@ -38,7 +38,7 @@ public final class PropertiesRebinder implements ApplicationListener<ContextClos
         Supplier<?> binding = bindingOf(names[0], type);
         LiveProperties<?> properties =
                 live.computeIfAbsent(type, key -> new LiveProperties<>(first, () -> type.cast(binding.get())));
-        if (changedSinceStart) { // a lazy bean requested it after a change
+        if (changedSinceStart) { // a lazy bean may request the properties after they have changed
             properties.rebind();
         }
         return properties;
@@ -70,8 +70,8 @@ public final class PropertiesRebinder implements ApplicationListener<ContextClos
     }
 
     /**
-     * Completes the value streams before the web server shuts down, because the server would wait for responses that
-     * stream them.
+     * Completes the value streams before the web server shuts down. Otherwise the server would wait for HTTP responses
+     * that stream those values.
      */
     @Override
     public void onApplicationEvent(ContextClosedEvent event) {

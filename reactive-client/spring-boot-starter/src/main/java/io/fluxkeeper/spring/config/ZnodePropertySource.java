@@ -38,7 +38,10 @@ public final class ZnodePropertySource extends MapPropertySource {
         return new ZnodePropertySource(path, Found.NOT_YET, Map.of());
     }
 
-    /** As in Spring Cloud ZooKeeper, slashes become dots, and an empty znode is a property only if it has no children. */
+    /**
+     * Converts znodes to properties. As in Spring Cloud ZooKeeper, slashes become dots, and an empty znode is a
+     * property only if it has no children.
+     */
     static ZnodePropertySource of(ZnodePath path, Map<ZnodePath, String> texts) {
         Set<ZnodePath> parents = texts.keySet().stream().map(ZnodePath::parent).collect(Collectors.toSet());
         int nameStart = path.equals(ZnodePath.ROOT) ? 1 : path.value().length() + 1;

@@ -8,9 +8,9 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Registers this instance in the last startup phase, once the web server is listening. It is therefore deregistered
- * first, while requests are still being served. Spring Cloud's base class is not used because it differs between major
- * versions.
+ * Registers this instance in the last startup phase, once the web server is listening. Shutdown runs in reverse order,
+ * so the instance is deregistered while requests are still being served. Spring Cloud's base class is not used because
+ * it differs between major versions.
  */
 final class AutoRegistration implements AutoServiceRegistration, SmartLifecycle {
     private final FluxkeeperServiceRegistry registry;

@@ -4,7 +4,7 @@ import java.util.List;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 
-/** The same look-ups for callers that block, such as a load-balanced {@code RestClient}. */
+/** Adapts the reactive discovery client for blocking callers, such as a load-balanced {@code RestClient}. */
 record BlockingDiscoveryClient(FluxkeeperReactiveDiscoveryClient reactive) implements DiscoveryClient {
     @Override
     public String description() {

@@ -18,7 +18,7 @@ import reactor.core.publisher.Flux;
  * no request and return the last known instances during an outage.
  */
 public final class FluxkeeperReactiveDiscoveryClient implements ReactiveDiscoveryClient {
-    /** Maximum number of watched services. Any others are read on each lookup. */
+    /** The maximum number of watched services. Further services are read from the ensemble on each lookup. */
     private static final int FOLLOWED_MAX = 100;
 
     /** A service is no longer watched after this long without a lookup. */

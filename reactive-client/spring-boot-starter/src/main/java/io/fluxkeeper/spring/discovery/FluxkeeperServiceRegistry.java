@@ -18,7 +18,10 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
-/** Keeps instances registered, across outages and sessions. Thread-safe; all but {@link #register} and {@link #getStatus} block. */
+/**
+ * Keeps instances registered across outages and session expiry. Thread-safe. All methods block, except
+ * {@link #register} and {@link #getStatus}.
+ */
 public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registration> {
     private static final Logger LOG = LoggerFactory.getLogger(FluxkeeperServiceRegistry.class);
 

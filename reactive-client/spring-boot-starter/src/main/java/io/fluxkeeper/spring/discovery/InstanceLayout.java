@@ -53,7 +53,10 @@ final class InstanceLayout {
         return json.toString().getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Null if the instance is disabled, is not {@code UP}, or has no port. */
+    /**
+     * Converts a Curator instance to Spring Cloud's type; null if the instance is disabled, is not {@code UP}, or has
+     * no port.
+     */
     static @Nullable ServiceInstance read(io.fluxkeeper.client.recipe.member.ServiceInstance found) {
         Map<String, String> metadata = new LinkedHashMap<>();
         JsonNode payload = found.payload();

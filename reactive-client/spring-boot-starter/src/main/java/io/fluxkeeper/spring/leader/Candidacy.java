@@ -54,8 +54,8 @@ final class Candidacy {
     }
 
     /**
-     * Returns the current term, if any. Also checks the lease, because after a process pause a job may wake up before
-     * the timer that ends the term.
+     * Returns the task of the current term, or empty if this instance is not the leader. Also checks the lease, because
+     * after a process pause a job may wake up before the timer that ends the term.
      */
     Optional<LeaderTask> currentTask() {
         return Optional.ofNullable(latest)

@@ -17,7 +17,9 @@ import reactor.core.publisher.Mono;
 final class LeaderOnlyInterceptor implements MethodInterceptor {
     private final Function<Method, Optional<LeaderTask>> reigns;
 
-    /** @param reigns returns this instance's current term in a method's election, if it is the leader */
+    /**
+     * @param reigns returns the {@link LeaderTask} for a method's election; empty unless this instance is the leader
+     */
     LeaderOnlyInterceptor(Function<Method, Optional<LeaderTask>> reigns) {
         this.reigns = reigns;
     }

@@ -71,8 +71,8 @@ final class LeaderTask {
     }
 
     /**
-     * Cancels the work if the term ends first, and then signals an error so that partial output is not mistaken for a
-     * complete result.
+     * Cancels the work if the term ends before the work completes. The result then fails, so that partial output is not
+     * mistaken for complete output.
      */
     <T> Flux<T> guard(Flux<T> work) {
         AtomicBoolean done = new AtomicBoolean();

@@ -134,7 +134,10 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
         return running;
     }
 
-    /** Stops after Spring's schedulers, which first let their running tasks finish. */
+    /**
+     * Makes this bean stop after Spring's schedulers, so that their running tasks can finish while it still holds
+     * leadership.
+     */
     @Override
     public int getPhase() {
         return 0;

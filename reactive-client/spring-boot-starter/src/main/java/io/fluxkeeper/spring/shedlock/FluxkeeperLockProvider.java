@@ -45,7 +45,7 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
                 .blockOptional();
     }
 
-    /** Emits the version; empty if another instance was faster. */
+    /** Creates the lock's znode and emits its version; empty if another instance created it first. */
     private Mono<Integer> create(String znode, Instant until) {
         return Directories.ensure(
                         client, Objects.requireNonNull(ZnodePath.of(znode).parent()))
@@ -54,7 +54,10 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
                 .onErrorComplete(NodeExistsException.class);
     }
 
-    /** Emits the new version; empty if the znode no longer has the expected version or was deleted. */
+    /**
+     * Sets the lock's expiry time and emits the new version; empty if the znode no longer has the expected version or
+     * was deleted.
+     */
     private Mono<Integer> replace(String znode, int version, Instant until) {
         return client.set(znode, bytesOf(until), version)
                 .map(set -> set.stat().version())
@@ -62,7 +65,7 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
                 .onErrorComplete(NoNodeException.class);
     }
 
-    /** Empty if the lock has already expired, for example because an outage delayed the write. */
+    /** Emits the acquired lock; empty if it has already expired, for example because an outage delayed the write. */
     private Mono<SimpleLock> held(String znode, int version, LockConfiguration wanted) {
         return hasPassed(wanted.getLockAtMostUntil()) ? Mono.empty() : Mono.just(new Held(znode, version, wanted));
     }

@@ -24,7 +24,7 @@ import org.springframework.test.context.TestPropertySource;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 @TestPropertySource(
-        properties = "fluxkeeper.config.timeout=0") // imports are read before the embedded ensemble is known
+        properties = "fluxkeeper.config.timeout=0") // imports would load before the embedded ensemble starts
 @ContextCustomizerFactories(TestCustomizerFactory.class)
 @ImportAutoConfiguration({
     FluxkeeperAutoConfiguration.class,

@@ -20,7 +20,10 @@ import org.springframework.util.StringUtils;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Starts an ensemble for a test's context, and points the application at it. Tests with equal customizers share a context. */
+/**
+ * Starts an ensemble for a test's context, and points the application at it. Tests with equal customizers share a
+ * context.
+ */
 record EnsembleCustomizer(int peers, List<String> znodes, boolean slice) implements ContextCustomizer {
     private static final String NAME = "fluxkeeperEnsemble";
     private static final Duration PATIENCE = Duration.ofSeconds(60);
