@@ -27,7 +27,7 @@
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <project.build.outputTimestamp>2025-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- Reactor and Netty move together: reactor-netty of the BOM is built for this line of Netty. -->
+    <!-- Upgrade Reactor and Netty together: the BOM's reactor-netty is built for this Netty release line. -->
     <reactor-bom.version>2026.0.1</reactor-bom.version>
     <netty.version>4.2.22.Final</netty.version>
     <rsocket.version>1.1.5</rsocket.version>
@@ -47,7 +47,8 @@
     <awaitility.version>4.4.0</awaitility.version>
     <archunit.version>1.5.1</archunit.version>
     <blockhound.version>1.0.18.RELEASE</blockhound.version>
-    <!-- The tests compare the ZooKeeper port with a server of the line whose protocol it implements. -->
+    <!-- The tests compare the ZooKeeper port with a real server of the release line whose protocol the port
+         implements. -->
     <zookeeper.version>3.9.7</zookeeper.version>
     <curator.version>5.9.0</curator.version>
     <!-- ZooKeeper's server and command line need these three. -->
@@ -62,7 +63,7 @@
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.4</nullaway.version>
 
-    <!-- The newest that run on Maven 3.8. -->
+    <!-- The newest plugin versions that run on Maven 3.8. -->
     <maven-assembly-plugin.version>3.8.0</maven-assembly-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
     <maven-compiler-plugin.version>3.16.0</maven-compiler-plugin.version>
@@ -83,35 +84,38 @@
     <flatten-maven-plugin.version>1.8.0</flatten-maven-plugin.version>
     <spotless-maven-plugin.version>3.12.0</spotless-maven-plugin.version>
 
-    <!-- A warning that may stay hides the next one. -->
+    <!-- Warnings fail the build, because tolerated warnings hide new ones. -->
     <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
-    <!-- One argument each, as javac wants it. NullAway is for the product: a test may pass null to see what happens. -->
+    <!-- javac needs the plugin and its options in a single argument. NullAway checks only production code, because
+         tests may pass null on purpose. -->
     <errorprone.main>-Xplugin:ErrorProne ${errorprone.style} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.fluxkeeper -XepOpt:NullAway:JSpecifyMode=false</errorprone.main>
     <errorprone.test>-Xplugin:ErrorProne ${errorprone.style} -Xep:NullAway:OFF</errorprone.test>
     <errorprone.style>-XepDisableWarningsInGeneratedCode -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:InvalidInlineTag:OFF -Xep:InvalidParam:OFF -Xep:EmptyBlockTag:OFF -Xep:EscapedEntity:OFF -Xep:UnescapedEntity:OFF -Xep:InlineMeSuggester:OFF -Xep:StringSplitter:OFF -Xep:EffectivelyPrivate:OFF -Xep:OperatorPrecedence:OFF -Xep:ArrayRecordComponent:OFF -Xep:NonApiType:OFF -Xep:EnumOrdinal:OFF -Xep:BadImport:OFF -Xep:CanonicalDuration:OFF -Xep:AddressSelection:OFF -Xep:StringConcatToTextBlock:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:AnnotateFormatMethod:OFF -Xep:DoNotCallSuggester:OFF</errorprone.style>
 
-    <!-- The sources whose public types are API, and appear in the Javadoc. Other public types may change in any release. -->
+    <!-- The sources whose public types are API, and appear in the Javadoc. Other public types may change in any
+         release. -->
     <javadoc.api>**/*.java</javadoc.api>
     <!-- When the classes named *Test run. A module whose tests all use sockets sets "integration-test". -->
     <test.phase>test</test.phase>
-    <!-- More arguments for unit tests, of a module that gains by them. -->
+    <!-- Extra JVM arguments that a module can set for its unit tests. -->
     <test.unitArgLine />
-    <!-- AllowRedefinitionToAddDeleteMethods lets BlockHound instrument the JDK; the JVM's own notices go to
-         standard error, since standard output is how a test JVM talks to Maven. -->
+    <!-- AllowRedefinitionToAddDeleteMethods lets BlockHound instrument the JDK. JVM messages go to standard error,
+         because a test JVM uses standard output to communicate with Maven. -->
     <test.argLine>-XX:+AllowRedefinitionToAddDeleteMethods -XX:+DisplayVMOutputToStderr -Xshare:off -Xmx768m -XX:+UseParallelGC -Dio.netty.leakDetection.level=${test.leakDetection} -Dio.netty.leakDetection.acquireAndReleaseOnly=true</test.argLine>
-    <!-- Every buffer is tracked, with a stack trace wherever it is retained or released; "disabled" for runs that print times. -->
+    <!-- Tracks every Netty buffer, with a stack trace for each retain and release. Use "disabled" for timing runs. -->
     <test.leakDetection>paranoid</test.leakDetection>
-    <!-- Without tests there are no integration tests either; -DskipITs leaves out these alone. -->
+    <!-- -DskipTests also skips the integration tests; -DskipITs skips only the integration tests. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
-    <!-- .ci/run adds the slow tests, and .ci/long has the long ones. -->
+    <!-- .ci/run also runs the tests tagged "slow", and .ci/long runs the tests tagged "long". -->
     <excludedGroups>slow,long</excludedGroups>
-    <!-- JVMs that run tests side by side. A module with several leaves out BlockHound's listener: see FindBlocking. -->
+    <!-- The number of parallel test JVMs. A module with more than one excludes BlockHound's listener: see
+         FindBlocking. -->
     <test.forks>1</test.forks>
     <test.unitForks>${test.forks}</test.unitForks>
-    <!-- Tests of real processes are over before the second compiler pays off; 4 for long runs. -->
+    <!-- The highest JIT tier. Tests of real processes finish before the C2 compiler pays off; use 4 for long runs. -->
     <test.tiers>1</test.tiers>
-    <!-- Ends what hangs; more for the longest runs by hand. -->
+    <!-- Kills a test JVM that hangs. Raise it for very long manual runs. -->
     <test.forkSecondsMax>1800</test.forkSecondsMax>
   </properties>
 
@@ -197,7 +201,7 @@
         <artifactId>kerb-simplekdc</artifactId>
         <version>${kerby.version}</version>
         <exclusions>
-          <!-- For its own command line. -->
+          <!-- Only Kerby's command line needs this. -->
           <exclusion>
             <groupId>org.jline</groupId>
             <artifactId>*</artifactId>
@@ -265,15 +269,16 @@
         <type>test-jar</type>
       </dependency>
 
-      <!-- Avoid exclusions on dependencies that are published. Maven keeps one occurrence of an artifact, with the exclusions
-           of that occurrence, so ours would also remove jars from the application's own use of the library. The shade plugin
-           leaves unused jars out of the executables instead. -->
+      <!-- Avoid exclusions on dependencies that are published. Maven keeps one occurrence of an artifact, with the
+           exclusions of that occurrence, so our exclusions would also apply where the application uses the library
+           itself. The shade plugin leaves unused jars out of the executables instead. -->
       <dependency>
         <groupId>io.rsocket</groupId>
         <artifactId>rsocket-core</artifactId>
         <version>${rsocket.version}</version>
       </dependency>
-      <!-- The one exception: RSocket would bring a Reactor Netty HTTP that does not work with our Reactor Netty core. -->
+      <!-- The only exclusion: RSocket depends on a Reactor Netty HTTP version that is incompatible with our Reactor
+           Netty core. -->
       <dependency>
         <groupId>io.rsocket</groupId>
         <artifactId>rsocket-transport-netty</artifactId>
@@ -512,7 +517,7 @@
             </execution>
           </executions>
         </plugin>
-        <!-- For executables: the commit that follows the version number. -->
+        <!-- For executables: determines the commit id, which is printed after the version number. -->
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>buildnumber-maven-plugin</artifactId>
@@ -532,7 +537,7 @@
             </execution>
           </executions>
         </plugin>
-        <!-- For executables: the bundled libraries with their licences, which the archive ships. -->
+        <!-- For executables: lists the bundled libraries and their licences, for the release archive. -->
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>license-maven-plugin</artifactId>
@@ -558,8 +563,8 @@
           <artifactId>maven-dependency-plugin</artifactId>
           <version>${maven-dependency-plugin.version}</version>
         </plugin>
-        <!-- A module that ships an executable jar declares this plugin and sets shade.jarName and shade.mainClass.
-             The executable is one more file: the module's own jar stays what others depend on. -->
+        <!-- A module that ships an executable jar declares this plugin and sets shade.jarName and shade.mainClass. The
+             executable is an additional file; other modules still depend on the plain jar. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>
@@ -611,7 +616,8 @@
                       <Implementation-Title>${project.artifactId}</Implementation-Title>
                       <Implementation-Version>${project.version}+${buildNumber}</Implementation-Version>
                       <Multi-Release>true</Multi-Release>
-                      <!-- Netty loads its native transport; since Java 24 the JVM warns of that without leave. -->
+                      <!-- Netty loads a native transport. Since Java 24, the JVM warns about that unless native access
+                           is enabled. -->
                       <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                     </manifestEntries>
                   </transformer>
@@ -638,7 +644,8 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- What is published has no parent and no variables: each direct dependency with its version. -->
+      <!-- Flattens the published POMs: no parent, no properties, and an explicit version for each direct
+           dependency. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
@@ -729,8 +736,7 @@
   </build>
 
   <profiles>
-    <!-- For quick turns while writing, and for whoever only installs: no Error Prone, no format check, no enforcer. -->
-    <!-- What is published has its sources and Javadoc with it: the manual refers to them. -->
+    <!-- Attaches sources and Javadoc to the published artifacts, because the manual refers to them. -->
     <profile>
       <id>publish</id>
       <build>
@@ -768,6 +774,7 @@
         </plugins>
       </build>
     </profile>
+    <!-- For quick development builds and plain installs: no Error Prone, no format check, no enforcer. -->
     <profile>
       <id>fast</id>
       <activation>
@@ -777,7 +784,7 @@
         </property>
       </activation>
       <properties>
-        <!-- An option that javac takes and ignores. -->
+        <!-- Replaces the Error Prone argument with an option that javac accepts and ignores. -->
         <errorprone.main>-XDfast</errorprone.main>
         <errorprone.test>-XDfast</errorprone.test>
         <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>

@@ -70,7 +70,8 @@
   </build>
 
   <profiles>
-    <!-- core/docs/internals/testing.md: many seeds, one seed with its trace, or the mutants; no other test. -->
+    <!-- Runs only the simulator: many seeds, one seed with its trace, or the mutants. See
+         core/docs/internals/testing.md. -->
     <profile>
       <id>simulate</id>
       <build>

@@ -14,7 +14,8 @@
 
   <properties>
     <javadoc.api>**/client/*.java,**/barrier/*.java,**/config/*.java,**/leader/*.java,**/lock/*.java,**/member/*.java,**/partition/*.java,**/queue/*.java,**/task/*.java</javadoc.api>
-    <!-- The second compiler would take a third more processor time than it saves here. Simulations and passwords need it. -->
+    <!-- Unit tests here run without the C2 compiler, which would cost a third more CPU time than it saves. Only
+         simulations and password hashing benefit from it. -->
     <test.unitArgLine>-XX:TieredStopAtLevel=1</test.unitArgLine>
     <test.forks>2</test.forks>
     <maven.test.dependency.excludes>io.projectreactor.tools:blockhound-junit-platform</maven.test.dependency.excludes>
@@ -54,7 +55,7 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
 
-    <!-- For who gives the client a registry; others need no class of it. -->
+    <!-- Needed only by applications that give the client an observation registry. -->
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-observation</artifactId>
@@ -62,9 +63,9 @@
       <optional>true</optional>
     </dependency>
 
-    <!-- Every jar of Netty that is used, also by others: so an application without any management of versions gets them
-         from one line, and one whose BOM has another line gets all of them from that. Only names that both 4.1 and 4.2
-         have. -->
+    <!-- Declares every Netty jar in use, including transitive ones, so that an application gets them all from one
+         release line: ours if it manages no versions, or else the line of its BOM. Lists only artifacts that exist in
+         both Netty 4.1 and 4.2. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-buffer</artifactId>
@@ -117,7 +118,7 @@
 
   <build>
     <plugins>
-      <!-- For the command line's tests. -->
+      <!-- Publishes the test classes for the command line's tests. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -135,7 +136,8 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Whoever uses the client gets all of this: a new jar is a decision. -->
+      <!-- The allowed dependencies. Every application that uses the client inherits them, so add one only
+           deliberately. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>

@@ -29,12 +29,12 @@
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-link</artifactId>
     </dependency>
-    <!-- The admin pages query other peers as a client does. -->
+    <!-- The admin endpoints use the client to query other peers. -->
     <dependency>
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-client</artifactId>
     </dependency>
-    <!-- Builds the command line first, since the archive contains its jar. -->
+    <!-- Makes Maven build the command line first, since the release archive contains its jar. -->
     <dependency>
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-cli</artifactId>
@@ -92,7 +92,7 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- For io.fluxkeeper.testing alone; whoever uses that has JUnit. -->
+    <!-- Only io.fluxkeeper.testing needs JUnit, and its users already depend on it. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
@@ -105,9 +105,9 @@
       <optional>true</optional>
     </dependency>
 
-    <!-- Every jar of Netty that is used, also by others: so an application without any management of versions gets them
-         from one line, and one whose BOM has another line gets all of them from that. Only names that both 4.1 and 4.2
-         have. -->
+    <!-- Declares every Netty jar in use, including transitive ones, so that an application gets them all from one
+         release line: ours if it manages no versions, or else the line of its BOM. Lists only artifacts that exist in
+         both Netty 4.1 and 4.2. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-buffer</artifactId>
@@ -164,7 +164,7 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- These two write ZooKeeper's files for the tests of the import. -->
+    <!-- The import tests use these two libraries to write ZooKeeper data files. -->
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
@@ -211,7 +211,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- For the system tests. -->
+      <!-- Publishes the test classes for the system tests. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -251,7 +251,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- target/fluxkeeper-VERSION.tar.gz and .zip, for whoever runs peers. -->
+      <!-- Builds the release archives target/fluxkeeper-VERSION.tar.gz and .zip. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>

@@ -21,7 +21,7 @@
   </modules>
 
   <profiles>
-    <!-- Brings Spring along: built with the tests, and left out by whoever only installs. -->
+    <!-- These samples download Spring, so a build with -DskipTests omits them. -->
     <profile>
       <id>live-config</id>
       <activation>
@@ -34,14 +34,15 @@
         <module>spring-boot</module>
       </modules>
     </profile>
-    <!-- Brings Kotlin's compiler along, so it is built only on request. -->
+    <!-- This sample downloads the Kotlin compiler, so it is built only on request. -->
     <profile>
       <id>kotlin</id>
       <modules>
         <module>kotlin</module>
       </modules>
     </profile>
-    <!-- Real systems on Fluxkeeper. Their jars are hundreds of megabytes, so nothing else builds them. -->
+    <!-- Real systems running on Fluxkeeper. Their jars take hundreds of megabytes, so they are built only on
+         request. -->
     <profile>
       <id>systems</id>
       <modules>

@@ -15,7 +15,7 @@
 
   <properties>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <!-- Where earlier releases built it, and scripts look for it. -->
+    <!-- Earlier releases built the jar at this path, and scripts rely on it. -->
     <shade.jarName>../../target/fluxkeeper-cli.jar</shade.jarName>
     <shade.mainClass>io.fluxkeeper.client.cli.Main</shade.mainClass>
     <test.unitArgLine>-XX:TieredStopAtLevel=1</test.unitArgLine>
@@ -50,7 +50,7 @@
       <scope>runtime</scope>
       <optional>true</optional>
     </dependency>
-    <!-- Named in the client's signatures. -->
+    <!-- Needed to compile, because the client's method signatures refer to it. -->
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-observation</artifactId>

@@ -14,17 +14,18 @@
   <description>Configuration, leadership, discovery, health and metrics for Spring Boot 3.5 and 4</description>
 
   <properties>
-    <!-- Compiled for the older line. An application's own versions take the place of these. -->
+    <!-- The starter is compiled against Spring Boot 3. An application's dependency management overrides these
+         versions. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.2.1</spring-boot-4.version>
     <spring-cloud.version>4.3.3</spring-cloud.version>
     <spring-cloud-zookeeper.version>4.3.0</spring-cloud-zookeeper.version>
     <shedlock.version>6.10.0</shedlock.version>
     <shedlock-zookeeper.version>4.42.0</shedlock-zookeeper.version>
-    <!-- Spring Cloud would ask a name server about the addresses of the machine. -->
+    <!-- Ignores all network interfaces; otherwise Spring Cloud would look up the machine's addresses in DNS. -->
     <test.unitArgLine>-XX:TieredStopAtLevel=1 -Dspring.cloud.inetutils.ignored-interfaces=.+</test.unitArgLine>
     <test.phase>integration-test</test.phase>
-    <!-- The starter touches no buffer. -->
+    <!-- The starter handles no Netty buffers. -->
     <test.leakDetection>disabled</test.leakDetection>
     <maven.test.dependency.excludes>org.springframework.boot:spring-boot-health</maven.test.dependency.excludes>
   </properties>
@@ -40,7 +41,7 @@
       <version>${spring-boot.version}</version>
     </dependency>
 
-    <!-- Each of these switches a feature on if the application has it. -->
+    <!-- Each of these dependencies enables a feature if the application has it on its class path. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-actuator</artifactId>
@@ -78,7 +79,7 @@
       <scope>provided</scope>
     </dependency>
 
-    <!-- For an application's tests. -->
+    <!-- For the starter's test support, which applications use in their tests. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-test-autoconfigure</artifactId>
@@ -126,7 +127,7 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- The starter shares its znodes with these. -->
+    <!-- Tests check that the starter's znodes are compatible with these libraries. -->
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-zookeeper-discovery</artifactId>
@@ -154,7 +155,7 @@
 
   <build>
     <plugins>
-      <!-- Describes the properties for editors. -->
+      <!-- Generates the configuration metadata that IDEs use to complete properties. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
@@ -177,7 +178,7 @@
   </build>
 
   <profiles>
-    <!-- With the goal surefire:test, runs the classes as they were compiled on the newer line. -->
+    <!-- With the goal surefire:test, runs the tests on Spring Boot 4 without recompiling the classes. -->
     <profile>
       <id>spring-boot-4</id>
       <properties>

@@ -19,7 +19,7 @@
     <test.phase>integration-test</test.phase>
     <!-- The server's directory, which has the jar, the archive and the manual under test. -->
     <test.directory>${project.basedir}/..</test.directory>
-    <!-- The second compiler pays off only for hashing passwords, where it gains a factor of six. -->
+    <!-- The C2 compiler pays off only for password hashing, which it makes six times faster. -->
     <test.unitArgLine>-XX:+UnlockDiagnosticVMOptions -XX:CompilerDirectivesFile=system-tests/src/test/resources/compilers.json -XX:CompileCommand=quiet</test.unitArgLine>
     <test.forks>2</test.forks>
     <test.unitForks>3</test.unitForks>
@@ -54,8 +54,8 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- ZooKeeper's own client, for the port that speaks its protocol. It needs no Netty, which it would bring in an
-         older line. -->
+    <!-- ZooKeeper's client, for testing the ZooKeeper port. It works without Netty, so its older Netty version is
+         excluded. -->
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
@@ -77,13 +77,14 @@
       <artifactId>kerb-simplekdc</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- For tests of the extension, which run tests. -->
+    <!-- For the tests of FluxkeeperExtension, which launch JUnit tests themselves. -->
     <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- ZooKeeper's server, which tests compare this one with, starts with these two; its pom leaves them to others. -->
+    <!-- Tests compare Fluxkeeper with a ZooKeeper server, which needs these two libraries but does not pull them
+         in. -->
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
@@ -94,7 +95,7 @@
       <artifactId>snappy-java</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- For ZooKeeper's command line, likewise. -->
+    <!-- ZooKeeper's command line needs this library but does not pull it in. -->
     <dependency>
       <groupId>commons-cli</groupId>
       <artifactId>commons-cli</artifactId>
@@ -129,7 +130,7 @@
         <configuration>
           <workingDirectory>${test.directory}</workingDirectory>
           <systemPropertyVariables>
-            <!-- So that ZooKeeper's client takes the values of LargeValuesIT. -->
+            <!-- Lets ZooKeeper's client accept the large values of LargeValuesIT. -->
             <jute.maxbuffer>52428800</jute.maxbuffer>
           </systemPropertyVariables>
         </configuration>

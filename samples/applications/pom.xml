@@ -13,7 +13,7 @@
   <description>Builds applications that know nothing of this project but its coordinates, and runs them</description>
 
   <properties>
-    <!-- As in the applications' POMs. -->
+    <!-- Must match the versions in the applications' POMs. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.2.1</spring-boot-4.version>
   </properties>
@@ -49,7 +49,8 @@
 
   <build>
     <plugins>
-      <!-- What is published goes into a repository that holds nothing else, and each application is built from there. -->
+      <!-- Installs the published artifacts into an empty repository, and builds each application against that
+           repository. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-invoker-plugin</artifactId>
@@ -58,7 +59,7 @@
           <skipInstallation>${skipITs}</skipInstallation>
           <skipInvocation>${skipITs}</skipInvocation>
           <localRepositoryPath>${project.build.directory}/repository</localRepositoryPath>
-          <!-- So that they are downloaded once, and not at each build. -->
+          <!-- Listed here so that these artifacts are downloaded only once, not in every build. -->
           <extraArtifacts>
             <extraArtifact>io.netty:netty-bom:4.1.142.Final:pom</extraArtifact>
             <extraArtifact>org.springframework.boot:spring-boot-dependencies:${spring-boot.version}:pom</extraArtifact>

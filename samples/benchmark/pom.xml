@@ -30,7 +30,8 @@
       <artifactId>fluxkeeper-samples-processes</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- Its load is compiled here; it runs with ZooKeeper's own jars, which are no part of benchmark.jar. -->
+    <!-- Needed to compile the ZooKeeper workload. The workload runs with ZooKeeper's jars, which are not part of
+         benchmark.jar. -->
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
-  <!-- Systems as they are published, each with the versions of libraries that it chose: so there is no parent. -->
+  <!-- Third-party systems as published. This POM has no parent, so that each system keeps its own library versions. -->
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.fluxkeeper</groupId>

@@ -13,7 +13,7 @@
   <description>Flink with its leader election and job metadata in Fluxkeeper</description>
 
   <properties>
-    <!-- As in distributions/flink/pom.xml. -->
+    <!-- Must match the version in distributions/flink/pom.xml. -->
     <flink.version>2.3.0</flink.version>
     <shade.jarName>flink.jar</shade.jarName>
     <shade.mainClass>io.fluxkeeper.samples.flink.FlinkSample</shade.mainClass>
@@ -34,7 +34,7 @@
       <artifactId>fluxkeeper-samples-systems</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- For the job alone, which runs with the jars of the distribution. -->
+    <!-- Needed only to compile the Flink job, which runs with the jars of the Flink distribution. -->
     <dependency>
       <groupId>org.apache.flink</groupId>
       <artifactId>flink-core</artifactId>

@@ -13,7 +13,7 @@
   <description>A Spring Boot application whose page shows configuration and members live</description>
 
   <properties>
-    <!-- As in ../applications/pom.xml. -->
+    <!-- Must match the version in ../applications/pom.xml. -->
     <spring-boot.version>3.5.16</spring-boot.version>
   </properties>
 
@@ -22,7 +22,7 @@
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-client</artifactId>
     </dependency>
-    <!-- For the ensemble within this process; an application with peers of its own does without. -->
+    <!-- For the embedded ensemble. An application that connects to an external ensemble does not need it. -->
     <dependency>
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-server</artifactId>
@@ -32,7 +32,7 @@
       <artifactId>spring-boot-starter-webflux</artifactId>
       <version>${spring-boot.version}</version>
       <exclusions>
-        <!-- The server brings a newer one. -->
+        <!-- The server depends on a newer SnakeYAML. -->
         <exclusion>
           <groupId>org.yaml</groupId>
           <artifactId>snakeyaml</artifactId>
@@ -44,7 +44,7 @@
       <artifactId>jspecify</artifactId>
     </dependency>
 
-    <!-- Drives a browser. -->
+    <!-- The test kit, which the tests use to drive a browser. -->
     <dependency>
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-core</artifactId>

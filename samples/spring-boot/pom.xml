@@ -18,7 +18,7 @@
   <properties>
     <java.version>17</java.version>
     <argLine>-XX:TieredStopAtLevel=1</argLine>
-    <!-- OutageIT is a long run: -DskipITs=false. -->
+    <!-- OutageIT takes long, so it runs only with -DskipITs=false. -->
     <skipITs>true</skipITs>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

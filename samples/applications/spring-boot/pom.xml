@@ -35,7 +35,7 @@
       <artifactId>fluxkeeper-client</artifactId>
       <version>0.4.0</version>
     </dependency>
-    <!-- For the ensemble within this process; an application with peers of its own does without. -->
+    <!-- For the embedded ensemble. An application that connects to an external ensemble does not need it. -->
     <dependency>
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-server</artifactId>

@@ -1,5 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A web service with the starter, on Spring Boot 4. The starter comes first, so its dependencies win Maven's mediation. -->
+<!-- A web service with the starter, on Spring Boot 4. The starter comes first, so its dependencies win Maven's
+     mediation. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 

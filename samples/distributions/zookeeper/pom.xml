@@ -18,14 +18,14 @@
       <artifactId>zookeeper</artifactId>
       <version>3.9.7</version>
       <exclusions>
-        <!-- Without a configuration it logs every packet. -->
+        <!-- Without a Logback configuration, ZooKeeper would log every packet. -->
         <exclusion>
           <groupId>ch.qos.logback</groupId>
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Its server counts with this, and leaves it to whoever runs it. -->
+    <!-- ZooKeeper's server needs this metrics library but does not pull it in. -->
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
