@@ -63,7 +63,7 @@ class OutageIT {
 
         greeter.destroy();
         assertThat(greeter.onExit()).succeedsWithin(PATIENCE);
-        assertThat(log()).contains("will expire by itself").doesNotContain("\tat ");
+        assertThat(log()).contains("will expire after its timeout").doesNotContain("\tat ");
     }
 
     private void start() throws IOException {

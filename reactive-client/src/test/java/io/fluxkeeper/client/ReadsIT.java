@@ -323,10 +323,10 @@ class ReadsIT {
         FluxkeeperClient client = scene.connect();
         assertThatThrownBy(() -> get(call(client.get("a"))))
                 .isInstanceOf(BadRequestException.class)
-                .hasMessage("BAD_ARGUMENTS: a path starts with /: \"a\"");
+                .hasMessage("BAD_ARGUMENTS: a path must start with /: \"a\"");
         assertThatThrownBy(() -> get(call(client.multi().delete("", 0).commit())))
                 .isInstanceOf(BadRequestException.class)
-                .hasMessage("BAD_ARGUMENTS: a path is not empty; the root is /");
+                .hasMessage("BAD_ARGUMENTS: a path must not be empty; use / for the root");
         assertThatThrownBy(() -> get(call(client.multi().commit())))
                 .hasMessage("BAD_ARGUMENTS: a multi must have 1..1000 operations, not 0");
         assertThatThrownBy(() -> get(call(client.watch("a").next()))).isInstanceOf(BadRequestException.class);

@@ -209,7 +209,7 @@ public final class Main {
         server.webSocketAddress()
                 .ifPresent(address -> line.append(", by WebSocket at ").append(address));
         server.zooKeeperAddress()
-                .ifPresent(address -> line.append(", those of ZooKeeper at ").append(address));
+                .ifPresent(address -> line.append(", by the ZooKeeper protocol at ").append(address));
         server.peerAddress().ifPresent(address -> line.append(", peers at ").append(address));
         server.adminAddress()
                 .ifPresent(address -> line.append(", administration at ").append(address));

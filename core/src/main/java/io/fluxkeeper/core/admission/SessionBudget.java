@@ -47,10 +47,10 @@ final class SessionBudget {
         if (used < FairShare.unreserved(capacity) || state.sessionCount() >= sessionsMax) {
             return null;
         }
-        String limit = " of the " + capacity + " sessions that "
-                + (capacity < sessionsMax ? "fit this peer's heap" : "sessionsMax allows") + " are open";
+        String limit = " of " + capacity + " sessions are open (limited by "
+                + (capacity < sessionsMax ? "this peer's heap" : "sessionsMax") + ")";
         if (used >= capacity) {
-            return capacity == sessionsMax ? null : "All" + limit + ". Close some, or give every peer a larger heap";
+            return capacity == sessionsMax ? null : capacity + limit + ". Close some, or give every peer a larger heap";
         }
         long held = (long) attachedOn.apply(writer.connection()).size()
                 + openingByConnection.getOrDefault(writer.connection(), 0);

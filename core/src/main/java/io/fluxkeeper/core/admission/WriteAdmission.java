@@ -124,7 +124,7 @@ public final class WriteAdmission {
             return RETRY;
         }
         String message = "This write exceeds the quota of " + PathLimits.shown(quota.path())
-                + ", where long paths and ACLs count too: as bytes, and as one znode per KiB";
+                + ". Long paths and ACLs count toward the byte limit, and each KiB of them counts as one znode";
         peer.limitReached("quota", message);
         return new Rejection(ErrorCode.QUOTA_EXCEEDED, "", message);
     }

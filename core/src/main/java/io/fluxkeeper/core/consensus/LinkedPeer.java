@@ -338,8 +338,8 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     @Override
     public final void onForcedConfigOverruled(PeerId to) {
         bootstrap.loseVote(this);
-        startElection("yielding to peer " + to
-                + ": the forced configuration from an unsafe recovery was overruled. Rejoining without a vote");
+        startElection("peer " + to
+                + " overruled the configuration forced by an unsafe recovery. Rejoining without a vote");
     }
 
     @Override

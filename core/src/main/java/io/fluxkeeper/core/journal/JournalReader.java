@@ -244,7 +244,7 @@ final class JournalReader {
         }
         entries.addAll(decided);
         if (lastChain() != chain) {
-            throw new IOException("the values accepted up to " + last + " are not those that were decided");
+            throw new IOException("the accepted values up to " + last + " differ from the decided values");
         }
     }
 

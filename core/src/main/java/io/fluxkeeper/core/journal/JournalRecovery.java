@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * batches demotes the peer to a learner. This class only reads; {@link FileJournal#start} persists the outcome.
  */
 public final class JournalRecovery {
-    private static final String BOTH_KEYS = "data and journal.directory name the directories of one peer";
+    private static final String BOTH_KEYS = "the settings 'data' and 'journal.directory' point to the same peer's directories";
 
     private final FileSystemPort files;
     private final PeerId self;
@@ -418,10 +418,10 @@ public final class JournalRecovery {
      */
     private DataDirectoryException missing(String part, String firstAdvice) {
         String directories = hasSeparateJournalDirectory() ? "both directories" : "the directory";
-        return new DataDirectoryException("The data directory " + files.location() + " of an ensemble member lacks "
+        return new DataDirectoryException("The data directory " + files.location() + " lacks "
                 + part
-                + (firstAdvice.isEmpty() ? ": restore it," : ": " + firstAdvice + ". Only if it is lost: restore it,")
-                + (alone ? "" : " or empty " + directories + " so that the peer comes back as a learner,")
+                + (firstAdvice.isEmpty() ? ": restore it," : ": " + firstAdvice + ". If it is really lost, restore it,")
+                + (alone ? "" : " or empty " + directories + " to rejoin as a learner,")
                 + " or start once with --accept-loss.");
     }
 
@@ -495,7 +495,7 @@ public final class JournalRecovery {
         }
         state = known.withCommitted(highest);
         restartAt(checkpoint.file(), highest, checkpoint.chain());
-        note(damage + ": the state file has all their transactions.");
+        note(damage + ": no data is lost, because the state file contains all the affected transactions.");
         return true;
     }
 

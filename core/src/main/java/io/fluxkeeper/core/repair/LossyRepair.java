@@ -62,7 +62,7 @@ public final class LossyRepair {
         Zxid end = candidates.get(0).end();
         Salvaged salvaged = salvage(candidates, copies, acknowledged.format());
         PartialState.Written state = salvaged.state();
-        report.accept("History continues at " + end + " with what is intact at any peer. Lost: " + state.losses()
+        report.accept("Recovered up to " + end + " from the intact data on all peers. Lost: " + state.losses()
                 + (acknowledged.last().isAfter(end) ? "; the transactions up to " + acknowledged.last() : ""));
         return new RepairResult(
                 files,

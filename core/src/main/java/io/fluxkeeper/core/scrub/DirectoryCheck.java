@@ -108,7 +108,7 @@ public final class DirectoryCheck {
             BlobCheck check = BlobCheck.of(values, named, tree);
             long givenUp = values.damage().count(BlobCondition.LOST);
             String read = named.sorted().size() + " large values"
-                    + (givenUp == 0 ? "" : ", of which " + givenUp + " were given up earlier");
+                    + (givenUp == 0 ? "" : ", of which " + givenUp + " were already marked as lost");
             results.add(new Result("values", check.isPassed(), check.isPassed() ? read : check.describe()));
         }
     }

@@ -190,17 +190,17 @@ public final class PeerRecovery {
         if (members != null && !acceptLoss && !canReachQuorum(members, configured, memory.hasMemberList())) {
             throw new DataDirectoryException(
                     "The data directory " + files.location() + " belongs to an ensemble of the peers "
-                            + members.describe() + ", and this peer is started with " + describe(configured)
-                            + ", which cannot form a majority of them. Start it with all of these peers in --ensemble, and keep the"
-                            + " directory. If the others are lost for good, start it once with --accept-loss.");
+                            + members.describe() + ", but this peer is configured with " + describe(configured)
+                            + ", which cannot form a majority. Keep the directory and list all members in --ensemble."
+                            + " If the others are permanently lost, start once with --accept-loss.");
         }
         if (journal.membership() == Membership.FOUNDED) {
             memory = memory.withInitialConfig(configured);
         }
         if (options.acceptLoss() && !acceptLoss) {
             journal.note(
-                    "This peer has served since it was started with --accept-loss, which applies to one start only: to use it"
-                            + " again, start the peer once without it.");
+                    "--accept-loss was already used and applies to one start only. To use it again, first start the"
+                            + " peer once without it.");
         }
         memory = memory.with(memory.boots().next(options.startBits()))
                 .withLossAccepted(memory.lossAccepted() && options.acceptLoss());

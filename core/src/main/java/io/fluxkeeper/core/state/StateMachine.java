@@ -288,8 +288,8 @@ public final class StateMachine {
                         applied,
                         ErrorCode.NO_AUTH,
                         path.value(),
-                        "this needs the permission " + (permission == Acl.ADMIN ? "ADMIN" : "READ") + " on " + path
-                                + ", which the ACL there does not give");
+                        "permission denied: the ACL of " + path + " does not grant "
+                        + (permission == Acl.ADMIN ? "ADMIN" : "READ"));
     }
 
     /** Whether a client with these identities may read the znode. */
@@ -561,7 +561,8 @@ public final class StateMachine {
                     ErrorCode.SYSTEM_ERROR,
                     path,
                     "the data of " + path
-                            + " are damaged, and no reachable peer has a copy: start the peers that are down, or set or delete it");
+                            + " is damaged, and no reachable peer has a copy: start the peers that are down, or overwrite"
+                        + " or delete the znode");
         }
         int size = znode.dataLength();
         Integer offset = request.offset();
@@ -572,15 +573,15 @@ public final class StateMachine {
                             applied,
                             ErrorCode.REPLY_TOO_LARGE,
                             path,
-                            path + " has " + size + " bytes, more than fit one reply of " + replyBytesMax
-                                    + " bytes: read them in parts, with offset");
+                            path + " has " + size + " bytes, which exceeds the reply limit of " + replyBytesMax
+                                    + " bytes: read it in parts, using 'offset'");
         }
         if (request.mzxid() != null && !request.mzxid().equals(znode.mzxid())) {
             return Refused.at(
                     applied,
                     ErrorCode.VALUE_CHANGED,
                     path,
-                    path + " has the data of " + znode.mzxid() + ", and no longer the data of " + request.mzxid());
+                    path + " changed during the read: its mzxid is now " + znode.mzxid() + ", not " + request.mzxid());
         }
         if (offset > size) {
             return Refused.at(applied, ErrorCode.BAD_ARGUMENTS, path, "offset must be 0.." + size + ", not " + offset);
@@ -604,8 +605,8 @@ public final class StateMachine {
                     applied,
                     ErrorCode.REPLY_TOO_LARGE,
                     path,
-                    path + " has " + parent.numChildren() + " children, more than fit one reply of " + replyBytesMax
-                            + " bytes: list them with limit and after");
+                    path + " has " + parent.numChildren() + " children, too many for one reply of " + replyBytesMax
+                            + " bytes: page through them with 'limit' and 'after'");
         }
         return new ServerReply.ChildNames(applied, listing.names(), listing.more(), parent.stat());
     }

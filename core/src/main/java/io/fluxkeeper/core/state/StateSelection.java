@@ -153,7 +153,7 @@ final class StateSelection {
         }
         opened.commit();
         journal.restartAt(opened.fileName(), meta.applied(), meta.chain());
-        journal.note("History continues at " + meta.applied() + " with the intact rows of the damaged state. Lost: "
+        journal.note("Recovered up to " + meta.applied() + " from the intact rows of the damaged state. Lost: "
                 + saved.state().losses() + ".");
         return opened;
     }
@@ -251,7 +251,7 @@ final class StateSelection {
             checkValues();
             StateMeta meta = opened.meta();
             journal.restartAt(left, meta.applied(), meta.chain());
-            journal.note("History continues from the state in " + left + ", at " + meta.applied() + ".");
+            journal.note("Resuming from the state file " + left + ", at " + meta.applied() + ".");
             return opened;
         }
         emptied = true;

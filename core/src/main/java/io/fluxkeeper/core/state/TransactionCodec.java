@@ -266,7 +266,7 @@ public final class TransactionCodec {
     private static WriteStamp requireStamp(BinaryReader in) {
         WriteStamp stamp = OperationCodec.readStamp(in);
         if (stamp == null) {
-            throw new MalformedBytesException("the stamp names no session");
+            throw new MalformedBytesException("the write stamp has no session id");
         }
         return stamp;
     }

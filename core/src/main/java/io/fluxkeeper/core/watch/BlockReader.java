@@ -129,7 +129,7 @@ final class BlockReader {
         }
         if (count == 0 || count > in.remaining()) {
             throw new MalformedBytesException(
-                    "a count of " + count + " changes does not fit " + in.remaining() + " bytes");
+                    "change count " + count + " is invalid for the " + in.remaining() + " remaining bytes");
         }
         return count;
     }

@@ -294,13 +294,13 @@ class JournalFaultTest {
         assertThatThrownBy(() -> TestJournal.read(files))
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessage(
-                        "The data directory memory of an ensemble member lacks journal.state: restore it, or empty the"
-                                + " directory so that the peer comes back as a learner, or start once with --accept-loss.");
+                        "The data directory memory lacks journal.state: restore it, or empty the"
+                                + " directory to rejoin as a learner, or start once with --accept-loss.");
         assertThatThrownBy(() -> JournalRecovery.read(files, SELF, true, false))
                 .as("with nobody to learn from, an empty directory is all lost")
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessage(
-                        "The data directory memory of an ensemble member lacks journal.state: restore it, or start once"
+                        "The data directory memory lacks journal.state: restore it, or start once"
                                 + " with --accept-loss.");
         FaultyFiles other = new FaultyFiles();
         try (FileSystemPort.OpenFile file = other.create(SyncMarker.NAME)) {
@@ -310,7 +310,7 @@ class JournalFaultTest {
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageContaining(
                         "lacks the journal (journal-*): if it is in a separate directory, set journal.directory."
-                                + " Only if it is lost: restore it");
+                                + " If it is really lost, restore it");
     }
 
     @Test

@@ -219,10 +219,10 @@ class BlobsOnDiskTest {
         assertHas(peer, written);
         assertThat(peer.ask(SinglePeerOnDisk.getData("/kept-3")))
                 .asString()
-                .contains("SYSTEM_ERROR", "set or delete it");
+                .contains("SYSTEM_ERROR", "overwrite or delete the znode");
         assertThat(copyOf(peer.recovered.store().pin()).ask(SinglePeerOnDisk.getData("/kept-3")))
                 .asString()
-                .contains("set or delete it");
+                .contains("overwrite or delete the znode");
         put("/kept-3");
         assertHas(peer, written);
     }
@@ -414,7 +414,7 @@ class BlobsOnDiskTest {
         FaultyFiles covered = files.copy();
         covered.flipBit(segment, 70, 1);
         SinglePeerOnDisk again = new SinglePeerOnDisk(covered, false);
-        assertThat(again.recovered.log().note()).contains("the state file has all their transactions");
+        assertThat(again.recovered.log().note()).contains("the state file contains all the affected transactions");
         assertHas(again, written);
 
         peer.put("/small", new byte[] {2});

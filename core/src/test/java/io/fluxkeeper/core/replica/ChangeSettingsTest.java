@@ -97,7 +97,7 @@ class ChangeSettingsTest {
         assertRefused(
                 "old",
                 change("semanticsVersion", NEWEST),
-                "peer 2 knows semantics versions up to 1, not " + NEWEST + ": start a newer version there first");
+                "peer 2 supports semantics versions up to 1, not " + NEWEST + ": upgrade it first");
 
         peer.consensus(new Input.LinkDown(OTHER, LINK)).consensus(new Input.LinkUp(OTHER, LINK + 1, NEWEST));
         assertRefused(
@@ -140,8 +140,8 @@ class ChangeSettingsTest {
         assertRefused(
                 "unknown",
                 change("semanticsVersion", Long.MAX_VALUE),
-                "peer 1 knows semantics versions up to " + NEWEST + ", not " + Integer.MAX_VALUE
-                        + ": start a newer version there first");
+                "peer 1 supports semantics versions up to " + NEWEST + ", not " + Integer.MAX_VALUE
+                        + ": upgrade it first");
     }
 
     @Test
@@ -150,7 +150,7 @@ class ChangeSettingsTest {
         assertRefused(
                 "early",
                 change("ephemeralsMax", 5),
-                "settings can be changed from semantics version 2 on, and 1 is in force: `fluxkeeper settings"
+                "changing settings requires semantics version 2, but this ensemble is at version 1: `fluxkeeper settings"
                         + " semanticsVersion=2` raises it irreversibly: older releases can then no longer read"
                         + " the data");
     }
@@ -197,8 +197,8 @@ class ChangeSettingsTest {
                 .isEqualTo(new ReplicaEffect.Disconnect(
                         OTHER,
                         9,
-                        "peer 2 knows semantics version 1, and this ensemble needs " + NEWEST
-                                + ": start a newer version there"));
+                        "peer 2 supports only semantics version 1, but this ensemble needs " + NEWEST
+                                + ": upgrade that peer"));
     }
 
     @Test

@@ -193,11 +193,11 @@ class CreateOptionsTest {
     @Test
     void optionsThatMakeNoSenseAreRefusedInWords() {
         assertThatThrownBy(() -> create("/a", null, LONG_SEQUENCE))
-                .hasMessage("the option LONG_SEQUENCE is for sequential znodes, not for PERSISTENT");
+                .hasMessage("the option LONG_SEQUENCE requires a sequential mode, not PERSISTENT");
         assertThatThrownBy(() ->
                         new Operation.Create("/a", null, CreateMode.EPHEMERAL_SEQUENTIAL, null, null, Set.of(OR_GET)))
-                .hasMessage("the option OR_GET is for znodes with a name of their own, not for EPHEMERAL_SEQUENTIAL");
+                .hasMessage("the option OR_GET cannot be used with the mode EPHEMERAL_SEQUENTIAL");
         assertThatThrownBy(() -> create("/" + "x".repeat(4_096), null, PARENTS))
-                .hasMessage("the option PARENTS is for paths of up to 4096 characters, not 4097");
+                .hasMessage("the option PARENTS requires a path of at most 4096 characters, not 4097");
     }
 }

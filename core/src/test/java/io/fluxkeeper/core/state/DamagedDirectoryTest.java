@@ -229,7 +229,7 @@ class DamagedDirectoryTest {
         assertThat(reports)
                 .singleElement()
                 .asString()
-                .contains("continues at " + LAST)
+                .contains("Recovered up to " + LAST)
                 .endsWith("Lost: no rows of the state");
     }
 

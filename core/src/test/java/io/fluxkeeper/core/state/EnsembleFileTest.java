@@ -78,9 +78,9 @@ class EnsembleFileTest {
         assertThatThrownBy(() -> start(false, 1))
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessage(
-                        "The data directory memory belongs to an ensemble of the peers 1, 2, 3, and this peer is started"
-                                + " with peer 1 alone, which cannot form a majority of them. Start it with all of these peers in"
-                                + " --ensemble, and keep the directory. If the others are lost for good, start it once with --accept-loss.");
+                        "The data directory memory belongs to an ensemble of the peers 1, 2, 3, but this peer is configured"
+                                + " with peer 1 alone, which cannot form a majority. Keep the directory and list all members in"
+                                + " --ensemble. If the others are permanently lost, start once with --accept-loss.");
         start(false, 1, 2).close();
         start(true, 1).close();
     }

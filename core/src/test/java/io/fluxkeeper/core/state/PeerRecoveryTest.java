@@ -221,7 +221,7 @@ class PeerRecoveryTest {
         assertThatThrownBy(this::start)
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageStartingWith(
-                        "The data directory memory of an ensemble member lacks state-0000000000000000.mv");
+                        "The data directory memory lacks state-0000000000000000.mv");
     }
 
     @Test

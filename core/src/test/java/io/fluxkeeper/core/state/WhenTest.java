@@ -143,6 +143,6 @@ class WhenTest {
     @Test
     void onlyShortDataAreCompared() {
         assertThatThrownBy(() -> Condition.data("/a", new byte[512]))
-                .hasMessage("a condition compares data of up to 511 bytes, not 512; compare the version");
+                .hasMessage("a condition can compare at most 511 bytes, not 512; compare the version instead");
     }
 }

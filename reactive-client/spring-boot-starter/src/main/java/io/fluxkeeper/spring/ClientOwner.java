@@ -31,7 +31,7 @@ final class ClientOwner implements DisposableBean {
     @Override
     public void destroy() {
         Mono<Void> unconfirmed = Mono.fromRunnable(
-                () -> LOG.warn("Fluxkeeper has not confirmed the end of the session, which will expire by itself"));
+                () -> LOG.warn("Fluxkeeper did not confirm closing the session; it will expire after its timeout"));
         client.close().timeout(shutdownTimeout, unconfirmed).block();
     }
 }

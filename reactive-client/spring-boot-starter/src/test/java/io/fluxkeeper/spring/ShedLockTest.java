@@ -140,6 +140,6 @@ class ShedLockTest {
                 .isEqualTo(wanted.getLockAtMostUntil());
 
         stage.put("/shedlock/shared", "soon");
-        assertThatThrownBy(() -> provider.lock(wanted)).hasMessageContaining("/shedlock/shared is not a lock");
+        assertThatThrownBy(() -> provider.lock(wanted)).hasMessageContaining("/shedlock/shared is not a ShedLock lock");
     }
 }

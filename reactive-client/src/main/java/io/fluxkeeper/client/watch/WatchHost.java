@@ -57,7 +57,7 @@ public interface WatchHost {
         ErrorCode code = refused.code();
         switch (code) {
             case SESSION_EXPIRED -> expired();
-            case SESSION_MOVED, UNKNOWN_SESSION -> failOver("the session is no longer attached there");
+            case SESSION_MOVED, UNKNOWN_SESSION -> failOver("the session is no longer attached to that peer");
             default -> {
                 if (code.next() != ErrorCode.Next.RETRY_ELSEWHERE) {
                     return false;

@@ -108,7 +108,7 @@ final class AdminConnections {
             if (total <= budget || largest == growing) {
                 return;
             }
-            largest.close("clients hold more than " + budget + " bytes, and this one holds the most");
+            largest.close("admin connections use more than " + budget + " bytes, and this one uses the most");
         }
     }
 

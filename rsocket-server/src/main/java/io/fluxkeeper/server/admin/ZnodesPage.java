@@ -40,7 +40,7 @@ public record ZnodesPage(AdminQuery inquiry) implements AdminEndpoint {
     private static Map<String, Object> item(ListedChild child) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("name", child.name());
-        json.put("stat", PeerJson.stat(Objects.requireNonNull(child.stat(), "an operator may read it")));
+        json.put("stat", PeerJson.stat(Objects.requireNonNull(child.stat(), "stat must not be null for an operator")));
         return json;
     }
 }

@@ -102,7 +102,7 @@ public final class SlowRequests {
                 .append(" address=")
                 .append(LogText.address(requester.address));
         out.append(" identities=").append(LogText.identities(requester.identities));
-        return more == 0 ? out.toString() : out + "; " + more + " more since the last of these lines";
+        return more == 0 ? out.toString() : out + "; " + more + " similar messages were suppressed";
     }
 
     private static String millis(long nanos) {

@@ -218,7 +218,7 @@ final class FrameGate extends ForwardingConnection {
     }
 
     static String tooLarge(int max, int size) {
-        return "a request has at most " + max + " bytes, not " + size;
+        return "a request must have at most " + max + " bytes, not " + size;
     }
 
     /** The size of the frame that carried a request-response. */

@@ -125,7 +125,7 @@ final class RouteTable {
             throw malformed(head + " is a request-channel");
         }
         throw new MalformedRequestException(
-                ErrorCode.UNKNOWN_ROUTE, "no route \"" + printable(head) + "\"; there are " + names());
+                ErrorCode.UNKNOWN_ROUTE, "unknown route \"" + printable(head) + "\"; valid routes: " + names());
     }
 
     private static int tagLength(ByteBuf tags) throws MalformedRequestException {

@@ -64,7 +64,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     public static final ConfigKey<List<String>> ZOOKEEPER_WORDS = key(
             "zookeeper.words",
             String.join(",", ConfigValues.WORDS),
-            "off, or some of " + String.join(", ", ConfigValues.WORDS) + " with commas between them",
+            "off, or a comma-separated list of: " + String.join(", ", ConfigValues.WORDS),
             ConfigValues::words);
 
     public static final ConfigKey<Optional<HostPort>> ADMIN = key(
@@ -75,18 +75,19 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     public static final ConfigKey<SortedSet<String>> WEBSOCKET_ORIGINS = key(
             "webSocketOrigins",
             "",
-            "origins of web pages with commas between them, as in https://app.example,http://localhost:3000; * for all",
+            "comma-separated web origins, such as https://app.example,http://localhost:3000; * for all",
             ConfigValues::origins);
     public static final ConfigKey<Set<Identity>> SUPER = key(
             "access.super",
             "",
-            "identities as SCHEME:ID, in a list or with commas between them, as in sasl:admin,digest:admin:xQJmxLMiHGwaqBvst5y6rkB6HQs=",
+            "a list or comma-separated string of SCHEME:ID identities, such as"
+                    + " sasl:admin,digest:admin:xQJmxLMiHGwaqBvst5y6rkB6HQs=",
             ConfigValues::identities);
     public static final ConfigKey<Boolean> PLAIN = key("access.plain", "false", "true or false", ConfigValues::yesOrNo);
     public static final ConfigKey<Set<String>> REQUIRED = key(
             "access.required",
             "",
-            "user, sasl or x509, or several of them with commas between them",
+            "one or more of user, sasl and x509, comma-separated",
             ConfigValues::requirable);
     public static final ConfigKey<Path> JAAS =
             key("access.jaas", "", "a JAAS file with a section Server", ConfigValues::path);
@@ -117,7 +118,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     public static final ConfigKey<Boolean> ACCEPT_LOSS =
             key("acceptLoss", "false", "true or false", ConfigValues::yesOrNo);
     public static final ConfigKey<SortedSet<PeerId>> FOUND =
-            key("found", "", "peer ids with commas between them, each once", ConfigValues::peerIds);
+            key("found", "", "comma-separated peer ids, without duplicates", ConfigValues::peerIds);
     /** Applies to the standalone server only; an application that embeds a peer configures logging itself. */
     public static final ConfigKey<String> LOG_FORMAT = key("log.format", "text", "text or json", text -> {
         String format = text.toLowerCase(Locale.ROOT);
@@ -130,7 +131,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     public static final ConfigKey<Duration> SLOW_AFTER = key("log.slowAfter", "1s", TIME, ConfigValues::duration);
 
     public static final ConfigKey<AuditTarget> AUDIT =
-            key("audit", "off", "off, on, or a file with its directory, without %", AuditTarget::of);
+            key("audit", "off", "off, on, or a file path that includes a directory and contains no %", AuditTarget::of);
 
     public static final ConfigKey<Duration> SHUTDOWN_TIMEOUT =
             key("shutdownTimeout", "10s", TIME, ConfigValues::duration);

@@ -101,7 +101,7 @@ public final class ConfigText {
                 return; // an empty section, or all its keys are commented out
             }
             if (!(node instanceof LiteralYaml.MappingNode level)) {
-                throw error(node, "keys with values are expected, as in \"id: 1\"");
+                throw error(node, "expected key-value pairs, such as \"id: 1\"");
             }
             level.nodes().forEach((name, value) -> readKey(prefix + name, value));
         }
@@ -113,7 +113,7 @@ public final class ConfigText {
             } else if (KeyNames.isSection(name)) {
                 readSection(name + ".", node);
             } else {
-                throw error(node, "unknown key \"" + name + "\"; the nearest is \"" + KeyNames.nearest(name) + "\"");
+                throw error(node, "unknown key \"" + name + "\"; did you mean \"" + KeyNames.nearest(name) + "\"?");
             }
         }
 

@@ -34,8 +34,8 @@ final class LegacyDataDirectory {
             return said;
         }
         LOG.warn(
-                "using the data directory {}, which is how an earlier version read the configuration; to use {}, stop the peer and"
-                        + " rename the directory",
+                "using the data directory {}, as earlier versions did with this configuration; to use {} instead,"
+                        + " stop the peer and rename the directory",
                 Path.of(earlier).toAbsolutePath(),
                 said.toAbsolutePath());
         return Path.of(earlier);

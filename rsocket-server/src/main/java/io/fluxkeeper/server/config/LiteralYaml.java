@@ -146,7 +146,7 @@ final class LiteralYaml {
             OptionalInt noBreak = first(lines, NO_BREAK_SPACE);
             if (noBreak.isPresent()) {
                 line = noBreak.getAsInt();
-                reason = "it has a no-break space, as word processors insert; type a normal space";
+                reason = "it contains a non-breaking space; replace it with a normal space";
             }
         }
         return new ConfigException(source + ": line " + line + " is not YAML: " + reason);

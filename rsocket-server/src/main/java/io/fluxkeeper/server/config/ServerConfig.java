@@ -269,7 +269,7 @@ public record ServerConfig(
             return null;
         }
         if (certificate == null) {
-            throw new ConfigException("tls.certificate: is missing; with tls.clients or tls.peers, name a PEM file");
+            throw new ConfigException("tls.certificate: is required when tls.clients or tls.peers is enabled; set it to a PEM file");
         }
         if (ca == null && (certificates || peers != TlsUse.OFF)) {
             throw new ConfigException("tls.ca: is missing; set it to a PEM file with the trusted CA certificates");
@@ -335,8 +335,8 @@ public record ServerConfig(
     private static void requireFounders(PeerId id, SortedMap<PeerId, PeerAddress> ensemble, SortedSet<PeerId> found) {
         Ensemble peers = new Ensemble(id, ensemble.keySet());
         if (!ensemble.keySet().containsAll(found) || !peers.quorum().isReachedBy(found)) {
-            throw new ConfigException("found: \"" + found + "\" is not allowed; use ids of the ensemble, " + "at least "
-                    + peers.quorum().size() + " of " + ensemble.keySet());
+            throw new ConfigException("found: \"" + found + "\" is not allowed; list at least "
+                    + peers.quorum().size() + " of the peer ids " + ensemble.keySet());
         }
     }
 

@@ -245,7 +245,7 @@ public final class Authenticator {
                     "the client at {} failed to authenticate as user:{}: wrong password or token, or no such user",
                     connection.channel().remoteAddress(),
                     LogSanitizer.sanitize(user, LOGGED_CHARS_MAX));
-            Refused refused = AuthErrors.noAuth("there is no user with this name and password or token");
+            Refused refused = AuthErrors.noAuth("wrong user name, password or token");
             long wait = REFUSAL_NANOS_MIN - (System.nanoTime() - startNanos);
             Future<?> unused =
                     connection.channel().eventLoop().schedule(() -> then.accept(refused), wait, TimeUnit.NANOSECONDS);

@@ -117,7 +117,7 @@ public final class PartialFrameBudget {
 
         private void evict(long frameNumber) {
             if (frame == frameNumber) { // otherwise the frame has completed in the meantime
-                close("this peer has no room for more unfinished frames; this one has been incomplete for longest");
+                close("this peer is out of memory for incomplete frames, and this connection's frame is the oldest");
                 channel.pipeline().fireChannelRead(Unpooled.EMPTY_BUFFER); // lets the decoder discard its buffer
             }
         }

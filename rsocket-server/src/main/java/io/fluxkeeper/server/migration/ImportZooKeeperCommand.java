@@ -99,7 +99,7 @@ public final class ImportZooKeeperCommand extends Tool {
                 new BackupReader(written).read(chunk -> {});
             }
         });
-        console.println(file + " is written and checked: restore it with fluxkeeper server restore " + file);
+        console.println("wrote and verified " + file + "; restore it with fluxkeeper server restore " + file);
     }
 
     private static long mebibytes(long bytes) {

@@ -75,7 +75,7 @@ final class ZooCfg {
             read(file.resolveSibling(dynamic)); // an absolute path stays as it is
         }
         if (given.keySet().stream().noneMatch(name -> name.matches("dataDir|clientPort|server\\.\\d+"))) {
-            throw new IOException(file + " is not a zoo.cfg: it has no line dataDir=, clientPort= or server.1=");
+            throw new IOException(file + " is not a zoo.cfg: it has no dataDir=, clientPort= or server.1= line");
         }
         for (Map.Entry<String, String> each : given.entrySet()) {
             if (NUMERIC.matcher(each.getKey()).matches() && !each.getValue().matches("-1|\\d{1,9}")) {
@@ -116,8 +116,8 @@ final class ZooCfg {
             lines.add("client: \"" + (address.matches("[^\\[]*:.*") ? "[" + address + "]" : address) + ":" + CLIENT_PORT
                     + "\"");
         } else if (ensemble.isEmpty()) {
-            notes.add("ZooKeeper listened on all addresses, this peer only on 127.0.0.1: `client: 0.0.0.0:"
-                    + CLIENT_PORT + "` opens it");
+            notes.add("ZooKeeper listened on all addresses, but this peer listens only on 127.0.0.1;"
+                    + " set `client: 0.0.0.0:" + CLIENT_PORT + "` to accept remote clients");
         }
         String data = given.remove("dataDir");
         lines.add("data: /var/lib/fluxkeeper   # empty; `fluxkeeper server import-zookeeper "

@@ -65,9 +65,9 @@ public final class ForeignPeers {
             }
             outvoted = true;
         }
-        whenOutvoted.accept("belongs to the ensemble " + Long.toHexString(ensembleId()) + ", and the peers " + agreeing
-                + " to the ensemble " + Long.toHexString(remoteEnsembleId)
-                + ": correct the ensemble or the data directory.");
+        whenOutvoted.accept("belongs to the ensemble " + Long.toHexString(ensembleId()) + ", but the peers " + agreeing
+                + " belong to the ensemble " + Long.toHexString(remoteEnsembleId)
+                + ": correct --ensemble or the data directory.");
     }
 
     /** Replaces the set of other peers in the ensemble. */

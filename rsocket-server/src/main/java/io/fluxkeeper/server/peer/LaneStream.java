@@ -172,7 +172,7 @@ final class LaneStream implements CoreSubscriber<Payload> {
         Lane named = in.readInt() == HELLO_MAGIC ? laneOf(in.readByte()) : null;
         in.requireEnd();
         if (named == null || lane != null && lane != named) {
-            link.close("the first frame of a lane is not its hello");
+            link.close("the first frame on a lane must be that lane's hello frame");
             return;
         }
         if (lane != null) { // The dialling side learns the other peer's versions from this hello.

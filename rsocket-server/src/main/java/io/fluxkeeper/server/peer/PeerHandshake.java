@@ -63,7 +63,8 @@ record PeerHandshake(int peer, int target, long ensembleId, String consensus, lo
         int version = in.readInt();
         if (version != VERSION) {
             throw new MalformedBytesException(
-                    "the peer speaks version " + version + " of the peer protocol, this one version " + VERSION);
+                    "peer protocol mismatch: the other peer uses version " + version + ", but this peer uses version "
+                             + VERSION);
         }
         PeerHandshake introduction =
                 new PeerHandshake(in.readByte(), in.readByte(), in.readLong(), in.readString(), in.readLong());
@@ -75,7 +76,7 @@ record PeerHandshake(int peer, int target, long ensembleId, String consensus, lo
     @Nullable String rejectionReason(PeerId us, Set<PeerId> others, String ourConsensus) {
         int self = us.value();
         if (target != self) {
-            return "peer " + peer + " wanted peer " + target + ", but this is peer " + self;
+            return "peer " + peer + " tried to connect to peer " + target + ", but this is peer " + self;
         }
         if (peer < 1 || !others.contains(new PeerId(peer))) {
             TreeSet<PeerId> known = new TreeSet<>(others);
@@ -83,7 +84,8 @@ record PeerHandshake(int peer, int target, long ensembleId, String consensus, lo
             return "peer " + peer + " is not a member of the ensemble " + known + " known to peer " + self;
         }
         if (peer < self) {
-            return "peer " + peer + " does not dial peer " + self + ": the one with the larger id dials";
+            return "peer " + peer + " must not connect to peer " + self
+                    + ": the peer with the larger id opens the connection";
         }
         if (!consensus.equals(ourConsensus)) {
             String theirs =

@@ -85,7 +85,7 @@ final class PeerSlot {
         if (old == null) {
             promote();
         } else {
-            old.close("a newer connection of the same peer takes over");
+            old.close("replaced by a newer connection from the same peer");
         }
     }
 

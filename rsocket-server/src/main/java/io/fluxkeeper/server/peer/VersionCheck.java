@@ -34,8 +34,8 @@ final class VersionCheck {
                     + ours.protocolMax();
         }
         return theirs.semanticsMax() < needed
-                ? "peer " + peer + " knows semantics version " + theirs.semanticsMax()
-                        + ", and the data of this ensemble need " + needed + ": start a newer version of peer " + peer
+                ? "peer " + peer + " supports only semantics version " + theirs.semanticsMax()
+                        + ", but this ensemble's data needs " + needed + ": upgrade peer " + peer
                 : null;
     }
 }

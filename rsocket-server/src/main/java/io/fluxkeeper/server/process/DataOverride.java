@@ -34,11 +34,11 @@ public final class DataOverride {
                 "To use " + inFile + ", remove --data from the command; with systemd, from ExecStart, and add the"
                         + " directory to ReadWritePaths. To use " + config.data() + ", remove data: from the file";
         if (!hasData(config.data())) {
-            throw new ConfigException("data: --data names " + config.data() + ", which has no data, but the file names "
-                    + inFile + ", which has. " + advice);
+            throw new ConfigException("data: --data points to " + config.data()
+                    + ", which has no data, but the configuration file points to " + inFile + ", which does. " + advice);
         }
         LoggerFactory.getLogger(DataOverride.class)
-                .warn("--data overrides data: in the file, and both directories have data. {}", advice);
+                .warn("--data overrides 'data' in the configuration file, and both directories have data. {}", advice);
     }
 
     private static boolean hasData(Path directory) {

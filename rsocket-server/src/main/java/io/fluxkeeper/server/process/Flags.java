@@ -63,7 +63,7 @@ public final class Flags {
     @Option(
             names = "--admin",
             paramLabel = "HOST:PORT",
-            description = "Where to listen for probes, monitoring and operators by HTTP; default off.")
+            description = "HTTP address for probes, monitoring and administration; default off.")
     @Nullable String admin;
 
     @Option(

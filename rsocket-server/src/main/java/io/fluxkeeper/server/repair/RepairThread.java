@@ -179,7 +179,7 @@ public final class RepairThread implements WorkerThread.Work {
         }
         if (JournalScan.segments(directory.files()).isEmpty()) {
             warnOnce("The journal and " + String.join(", ", deleted) + " have been deleted. Keep this peer running"
-                    + " until a write has begun a new journal, or save the tree with `fluxkeeper export`");
+                    + " until the next write creates a new journal, or save the tree with `fluxkeeper export`");
             return false;
         }
         LOG.warn(
@@ -223,7 +223,7 @@ public final class RepairThread implements WorkerThread.Work {
             }
         } else if (exact != null && !linked.isEmpty()) {
             warnOnce("Cannot repair the state file and journal up to " + exact.acknowledgedUpTo()
-                    + ": some rows or entries are not intact at peers " + linked + " either. "
+                    + ": some rows or entries are also damaged or missing on peers " + linked + ". "
                     + (allLinked
                             ? "Restore a backup, or restart this peer once with --accept-loss to keep all that is intact"
                             : "Start the other peers, and keep the damaged-* files"));

@@ -77,12 +77,12 @@ final class AdminPort {
         host.meters()
                 .gauge(
                         "fluxkeeper.backup.timestamp.seconds",
-                        "Time of the last complete backup served by this process, since 1970; 0 if none",
+                        "Unix time of the last complete backup served by this process; 0 if none",
                         () -> last.get() / 1_000);
         host.meters()
                 .gauge(
                         "fluxkeeper.clock.seconds",
-                        "This machine's wall-clock time, since 1970",
+                        "This machine's wall-clock time, as Unix time",
                         () -> System.currentTimeMillis() / 1_000.0);
         pages.put("/backup", new BackupPage(inquiry(front), host.store(), host.ensembleId(), last::set));
         listener.open(front, pages);

@@ -30,7 +30,7 @@ final class Listening {
     /** Waits for a listener to bind its ports. On failure, throws an exception that names the port and the cause. */
     static <T> T listen(List<Port> ports, Mono<T> start) {
         try {
-            return Objects.requireNonNull(start.block(LISTEN_TIME), "a listener that listens");
+            return Objects.requireNonNull(start.block(LISTEN_TIME), "the listener did not start");
         } catch (RuntimeException cannot) {
             Throwable cause = cannot;
             Port port = ports.get(0);

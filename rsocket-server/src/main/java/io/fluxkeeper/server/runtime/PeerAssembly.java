@@ -146,7 +146,7 @@ public final class PeerAssembly implements PeerComponents {
 
     @Override
     public Admin admin(ServerConfig config, HealthState vitals, PrometheusExporter metrics) {
-        HostPort address = Objects.requireNonNull(config.admin(), "an address of the admin port");
+        HostPort address = Objects.requireNonNull(config.admin(), "the admin address must be set");
         AdminPort port = new AdminPort(config, address, vitals, metrics);
         admin = port;
         return port.asPart(address.host());
@@ -418,7 +418,7 @@ public final class PeerAssembly implements PeerComponents {
                 linksConfig.ensemble(),
                 host.ensembleId(),
                 why -> host.misplaced().accept(new StartException("The data directory " + config.data() + " " + why)));
-        RepairDirectory opened = Objects.requireNonNull(directory, "the replica is opened first");
+        RepairDirectory opened = Objects.requireNonNull(directory, "the replica must be opened first");
         Function<byte[], Mono<byte[]>> responder = opened.responder(host.store());
         PeerLinks links = new PeerLinks(
                 linksConfig,
@@ -453,7 +453,7 @@ public final class PeerAssembly implements PeerComponents {
                 tls,
                 host.oversight());
         ClientListener listener = new ClientListener(
-                front, Objects.requireNonNull(watchBudget, "the replica is opened first"), host.meters(), loops);
+                front, Objects.requireNonNull(watchBudget, "the replica must be opened first"), host.meters(), loops);
         HostPort webSocket = config.webSocket();
         List<Listening.Port> ports = new ArrayList<>(List.of(new Listening.Port("clients", config.clients())));
         if (webSocket != null) {

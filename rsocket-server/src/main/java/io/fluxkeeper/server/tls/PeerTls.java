@@ -72,8 +72,8 @@ public final class PeerTls implements AutoCloseable {
         X509Certificate certificate = PortTls.certificate(channel);
         return certificate == null || host != null && HostnameMatcher.matches(certificate, host)
                 ? null
-                : "the certificate of " + certificate.getSubjectX500Principal().getName() + " is not for " + host
-                        + ", the caller's host in this peer's configuration";
+                : "the certificate of " + certificate.getSubjectX500Principal().getName() + " does not match " + host
+                        + ", the host configured for the connecting peer";
     }
 
     /**

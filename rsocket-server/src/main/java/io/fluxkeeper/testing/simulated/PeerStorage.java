@@ -143,7 +143,7 @@ final class PeerStorage implements StoragePort {
 
     @Override
     public void declareBlobsLost(ReplicaEffect.DeclareBlobsLost lost) {
-        throw new IllegalStateException("Files in memory are never damaged: " + lost);
+        throw new IllegalStateException("unexpected repair effect for in-memory files: " + lost);
     }
 
     @Override

@@ -133,7 +133,7 @@ final class ReplicaHost implements PeerPort, ReplicaListener {
 
     @Override
     public void fetchValues(ReplicaEffect.FetchBlobs effect) {
-        throw new IllegalStateException("Files in memory are never damaged: " + effect);
+        throw new IllegalStateException("unexpected repair effect for in-memory files: " + effect);
     }
 
     @Override

@@ -142,8 +142,8 @@ public final class Simulation {
             lines.add("A simulation has one thread: use ensemble.await(mono) in place of block().");
         }
         if (!Thread.currentThread().isInterrupted() && !isSame(failed, runOnce(seed, scenario))) {
-            lines.add("A second run of this seed went differently. Look for state that outlives a run, the system's"
-                    + " clock, other threads, random numbers without a seed, or Retry.backoff without jitter(0).");
+            lines.add("A second run with this seed behaved differently. Look for state shared between runs, the system"
+                    + " clock, other threads, unseeded random numbers, or Retry.backoff without jitter(0).");
         }
         lines.addAll(failed.timeline().history());
         return String.join("\n", lines);

@@ -138,7 +138,7 @@ final class VirtualLoop extends AbstractEventLoop {
 
     @Override
     public Future<?> terminationFuture() {
-        return newFailedFuture(new UnsupportedOperationException("only the simulation ends its processes"));
+        return newFailedFuture(new UnsupportedOperationException("not supported: the simulation manages process termination"));
     }
 
     @Deprecated

@@ -50,7 +50,7 @@ class SlowRequestsLimitTest {
         thread.stop().get(20, TimeUnit.SECONDS);
         assertThat(lines.list).hasSize(SlowRequests.LINES_MAX + 2);
         assertThat(lines.list.get(SlowRequests.LINES_MAX).getFormattedMessage())
-                .endsWith("; 3 more since the last of these lines");
+                .endsWith("; 3 similar messages were suppressed");
         assertThat(lines.list.get(SlowRequests.LINES_MAX + 1).getFormattedMessage())
                 .doesNotContain("more");
     }

@@ -79,13 +79,13 @@ class ServerConfigTest {
             delimiter = '|',
             quoteCharacter = '~',
             value = {
-                "clientInputMax: 3 | file.yaml: line 1: unknown key \"clientInputMax\"; the nearest is \"mailbox.clientInputsMax\"",
-                "mailbox: {clientInputMax: 3} | file.yaml: line 1: unknown key \"mailbox.clientInputMax\"; the nearest is \"mailbox.clientInputsMax\"",
-                "dat: x | file.yaml: line 1: unknown key \"dat\"; the nearest is \"data\"",
+                "clientInputMax: 3 | file.yaml: line 1: unknown key \"clientInputMax\"; did you mean \"mailbox.clientInputsMax\"?",
+                "mailbox: {clientInputMax: 3} | file.yaml: line 1: unknown key \"mailbox.clientInputMax\"; did you mean \"mailbox.clientInputsMax\"?",
+                "dat: x | file.yaml: line 1: unknown key \"dat\"; did you mean \"data\"?",
                 "id: one | file.yaml: line 1: id: \"one\" is not allowed; use a whole number from 1 to 255",
                 "data: [a, b] | file.yaml: line 1: data: one value is expected: a directory",
-                "just text | file.yaml: line 1: keys with values are expected, as in \"id: 1\"",
-                "mailbox: 7 | file.yaml: line 1: keys with values are expected, as in \"id: 1\"",
+                "just text | file.yaml: line 1: expected key-value pairs, such as \"id: 1\"",
+                "mailbox: 7 | file.yaml: line 1: expected key-value pairs, such as \"id: 1\"",
                 "store: {commitBytes: 8 parsecs} | file.yaml: line 1: store.commitBytes: \"8 parsecs\" is not allowed; use auto or a size such as 512KiB, 8MiB or 1GiB",
                 "store: {commitInterval: 3} | file.yaml: line 1: store.commitInterval: \"3\" is not allowed; use a time such as 50ms, 10s or 2m, 8760h at most",
                 "replica: {readWait: 3000000h} | file.yaml: line 1: replica.readWait: \"3000000h\" is not allowed; use a time such as 50ms, 10s or 2m, 8760h at most",
@@ -138,7 +138,7 @@ class ServerConfigTest {
     void refusesFewerFoundersThanAQuorum() {
         assertThatThrownBy(() -> of("id: 1\nensemble: {1: h:1:2, 2: h:3:4, 3: h:5:6}\nfound: [3]\n"))
                 .isInstanceOf(ConfigException.class)
-                .hasMessage("found: \"[3]\" is not allowed; use ids of the ensemble, at least 2 of [1, 2, 3]");
+                .hasMessage("found: \"[3]\" is not allowed; list at least 2 of the peer ids [1, 2, 3]");
     }
 
     @Test
@@ -173,7 +173,7 @@ class ServerConfigTest {
         assertThat(of("zookeeper:\n  words: off").zooKeeperWords()).isEmpty();
         assertThatThrownBy(() -> of("zookeeper:\n  words: ruok,kill"))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("use off, or some of ruok, srvr");
+                .hasMessageContaining("use off, or a comma-separated list of: ruok, srvr");
     }
 
     /** The manual has one row per key, with its default, in declaration order. */

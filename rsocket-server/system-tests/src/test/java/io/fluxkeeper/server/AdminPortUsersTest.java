@@ -86,7 +86,7 @@ class AdminPortUsersTest {
         assertThat(wrong.statusCode()).isEqualTo(401);
         assertThat(wrong.headers().firstValue("WWW-Authenticate")).hasValue("Bearer");
         assertThat(wrong.body())
-                .contains("no user with this name and password or token")
+                .contains("wrong user name, password or token")
                 .doesNotContain(token);
 
         operator.users().removeToken("anna", "curl").block(SOON);

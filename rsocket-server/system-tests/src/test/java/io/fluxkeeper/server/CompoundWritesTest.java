@@ -123,7 +123,7 @@ class CompoundWritesTest {
                         .commit()
                         .block(SOON))
                 .isInstanceOf(BadRequestException.class)
-                .hasMessageContaining("a path starts with /");
+                .hasMessageContaining("a path must start with /");
     }
 
     @Test

@@ -137,17 +137,17 @@ class JournalDirectoryTest {
         Files.createDirectory(directory.resolve("mount-point"));
 
         assertThatThrownBy(() -> start("a", null))
-                .hasMessageContaining("if it is in a separate directory, set journal.directory. Only if it is lost:");
+                .hasMessageContaining("if it is in a separate directory, set journal.directory. If it is really lost,");
         assertThatThrownBy(() -> start("a", "unmounted/journal"))
                 .hasMessageContaining("does not exist: mount its disk, or correct the setting");
         assertThat(directory.resolve("unmounted")).doesNotExist();
         assertThatThrownBy(() -> start("a", "mount-point"))
                 .hasMessageContaining(
-                        "check that journal.directory is right and its disk is mounted. Only if it is lost:");
+                        "check that journal.directory is right and its disk is mounted. If it is really lost,");
         assertThatThrownBy(() -> start("mount-point", "a-journal"))
-                .hasMessageContaining("and both disks are mounted. Only if it is lost:");
+                .hasMessageContaining("and both disks are mounted. If it is really lost,");
         assertThatThrownBy(() -> start("a", "b-journal"))
-                .hasMessageContaining("check that data and journal.directory name the directories of one peer");
+                .hasMessageContaining("check that the settings 'data' and 'journal.directory' point to the same peer's directories");
 
         FluxkeeperServer right = start("a", "a-journal");
         assertWritten(right, "/a");

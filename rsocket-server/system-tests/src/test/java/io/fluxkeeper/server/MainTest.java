@@ -119,7 +119,7 @@ class MainTest {
                 "--client 7400 | client: \"7400\" is not allowed; use HOST:PORT, the port from 0 to 65535",
                 "--client h:+40 | client: \"h:+40\" is not allowed; use HOST:PORT, the port from 0 to 65535",
                 "--websocket-port 70000 | webSocketPort: \"70000\" is not allowed; use off or a port from 0 to 65535",
-                "--found 1,9 | found: \"[1, 9]\" is not allowed; use ids of the ensemble, at least 1 of [1]",
+                "--found 1,9 | found: \"[1, 9]\" is not allowed; list at least 1 of the peer ids [1]",
                 "--config nowhere.yaml | config: there is no file nowhere.yaml",
                 "--frobnicate | Unknown option: '--frobnicate' (--help lists all flags)",
             })

@@ -237,13 +237,13 @@ class UsersTest {
                 .isInstanceOf(NodeExistsException.class);
         assertThatThrownBy(() -> operator.users().add("a/b", "secret").block(SOON))
                 .isInstanceOf(BadRequestException.class)
-                .hasMessageContaining("64 letters");
+                .hasMessageContaining("64 characters");
         assertThatThrownBy(() -> operator.users().add("bert", "").block(SOON)).hasMessageContaining("empty");
         assertThatThrownBy(() ->
                         operator.set("/zookeeper/users/anna", new byte[] {1}).block(SOON))
                 .hasMessageContaining("password pbkdf2-sha256");
         assertThatThrownBy(() -> operator.setAcl("/zookeeper/users/anna", null).block(SOON))
-                .hasMessageContaining("no ACL changes that");
+                .hasMessageContaining("the ACL of a user znode cannot be changed");
         assertThatThrownBy(() -> operator.create("/zookeeper/users/e", null, CreateMode.EPHEMERAL)
                         .block(SOON))
                 .hasMessageContaining("persistent");

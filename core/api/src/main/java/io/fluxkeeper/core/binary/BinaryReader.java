@@ -57,7 +57,7 @@ public final class BinaryReader {
     public boolean readBoolean() {
         int value = readByte();
         if (value > 1) {
-            throw new MalformedBytesException("a boolean is 0 or 1, not " + value);
+            throw new MalformedBytesException("a boolean must be 0 or 1, not " + value);
         }
         return value == 1;
     }
@@ -135,7 +135,7 @@ public final class BinaryReader {
     public int readCount(int bytesEach) {
         int count = readInt();
         if (count < 0 || (long) count * bytesEach > remaining()) {
-            throw new MalformedBytesException("a count of " + count + " does not fit " + remaining() + " bytes");
+            throw new MalformedBytesException("count " + count + " is invalid for the " + remaining() + " remaining bytes");
         }
         return count;
     }
@@ -183,7 +183,7 @@ public final class BinaryReader {
     private void requireUtf8(String value, int length) {
         byte[] again = value.getBytes(StandardCharsets.UTF_8);
         if (!Arrays.equals(again, 0, again.length, bytes, position, position + length)) {
-            throw new MalformedBytesException("a text is not UTF-8");
+            throw new MalformedBytesException("a string is not valid UTF-8");
         }
     }
 

@@ -280,7 +280,7 @@ public sealed interface ClientRequest {
             operations = List.copyOf(operations);
             if (operations.isEmpty() || operations.size() > MULTI_OPERATIONS_MAX) {
                 throw new IllegalArgumentException(
-                        "a multi has 1.." + MULTI_OPERATIONS_MAX + " operations, not " + operations.size());
+                        "a multi must have 1.." + MULTI_OPERATIONS_MAX + " operations, not " + operations.size());
             }
             requireSession(operations, stamp);
         }
@@ -306,7 +306,7 @@ public sealed interface ClientRequest {
             then = then == null ? List.of() : List.copyOf(then);
             otherwise = otherwise == null ? List.of() : List.copyOf(otherwise);
             if (when.isEmpty()) {
-                throw new IllegalArgumentException("when has 1.." + MULTI_OPERATIONS_MAX + " conditions, not 0");
+                throw new IllegalArgumentException("when must have 1.." + MULTI_OPERATIONS_MAX + " conditions, not 0");
             }
             requireFew(when, "when");
             requireFew(then, "then");
@@ -318,7 +318,7 @@ public sealed interface ClientRequest {
         private static void requireFew(List<?> list, String field) {
             if (list.size() > MULTI_OPERATIONS_MAX) {
                 throw new IllegalArgumentException(
-                        field + " has at most " + MULTI_OPERATIONS_MAX + " entries, not " + list.size());
+                        field + " must have at most " + MULTI_OPERATIONS_MAX + " entries, not " + list.size());
             }
         }
 
@@ -829,7 +829,7 @@ public sealed interface ClientRequest {
             throw new IllegalArgumentException("shown requires from");
         }
         if (shown != null && !path.contains(shown)) {
-            throw new IllegalArgumentException("shown must be " + path + " or below it, not " + shown);
+            throw new IllegalArgumentException("the field 'shown' must be " + path + " or a path below it, not " + shown);
         }
     }
 

@@ -126,7 +126,7 @@ public final class CompactCodec implements MessageCodec {
             return type.cast(request);
         } catch (MalformedBytesException malformed) {
             throw new MalformedRequestException(
-                    ErrorCode.MALFORMED, "the data has not the compact form: " + malformed.getMessage());
+                    ErrorCode.MALFORMED, "the data is not in the compact format: " + malformed.getMessage());
         } catch (IllegalArgumentException refused) { // thrown by the record's own validation
             throw new MalformedRequestException(ErrorCode.BAD_ARGUMENTS, String.valueOf(refused.getMessage()));
         }
@@ -159,7 +159,7 @@ public final class CompactCodec implements MessageCodec {
         Operation operation = OperationCodec.readOperation(in);
         ClientRequest request = operation.handledBy(new StandaloneRequest(stamp), operation);
         if (request == null || !type.isInstance(request)) {
-            throw new MalformedBytesException("the operation is not that of the route");
+            throw new MalformedBytesException("the operation does not match the route");
         }
         return request;
     }

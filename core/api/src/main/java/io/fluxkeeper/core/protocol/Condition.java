@@ -98,7 +98,7 @@ public sealed interface Condition {
             require(path, "path");
             require(version, "version");
             if (version < 0) {
-                throw new IllegalArgumentException("a version is 0 or more, not " + version);
+                throw new IllegalArgumentException("a version must be 0 or more, not " + version);
             }
         }
 
@@ -127,8 +127,8 @@ public sealed interface Condition {
         public Data {
             require(path, "path");
             if (data != null && data.length > BYTES_MAX) {
-                throw new IllegalArgumentException("a condition compares data of up to " + BYTES_MAX + " bytes, not "
-                        + data.length + "; compare the version");
+                throw new IllegalArgumentException("a condition can compare at most " + BYTES_MAX + " bytes, not "
+                        + data.length + "; compare the version instead");
             }
         }
 

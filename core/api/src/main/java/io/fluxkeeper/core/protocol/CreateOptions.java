@@ -30,15 +30,15 @@ final class CreateOptions {
             return null;
         }
         if (options.contains(CreateOption.PARENTS) && path.length() > PATH_CHARACTERS_MAX) {
-            throw new IllegalArgumentException("the option PARENTS is for paths of up to " + PATH_CHARACTERS_MAX
+            throw new IllegalArgumentException("the option PARENTS requires a path of at most " + PATH_CHARACTERS_MAX
                     + " characters, not " + path.length());
         }
         if (options.contains(CreateOption.OR_GET) && mode.isSequential()) {
             throw new IllegalArgumentException(
-                    "the option OR_GET is for znodes with a name of their own, not for " + mode);
+                    "the option OR_GET cannot be used with the mode " + mode);
         }
         if (options.contains(CreateOption.LONG_SEQUENCE) && !mode.isSequential()) {
-            throw new IllegalArgumentException("the option LONG_SEQUENCE is for sequential znodes, not for " + mode);
+            throw new IllegalArgumentException("the option LONG_SEQUENCE requires a sequential mode, not " + mode);
         }
         return Collections.unmodifiableSet(EnumSet.copyOf(options));
     }

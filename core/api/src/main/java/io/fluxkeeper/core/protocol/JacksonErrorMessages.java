@@ -51,7 +51,7 @@ final class JacksonErrorMessages {
         }
         return malformed(
                 notReadable instanceof TrailingDataException
-                        ? "something follows behind the end of the object"
+                        ? "unexpected data after the end of the object"
                         : "the data is not " + format);
     }
 
@@ -59,7 +59,7 @@ final class JacksonErrorMessages {
         String duplicate = "Duplicate field";
         String message = syntax.getOriginalMessage();
         if (message != null && message.startsWith(duplicate)) {
-            return malformed("a field is there twice:" + safe(message.substring(duplicate.length())));
+            return malformed("duplicate field:" + safe(message.substring(duplicate.length())));
         }
         JsonLocation at = syntax.getLocation();
         String where = at == null
@@ -82,7 +82,7 @@ final class JacksonErrorMessages {
         }
         if (mapping instanceof UnrecognizedPropertyException unknown) {
             return malformed(
-                    "unknown field " + quoted(field) + "; allowed are " + names(unknown.getKnownPropertyIds()));
+                    "unknown field " + quoted(field) + "; valid fields: " + names(unknown.getKnownPropertyIds()));
         }
         if (mapping instanceof InvalidTypeIdException unknown) {
             return malformed(unknownTypeId(field, unknown));
@@ -106,7 +106,7 @@ final class JacksonErrorMessages {
                 .collect(Collectors.joining(", "));
         String subject = field.isEmpty() ? property : field + "." + property;
         String id = unknown.getTypeId();
-        return subject + (id == null ? " is missing" : " " + quoted(id) + " is unknown") + "; allowed are " + known;
+        return subject + (id == null ? " is missing" : " " + quoted(id) + " is unknown") + "; valid values: " + known;
     }
 
     /** Throws for a value of the wrong type. The message for the client is built later, from the expected type. */
@@ -118,19 +118,19 @@ final class JacksonErrorMessages {
     private static String allowed(@Nullable Class<?> type, ApiCodec.Format format) {
         boolean json = format == ApiCodec.Format.JSON;
         if (type == null) {
-            return "what is allowed there";
+            return "a valid value";
         }
         if (type == long.class || type == Long.class || type == Zxid.class || type == SessionId.class) {
-            return json ? "a whole number of 64 bits, as decimal string or number" : "a whole number of 64 bits";
+            return json ? "a 64-bit integer (a number or a decimal string)" : "a 64-bit integer";
         }
         if (type == int.class || type == Integer.class || type == PeerId.class) {
-            return "a whole number of 32 bits";
+            return "a 32-bit integer";
         }
         if (type == boolean.class || type == Boolean.class) {
             return "true or false";
         }
         if (type == byte[].class) {
-            return json ? "a string of base64" : "a byte string";
+            return json ? "a base64 string" : "a byte string";
         }
         if (type == String.class || type == ZnodePath.class) {
             return "a string";

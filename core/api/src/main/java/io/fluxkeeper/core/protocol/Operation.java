@@ -107,10 +107,10 @@ public sealed interface Operation {
 
         public Create {
             if (ttl != null && (ttl < 1 || ttl > TTL_MILLIS_MAX)) {
-                throw new IllegalArgumentException("ttl is 1 to " + TTL_MILLIS_MAX + " milliseconds, not " + ttl);
+                throw new IllegalArgumentException("ttl must be 1 to " + TTL_MILLIS_MAX + " milliseconds, not " + ttl);
             }
             if (ttl != null && (mode == CreateMode.CONTAINER || mode != null && mode.isEphemeral())) {
-                throw new IllegalArgumentException("ttl is for persistent znodes, not for " + mode);
+                throw new IllegalArgumentException("ttl requires a persistent mode, not " + mode);
             }
             require(path, "path");
             mode = mode == null ? CreateMode.PERSISTENT : mode; // absent in JSON
@@ -332,7 +332,7 @@ public sealed interface Operation {
                 .mapToLong(who -> (long) who.scheme().length() + who.id().length())
                 .sum();
         if (characters > ACL_CHARACTERS_MAX || acl.size() > ACL_CHARACTERS_MAX) {
-            throw new IllegalArgumentException("the identities of an ACL have at most " + ACL_CHARACTERS_MAX
+            throw new IllegalArgumentException("the identities of an ACL must total at most " + ACL_CHARACTERS_MAX
                     + " characters, not " + Math.max(characters, acl.size()));
         }
     }
@@ -340,7 +340,7 @@ public sealed interface Operation {
     /** Validates an expected version. A missing version matches any. */
     private static Integer expected(@Nullable Integer version) {
         if (version != null && version < ANY_VERSION) {
-            throw new IllegalArgumentException("an expected version is -1 (any) or more, not " + version);
+            throw new IllegalArgumentException("the expected version must be -1 (any) or more, not " + version);
         }
         return version == null ? ANY_VERSION : version;
     }

@@ -15,10 +15,10 @@ public record WriteStamp(SessionId session, long cxid, long acked) {
             throw new IllegalArgumentException("session is missing");
         }
         if (cxid < 1) {
-            throw new IllegalArgumentException("cxid starts at 1: " + cxid);
+            throw new IllegalArgumentException("cxid must be at least 1, not " + cxid);
         }
         if (acked < 0 || acked >= cxid) {
-            throw new IllegalArgumentException("acked (" + acked + ") is 0 or more and below cxid (" + cxid + ")");
+            throw new IllegalArgumentException("acked (" + acked + ") must be at least 0 and less than cxid (" + cxid + ")");
         }
     }
 }

@@ -30,7 +30,7 @@ public record Account(@Nullable PasswordHash password, SortedMap<String, String>
 
     public Account {
         if (tokens.size() > TOKENS_MAX) {
-            throw new IllegalArgumentException("a user has " + TOKENS_MAX + " tokens at most");
+            throw new IllegalArgumentException("a user can have at most " + TOKENS_MAX + " tokens");
         }
         tokens = Collections.unmodifiableSortedMap(new TreeMap<>(tokens));
     }
@@ -85,8 +85,8 @@ public record Account(@Nullable PasswordHash password, SortedMap<String, String>
             } else if (words.length == 3 && words[0].equals(TOKEN) && Users.validateName(words[1]) == null) {
                 tokens.put(words[1], words[2]);
             } else {
-                throw new IllegalArgumentException("an account has lines such as `" + PASSWORD + " " + PBKDF2
-                        + " ITERATIONS SALT HASH` and `" + TOKEN + " NAME HASH`");
+                throw new IllegalArgumentException("each line of an account must be `" + PASSWORD + " " + PBKDF2
+                        + " ITERATIONS SALT HASH` or `" + TOKEN + " NAME HASH`");
             }
         }
         return new Account(password, tokens);

@@ -28,7 +28,7 @@ public record Acl(int permissions, Identity identity) {
             throw new IllegalArgumentException("identity is missing");
         }
         if (permissions < 0 || permissions > ALL) {
-            throw new IllegalArgumentException("permissions are a sum of 1, 2, 4, 8 and 16, not " + permissions);
+            throw new IllegalArgumentException("permissions must be a bit mask from 0 to 31, not " + permissions);
         }
     }
 

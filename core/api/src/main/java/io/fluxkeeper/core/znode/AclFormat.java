@@ -91,7 +91,8 @@ public final class AclFormat {
             int permission = Acl.permissionOf(letters.charAt(i));
             if (permission == 0) {
                 throw new IllegalArgumentException(
-                        "permissions are letters of cdrwa (create, delete, read, write, admin), not '" + letters + "'");
+                        "permissions must use only the letters cdrwa (create, delete, read, write, admin), not '"
+                                + letters + "'");
             }
             permissions |= permission;
         }

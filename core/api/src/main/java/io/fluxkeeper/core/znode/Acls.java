@@ -20,7 +20,7 @@ public final class Acls {
      */
     public static @Nullable String validate(List<Acl> acl, List<Identity> who) {
         if (acl.isEmpty()) {
-            return "an ACL has one line or more; leave it out to let everybody do everything";
+            return "an ACL must have at least one entry; omit the ACL to allow all access";
         }
         for (Acl entry : acl) {
             String wrong = validate(entry.identity(), who);
@@ -34,9 +34,9 @@ public final class Acls {
     private static @Nullable String validate(Identity identity, List<Identity> who) {
         String id = identity.id();
         return switch (identity.scheme()) {
-            case "world" -> identity.equals(Identity.ANYONE) ? null : "the scheme world has the id anyone, not " + id;
+            case "world" -> identity.equals(Identity.ANYONE) ? null : "the id for scheme 'world' must be 'anyone', not " + id;
             case "digest" ->
-                id.matches("[^:]*:[^:]+") ? null : "the scheme digest has an id such as NAME:HASH, not " + id;
+                id.matches("[^:]*:[^:]+") ? null : "the id for scheme 'digest' must be NAME:HASH, not " + id;
             case "ip" ->
                 AccessRules.isNetwork(id)
                         ? null
@@ -45,11 +45,10 @@ public final class Acls {
             case "sasl", "x509" -> id.isEmpty() ? "the scheme " + identity.scheme() + " needs an id" : null;
             case AUTH ->
                 authenticated(who).isEmpty()
-                        ? "the scheme auth stands for who you are, and you have not proved that"
+                        ? "the scheme 'auth' requires an authenticated client"
                         : null;
             default ->
-                "there is no scheme " + identity.scheme() + "; there are world, auth, digest, ip, sasl, user and"
-                        + " x509";
+                "unknown scheme " + identity.scheme() + "; valid schemes: world, auth, digest, ip, sasl, user, x509";
         };
     }
 

@@ -18,7 +18,7 @@ public record Identity(String scheme, String id) {
             throw new IllegalArgumentException((scheme == null ? "scheme" : "id") + " is missing");
         }
         if (!isText(scheme) || !isText(id)) {
-            throw new IllegalArgumentException("scheme and id are text, and half a surrogate pair is none");
+            throw new IllegalArgumentException("scheme and id must not contain unpaired surrogates");
         }
     }
 

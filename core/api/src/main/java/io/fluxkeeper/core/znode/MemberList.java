@@ -29,7 +29,7 @@ public record MemberList(SortedMap<PeerId, Member> peers) {
 
     private static final String OBSERVER = "observer";
     private static final String FORM =
-            "a member is ID=HOST:PEERPORT:CLIENTPORT, with :observer behind it if it does not vote";
+            "a member must be ID=HOST:PEERPORT:CLIENTPORT, followed by :observer if it does not vote";
     private static final int ADDRESS_CHARACTERS_MAX = 300;
     private static final int PORT_MAX = 65_535;
 
@@ -107,7 +107,7 @@ public record MemberList(SortedMap<PeerId, Member> peers) {
                 throw new IllegalArgumentException(FORM + ", not " + shortened(line));
             }
             if (peers.put(peer, member(peer, line.substring(equals + 1))) != null) {
-                throw new IllegalArgumentException("peer " + peer + " is there twice");
+                throw new IllegalArgumentException("peer " + peer + " is listed twice");
             }
         }
         return new MemberList(peers);
@@ -129,7 +129,7 @@ public record MemberList(SortedMap<PeerId, Member> peers) {
             throw new IllegalArgumentException(FORM + ", not " + shortened(peer + "=" + text));
         }
         if (host.equals("0.0.0.0") || host.equals("[::]")) {
-            throw new IllegalArgumentException(host + " is where a peer listens: say where others reach peer " + peer);
+            throw new IllegalArgumentException(host + " is a wildcard address: give an address at which others can reach peer " + peer);
         }
         return new Member(
                 host, port(address.substring(middle + 1, last)), port(address.substring(last + 1)), !observes);
@@ -142,7 +142,7 @@ public record MemberList(SortedMap<PeerId, Member> peers) {
     private static int port(String text) {
         int port = number(text);
         if (port < 1 || port > PORT_MAX) {
-            throw new IllegalArgumentException("a port is 1 to " + PORT_MAX + ", not " + shortened(text));
+            throw new IllegalArgumentException("a port must be 1 to " + PORT_MAX + ", not " + shortened(text));
         }
         return port;
     }

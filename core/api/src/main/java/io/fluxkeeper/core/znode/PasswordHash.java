@@ -18,10 +18,10 @@ public record PasswordHash(int iterations, byte[] salt, byte[] hash) {
 
     public PasswordHash {
         if (iterations < 1 || iterations > ITERATIONS_MAX) {
-            throw new IllegalArgumentException("iterations are 1 to " + ITERATIONS_MAX + ", not " + iterations);
+            throw new IllegalArgumentException("iterations must be 1 to " + ITERATIONS_MAX + ", not " + iterations);
         }
         if (salt.length == 0 || hash.length != HASH_BYTES) {
-            throw new IllegalArgumentException("salt is missing, or hash has not " + HASH_BYTES + " bytes");
+            throw new IllegalArgumentException("the salt is missing, or the hash is not " + HASH_BYTES + " bytes long");
         }
     }
 

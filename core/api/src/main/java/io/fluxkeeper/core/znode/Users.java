@@ -44,8 +44,7 @@ public final class Users {
     public static @Nullable String validateName(String name) {
         return NAME.matcher(name).matches()
                 ? null
-                : "the name of a user has 1 to 64 letters of A-Z and a-z, digits, and _ . @ -, and begins with none of the"
-                        + " last three";
+                : "a user name must have 1 to 64 characters (A-Z, a-z, 0-9, _ . @ -) and must not start with . @ or -";
     }
 
     /** Whether this is the ACL of account znodes, which applies even if ACLs are not enforced. */

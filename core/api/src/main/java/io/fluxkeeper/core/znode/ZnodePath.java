@@ -84,10 +84,10 @@ public record ZnodePath(@JsonValue String value) implements Comparable<ZnodePath
 
     private static @Nullable String whatIsWrongWith(@Nullable String path) {
         if (path == null || path.isEmpty()) {
-            return "a path is not empty; the root is /";
+            return "a path must not be empty; use / for the root";
         }
         if (path.charAt(0) != '/') {
-            return "a path starts with /: " + quoted(path);
+            return "a path must start with /: " + quoted(path);
         }
         int length = path.length();
         int segmentStart = 1;
@@ -110,7 +110,7 @@ public record ZnodePath(@JsonValue String value) implements Comparable<ZnodePath
         int length = end - start;
         if (length == 0) {
             return end == path.length()
-                    ? "a path does not end with /: " + quoted(path)
+                    ? "a path must not end with /: " + quoted(path)
                     : "empty segment at " + start + " in " + quoted(path);
         }
         boolean dots = path.charAt(start) == '.' && (length == 1 || length == 2 && path.charAt(start + 1) == '.');

@@ -404,38 +404,38 @@ class ApiCodecTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
-            {"path":"/a","dta":""}                   | MALFORMED     | unknown field "dta"; allowed are acl, data, mode, options, path, stamp, ttl
-            {"path":"/a","stamp":{"session":1,"cxid":1,"aked":1}} | MALFORMED     | unknown field "stamp.aked"; allowed are acked, cxid, session
+            {"path":"/a","dta":""}                   | MALFORMED     | unknown field "dta"; valid fields: acl, data, mode, options, path, stamp, ttl
+            {"path":"/a","stamp":{"session":1,"cxid":1,"aked":1}} | MALFORMED     | unknown field "stamp.aked"; valid fields: acked, cxid, session
             {}                                       | BAD_ARGUMENTS | path is missing
             {"path":7}                               | MALFORMED     | path is not a string
-            {"path":"a"}                             | BAD_ARGUMENTS | a path starts with /: "a"
+            {"path":"a"}                             | BAD_ARGUMENTS | a path must start with /: "a"
             {"path":"/a","mode":"SOMETIMES"}         | MALFORMED     | mode is not one of PERSISTENT, EPHEMERAL, PERSISTENT_SEQUENTIAL, EPHEMERAL_SEQUENTIAL, CONTAINER
             {"path":"/a","mode":""}                  | MALFORMED     | mode is not one of PERSISTENT, EPHEMERAL, PERSISTENT_SEQUENTIAL, EPHEMERAL_SEQUENTIAL, CONTAINER
             {"path":"/a","mode":1}                   | MALFORMED     | mode is not one of PERSISTENT, EPHEMERAL, PERSISTENT_SEQUENTIAL, EPHEMERAL_SEQUENTIAL, CONTAINER
             {"path":"/a","mode":"EPHEMERAL"}         | BAD_ARGUMENTS | an ephemeral znode needs a session: stamp is missing
-            {"path":"/a","data":"%%%"}               | MALFORMED     | data is not a string of base64
-            {"path":"/a","data":5}                   | MALFORMED     | data is not a string of base64
-            {"path":"/a","data":"abc"}               | MALFORMED     | data is not a string of base64
-            {"path":"/a","stamp":{"session":1,"cxid":"x"}}     | MALFORMED     | stamp.cxid is not a whole number of 64 bits, as decimal string or number
-            {"path":"/a","stamp":{"session":1,"cxid":""}}      | MALFORMED     | stamp.cxid is not a whole number of 64 bits, as decimal string or number
-            {"path":"/a","stamp":{"session":1,"cxid":1.5}}     | MALFORMED     | stamp.cxid is not a whole number of 64 bits, as decimal string or number
-            {"path":"/a","stamp":{"session":1,"cxid":9223372036854775808}} | MALFORMED | stamp.cxid is not a whole number of 64 bits, as decimal string or number
-            {"path":"/a","stamp":{"session":1,"cxid":"9223372036854775808"}} | MALFORMED | stamp.cxid is not a whole number of 64 bits, as decimal string or number
+            {"path":"/a","data":"%%%"}               | MALFORMED     | data is not a base64 string
+            {"path":"/a","data":5}                   | MALFORMED     | data is not a base64 string
+            {"path":"/a","data":"abc"}               | MALFORMED     | data is not a base64 string
+            {"path":"/a","stamp":{"session":1,"cxid":"x"}}     | MALFORMED     | stamp.cxid is not a 64-bit integer (a number or a decimal string)
+            {"path":"/a","stamp":{"session":1,"cxid":""}}      | MALFORMED     | stamp.cxid is not a 64-bit integer (a number or a decimal string)
+            {"path":"/a","stamp":{"session":1,"cxid":1.5}}     | MALFORMED     | stamp.cxid is not a 64-bit integer (a number or a decimal string)
+            {"path":"/a","stamp":{"session":1,"cxid":9223372036854775808}} | MALFORMED | stamp.cxid is not a 64-bit integer (a number or a decimal string)
+            {"path":"/a","stamp":{"session":1,"cxid":"9223372036854775808"}} | MALFORMED | stamp.cxid is not a 64-bit integer (a number or a decimal string)
             {"path":"/a","stamp":{"session":-1,"cxid":1}}      | BAD_ARGUMENTS | stamp.session: a session id must not be negative: -1
-            {"path":"/a","stamp":{"session":1,"cxid":0}}       | BAD_ARGUMENTS | stamp: cxid starts at 1: 0
+            {"path":"/a","stamp":{"session":1,"cxid":0}}       | BAD_ARGUMENTS | stamp: cxid must be at least 1, not 0
             {"path":"/a","stamp":{"cxid":1}}         | BAD_ARGUMENTS | stamp: session is missing
-            {"path":"/a","stamp":{"session":1,"cxid":2,"acked":2}}  | BAD_ARGUMENTS | stamp: acked (2) is 0 or more and below cxid (2)
-            {"path":"/a","stamp":{"session":1,"cxid":2,"acked":-1}} | BAD_ARGUMENTS | stamp: acked (-1) is 0 or more and below cxid (2)
+            {"path":"/a","stamp":{"session":1,"cxid":2,"acked":2}}  | BAD_ARGUMENTS | stamp: acked (2) must be at least 0 and less than cxid (2)
+            {"path":"/a","stamp":{"session":1,"cxid":2,"acked":-1}} | BAD_ARGUMENTS | stamp: acked (-1) must be at least 0 and less than cxid (2)
             {"path":"/a","stamp":7}                  | MALFORMED     | stamp is not an object
             {"path":"/a","acl":{}}                   | MALFORMED     | acl is not a list
             {"path":"/a","acl":[null]}               | MALFORMED     | acl[0] is null, which is not allowed there
             {"path":"/a","acl":[{"permissions":1}]}  | BAD_ARGUMENTS | acl[0]: identity is missing
-            {"path":"/a","acl":[{"permissions":99,"identity":{"scheme":"world","id":"anyone"}}]} | BAD_ARGUMENTS | acl[0]: permissions are a sum of 1, 2, 4, 8 and 16, not 99
-            {"path":"/a","acl":[{"permissions":"1"}]} | MALFORMED     | acl[0].permissions is not a whole number of 32 bits
+            {"path":"/a","acl":[{"permissions":99,"identity":{"scheme":"world","id":"anyone"}}]} | BAD_ARGUMENTS | acl[0]: permissions must be a bit mask from 0 to 31, not 99
+            {"path":"/a","acl":[{"permissions":"1"}]} | MALFORMED     | acl[0].permissions is not a 32-bit integer
             {"path":"/a"                             | MALFORMED     | the data is not JSON at line 1, column 13
             {"path":"/a"} x                          | MALFORMED     | the data is not JSON at line 1, column 15
-            {"path":"/a"} {}                         | MALFORMED     | something follows behind the end of the object
-            {"path":"/a","path":"/b"}                | MALFORMED     | a field is there twice: 'path'
+            {"path":"/a"} {}                         | MALFORMED     | unexpected data after the end of the object
+            {"path":"/a","path":"/b"}                | MALFORMED     | duplicate field: 'path'
             []                                       | MALFORMED     | the data is not an object
             "x"                                      | MALFORMED     | the data is not an object
             7                                        | MALFORMED     | the data is not an object
@@ -459,19 +459,19 @@ class ApiCodecTest {
                 ClientRequest.Create.class,
                 "{\"path\":\"/a\",\"acl\":[" + most + "," + String.format(line, "i".repeat(509)) + "]}",
                 ErrorCode.BAD_ARGUMENTS,
-                "the identities of an ACL have at most 1024 characters, not 1025");
+                "the identities of an ACL must total at most 1024 characters, not 1025");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
-            {"operations":[{"op":"explode","path":"/a"}]}   | MALFORMED     | operations[0].op "explode" is unknown; allowed are create, set, delete, deleteSubtree, check, setAcl
-            {"operations":[{"path":"/a"}]}                  | MALFORMED     | operations[0].op is missing; allowed are create, set, delete, deleteSubtree, check, setAcl
+            {"operations":[{"op":"explode","path":"/a"}]}   | MALFORMED     | operations[0].op "explode" is unknown; valid values: create, set, delete, deleteSubtree, check, setAcl
+            {"operations":[{"path":"/a"}]}                  | MALFORMED     | operations[0].op is missing; valid values: create, set, delete, deleteSubtree, check, setAcl
             {"operations":[{"op":"check"}]}                 | BAD_ARGUMENTS | operations[0]: path is missing
-            {"operations":[{"path":"/a","op":"check","version":-2}]} | BAD_ARGUMENTS | operations[0]: an expected version is -1 (any) or more, not -2
-            {"operations":[{"op":"check","path":"/a","data":""}]} | MALFORMED | unknown field "operations[0].data"; allowed are path, version
-            {"operations":[{"op":"check","path":"/a/"}]}    | BAD_ARGUMENTS | operations[0].path: a path does not end with /: "/a/"
+            {"operations":[{"path":"/a","op":"check","version":-2}]} | BAD_ARGUMENTS | operations[0]: the expected version must be -1 (any) or more, not -2
+            {"operations":[{"op":"check","path":"/a","data":""}]} | MALFORMED | unknown field "operations[0].data"; valid fields: path, version
+            {"operations":[{"op":"check","path":"/a/"}]}    | BAD_ARGUMENTS | operations[0].path: a path must not end with /: "/a/"
             {"operations":[null]}                           | MALFORMED     | operations[0] is null, which is not allowed there
-            {"operations":[]}                               | BAD_ARGUMENTS | a multi has 1..1000 operations, not 0
+            {"operations":[]}                               | BAD_ARGUMENTS | a multi must have 1..1000 operations, not 0
             {"operations":[[[[[[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]]]]]]} | MALFORMED | operations[0] is not an object
             """)
     void aWrongMultiIsRefusedInWords(String json, ErrorCode code, String sentence) {
@@ -483,10 +483,10 @@ class ApiCodecTest {
             {}                                        | BAD_ARGUMENTS | exactly one of the fields operations and when must be given
             {"when":[],"operations":[]}               | BAD_ARGUMENTS | exactly one of the fields operations and when must be given
             {"operations":[],"then":[]}               | BAD_ARGUMENTS | the fields then and otherwise require the field when
-            {"when":[{"path":"/a"}]}                  | MALFORMED     | when[0].is is missing; allowed are exists, absent, version, czxid, data
+            {"when":[{"path":"/a"}]}                  | MALFORMED     | when[0].is is missing; valid values: exists, absent, version, czxid, data
             {"when":[{"is":"version","path":"/a"}]}   | BAD_ARGUMENTS | when[0]: version is missing
-            {"when":[{"is":"version","path":"/a","version":-1}]} | BAD_ARGUMENTS | when[0]: a version is 0 or more, not -1
-            {"operations":[],"stamp":{}}              | MALFORMED     | unknown field "stamp"; allowed are operations, otherwise, then, when
+            {"when":[{"is":"version","path":"/a","version":-1}]} | BAD_ARGUMENTS | when[0]: a version must be 0 or more, not -1
+            {"operations":[],"stamp":{}}              | MALFORMED     | unknown field "stamp"; valid fields: operations, otherwise, then, when
             null                                      | MALFORMED     | the data is null, not an object
             """)
     void wrongInstructionsAreRefusedInWords(String json, ErrorCode code, String sentence) {
@@ -497,22 +497,22 @@ class ApiCodecTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
-            When | {"when":[]}                                         | BAD_ARGUMENTS | when has 1..1000 conditions, not 0
+            When | {"when":[]}                                         | BAD_ARGUMENTS | when must have 1..1000 conditions, not 0
             When | {"when":[{"is":"exists","path":"/a"}],"then":[{"op":"create","path":"/b","mode":"EPHEMERAL"}]} | BAD_ARGUMENTS | an ephemeral znode needs a session: stamp is missing
             OpenSession | {"timeoutMillis":0}                          | BAD_ARGUMENTS | timeoutMillis must be at least 1, not 0
             OpenSession | {"timeoutMillis":1000,"session":5}           | BAD_ARGUMENTS | session and password must be given together
             OpenSession | {"timeoutMillis":1000,"atLeast":-1}          | BAD_ARGUMENTS | atLeast: a zxid must not be negative: -1
-            OpenSession | {"timeoutMillis":4294967296}                 | MALFORMED     | timeoutMillis is not a whole number of 32 bits
+            OpenSession | {"timeoutMillis":4294967296}                 | MALFORMED     | timeoutMillis is not a 32-bit integer
             Heartbeat   | {}                                           | BAD_ARGUMENTS | session is missing
             GetData     | {"path":"/a","stamp":{"after":1}}             | BAD_ARGUMENTS | stamp: after requires a session
             GetData     | {"path":"/a","stamp":{"session":1,"after":-1}} | BAD_ARGUMENTS | stamp: after must not be negative: -1
-            SetData     | {"path":"/a","version":-2}                   | BAD_ARGUMENTS | an expected version is -1 (any) or more, not -2
+            SetData     | {"path":"/a","version":-2}                   | BAD_ARGUMENTS | the expected version must be -1 (any) or more, not -2
             Children    | {"path":"/a","limit":0}                      | BAD_ARGUMENTS | limit must be in 1..10000, not 0
             Children    | {"path":"/a","limit":10001}                  | BAD_ARGUMENTS | limit must be in 1..10000, not 10001
             ListChildren | {"path":"/a","limit":0}                     | BAD_ARGUMENTS | limit must be in 1..10000, not 0
             MultiRead   | {"reads":[]}                                 | BAD_ARGUMENTS | the number of reads must be in 1..1000, not 0
             MultiRead   | {"reads":[{"read":"get"}]}                   | BAD_ARGUMENTS | path is missing
-            MultiRead   | {"reads":[{"read":"explode","path":"/a"}]}   | MALFORMED     | reads[0].read "explode" is unknown; allowed are get, exists, children, acl
+            MultiRead   | {"reads":[{"read":"explode","path":"/a"}]}   | MALFORMED     | reads[0].read "explode" is unknown; valid values: get, exists, children, acl
             Watch       | {"path":"/a","scope":"ALL"}                  | MALFORMED     | scope is not one of ZNODE, CHILDREN, SUBTREE
             Watch       | {"path":"/a","data":1}                       | MALFORMED     | data is not true or false
             Watch       | {"path":"/a","from":{}}                      | BAD_ARGUMENTS | from: zxid is missing
@@ -567,7 +567,7 @@ class ApiCodecTest {
         String json = "{\"evil\\u0007\\u202e" + "x".repeat(80) + "\":1,\"path\":\"/a\"}";
         assertThatThrownBy(() -> request(ClientRequest.Delete.class, json))
                 .hasMessageStartingWith("unknown field \"evil??xxx")
-                .hasMessageContaining("...\"; allowed are")
+                .hasMessageContaining("...\"; valid fields:")
                 .message()
                 .hasSizeLessThan(130);
     }
@@ -580,7 +580,7 @@ class ApiCodecTest {
                 .hasMessage("data is not a byte string");
         byte[] textNumber = mapper.writeValueAsBytes(Map.of("session", "5"));
         assertThatThrownBy(() -> CBOR.readRequest(ClientRequest.Heartbeat.class, textNumber, 0, textNumber.length))
-                .hasMessage("session is not a whole number of 64 bits");
+                .hasMessage("session is not a 64-bit integer");
     }
 
     @ParameterizedTest

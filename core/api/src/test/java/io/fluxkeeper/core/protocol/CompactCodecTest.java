@@ -310,7 +310,7 @@ class CompactCodecTest {
                 "/a", null, CreateMode.PERSISTENT, List.of(new Acl(Acl.READ, new Identity("x", "y"))), null));
         bytes[bytes.length - 1] = (byte) 0xff;
         assertThatThrownBy(() -> COMPACT.readRequest(ClientRequest.Create.class, bytes, 0, bytes.length))
-                .hasMessage("the data has not the compact form: a text is not UTF-8");
+                .hasMessage("the data is not in the compact format: a string is not valid UTF-8");
     }
 
     @ParameterizedTest
@@ -324,7 +324,7 @@ class CompactCodecTest {
                         .isInstanceOfSatisfying(
                                 MalformedRequestException.class,
                                 refused -> assertThat(refused.code()).isEqualTo(ErrorCode.MALFORMED))
-                        .hasMessageStartingWith("the data has not the compact form: ");
+                        .hasMessageStartingWith("the data is not in the compact format: ");
             }
         }
     }
@@ -353,14 +353,14 @@ class CompactCodecTest {
                 .isInstanceOfSatisfying(
                         MalformedRequestException.class,
                         refused -> assertThat(refused.code()).isEqualTo(ErrorCode.BAD_ARGUMENTS))
-                .hasMessage("an expected version is -1 (any) or more, not -2");
+                .hasMessage("the expected version must be -1 (any) or more, not -2");
     }
 
     @Test
     void theOperationIsThatOfTheRoute() throws Exception {
         byte[] bytes = COMPACT.write(new ClientRequest.Delete(ZnodePath.of("/a"), -1, null));
         assertThatThrownBy(() -> COMPACT.readRequest(ClientRequest.SetData.class, bytes, 0, bytes.length))
-                .hasMessage("the data has not the compact form: the operation is not that of the route");
+                .hasMessage("the data is not in the compact format: the operation does not match the route");
     }
 
     @Test

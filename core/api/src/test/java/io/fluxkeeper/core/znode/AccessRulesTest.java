@@ -64,12 +64,12 @@ class AccessRulesTest {
         assertThat(Acls.resolved(wanted, who))
                 .containsExactly(new Acl(Acl.ALL, ANNA), new Acl(Acl.READ, Identity.ANYONE));
         assertThat(Acls.validate(wanted, who)).isNull();
-        assertThat(Acls.validate(wanted, List.of(Identity.ANYONE))).contains("have not proved");
+        assertThat(Acls.validate(wanted, List.of(Identity.ANYONE))).contains("requires an authenticated client");
     }
 
     @Test
     void aListSaysWhatIsWrongWithIt() {
-        assertThat(Acls.validate(List.of(), List.of())).contains("one line or more");
+        assertThat(Acls.validate(List.of(), List.of())).contains("at least one entry");
         assertThat(Acls.validate(List.of(new Acl(1, new Identity("digets", "a:b"))), List.of()))
                 .contains("digets")
                 .contains("digest");

@@ -11,9 +11,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ZnodePathTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
-            ~~        | a path is not empty; the root is /
-            a/b       | a path starts with /: "a/b"
-            /a/       | a path does not end with /: "/a/"
+            ~~        | a path must not be empty; use / for the root
+            a/b       | a path must start with /: "a/b"
+            /a/       | a path must not end with /: "/a/"
             //        | empty segment at 1 in "//"
             /a//b     | empty segment at 3 in "/a//b"
             /.        | relative segment at 1 in "/."
@@ -41,6 +41,6 @@ class ZnodePathTest {
     @Test
     void isNotRepeatedAtLengthAndNotWithControlCharacters() {
         assertThatThrownBy(() -> ZnodePath.of("\u0007" + "x".repeat(1_000)))
-                .hasMessage("a path starts with /: \"?" + "x".repeat(199) + "...\"");
+                .hasMessage("a path must start with /: \"?" + "x".repeat(199) + "...\"");
     }
 }

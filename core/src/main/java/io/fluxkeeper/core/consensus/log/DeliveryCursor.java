@@ -36,7 +36,7 @@ public final class DeliveryCursor {
         InMemoryLog history = retention.history();
         Invariant.check(
                 history.chainAt(applied).isPresent(),
-                "the state has applied %s, which the journal does not hold",
+                "the state has applied %s, but that entry is missing from the journal",
                 applied);
         this.retention = retention;
         this.position = applied;

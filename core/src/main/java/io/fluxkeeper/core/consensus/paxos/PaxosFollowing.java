@@ -186,7 +186,7 @@ final class PaxosFollowing implements PaxosRole {
         }
         for (byte[] payload : accept.payloads()) {
             if (!acceptor.accept(ballot, acceptor.nextOfRun(), payload)) {
-                peer.startElection("this peer has promised a ballot higher than " + ballot + " of leader " + leader);
+                peer.startElection("leader " + leader + " uses ballot " + ballot + ", but this peer has promised a higher one");
                 return;
             }
             accepted++;

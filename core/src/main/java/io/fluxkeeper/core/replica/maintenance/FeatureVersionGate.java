@@ -142,8 +142,8 @@ public final class FeatureVersionGate {
     }
 
     private String tooOld(PeerId peer, int knows) {
-        return "peer " + peer + " knows semantics version " + knows + ", and this ensemble needs " + needed
-                + ": start a newer version there";
+        return "peer " + peer + " supports only semantics version " + knows + ", but this ensemble needs " + needed
+                + ": upgrade that peer";
     }
 
     /** On a follower: returns an error if the leader is too old for the transaction; otherwise null. */
@@ -182,8 +182,8 @@ public final class FeatureVersionGate {
         if (!change.changes().containsKey(SemanticsVersion.SETTING)) {
             return inForce >= SemanticsVersion.CHANGEABLE_SETTINGS
                     ? null
-                    : "settings can be changed from semantics version " + SemanticsVersion.CHANGEABLE_SETTINGS
-                            + " on, and " + inForce + " is in force: " + HOW_TO_RAISE;
+                    : "changing settings requires semantics version " + SemanticsVersion.CHANGEABLE_SETTINGS
+                            + ", but this ensemble is at version " + inForce + ": " + HOW_TO_RAISE;
         }
         if (change.semanticsVersion() <= inForce) {
             return null;
@@ -200,9 +200,9 @@ public final class FeatureVersionGate {
         String limited = context.state.tree().quotas().anyPath();
         return limited == null || inForce >= SemanticsVersion.QUOTAS || version < SemanticsVersion.QUOTAS
                 ? null
-                : QuotaPaths.limits(limited) + " has not been enforced so far, and would limit " + limited
-                        + " from semantics version " + SemanticsVersion.QUOTAS
-                        + " on: delete it, and set it again afterwards";
+                : QuotaPaths.limits(limited) + " is not enforced yet, but semantics version "
+                        + SemanticsVersion.QUOTAS + " would enforce it on " + limited
+                        + ": delete it, raise the version, then set it again";
     }
 
     private @Nullable String checkUpgrade(int version) {
@@ -217,8 +217,8 @@ public final class FeatureVersionGate {
                         + ", and every peer must first confirm that it supports semantics version " + version;
             }
             if (peer.knows < version) {
-                return "peer " + peer.peer + " knows semantics versions up to " + peer.knows + ", not " + version
-                        + ": start a newer version there first";
+                return "peer " + peer.peer + " supports semantics versions up to " + peer.knows + ", not " + version
+                        + ": upgrade it first";
             }
         }
         return null;

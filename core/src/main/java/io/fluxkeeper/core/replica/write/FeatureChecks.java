@@ -19,20 +19,20 @@ final class FeatureChecks implements Operation.Handler<Integer, String> {
 
     /** The same check for {@code znode.when}. */
     static @Nullable String checkWhenSupported(int version) {
-        return check("there are conditions", SemanticsVersion.CONDITIONS, version);
+        return check("a conditional write", SemanticsVersion.CONDITIONS, version);
     }
 
     @Override
     public @Nullable String onCreate(Integer version, Operation.Create create) {
         if (create.ttl() != null && version < SemanticsVersion.TTL) {
-            return check("znodes have a time to live", SemanticsVersion.TTL, version);
+            return check("a TTL", SemanticsVersion.TTL, version);
         }
         if (create.options() != null) {
-            return check("there are options of create", SemanticsVersion.CREATE_OPTIONS, version);
+            return check("a create option", SemanticsVersion.CREATE_OPTIONS, version);
         }
         List<Acl> acl = create.acl();
         return acl != null && acl.stream().anyMatch(entry -> entry.permissions() == 0)
-                ? check("there are ACL entries without a permission", SemanticsVersion.ACCESS_CONTROL, version)
+                ? check("an ACL entry without permissions", SemanticsVersion.ACCESS_CONTROL, version)
                 : null;
     }
 
@@ -48,7 +48,7 @@ final class FeatureChecks implements Operation.Handler<Integer, String> {
 
     @Override
     public @Nullable String onDeleteSubtree(Integer version, Operation.DeleteSubtree delete) {
-        return check("there are deletions of subtrees", SemanticsVersion.SUBTREE_DELETION, version);
+        return check("deleting a subtree", SemanticsVersion.SUBTREE_DELETION, version);
     }
 
     @Override
@@ -58,18 +58,18 @@ final class FeatureChecks implements Operation.Handler<Integer, String> {
 
     @Override
     public @Nullable String onSetAcl(Integer version, Operation.SetAcl set) {
-        return check("ACLs can be changed", SemanticsVersion.ACCESS_CONTROL, version);
+        return check("changing an ACL", SemanticsVersion.ACCESS_CONTROL, version);
     }
 
     private static @Nullable String checkPrevious(Operation operation, int version) {
         return operation.returnsPrevious()
-                ? check("there are previous values", SemanticsVersion.PREVIOUS_VALUES, version)
+                ? check("returning the previous value", SemanticsVersion.PREVIOUS_VALUES, version)
                 : null;
     }
 
     private static @Nullable String check(String feature, int since, int version) {
         return version >= since
                 ? null
-                : feature + " from semantics version " + since + " on, and this ensemble has " + version;
+                : feature + " requires semantics version " + since + ", but this ensemble is at version " + version;
     }
 }

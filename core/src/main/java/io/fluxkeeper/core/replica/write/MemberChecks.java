@@ -30,8 +30,8 @@ public final class MemberChecks {
                     ? new WriteRejection(
                             ErrorCode.UNIMPLEMENTED,
                             path,
-                            "members can be written down from semantics version " + SemanticsVersion.MEMBERS
-                                    + " on, and this ensemble has " + state.semanticsVersion())
+                            "storing the member list requires semantics version " + SemanticsVersion.MEMBERS
+                                    + ", but this ensemble is at version " + state.semanticsVersion())
                     : null;
         }
         String wrong = validate(operation);
@@ -55,13 +55,13 @@ public final class MemberChecks {
             data = set.data();
         } else if (operation instanceof Operation.Create create) {
             if (create.mode() != CreateMode.PERSISTENT || create.ttl() != null || create.acl() != null) {
-                return "the members are a persistent znode without a time to live and without an ACL";
+                return "the member list must be a persistent znode without a TTL or an ACL";
             }
             data = create.data();
         } else if (operation instanceof Operation.Check) {
             return null;
         } else {
-            return "the members can be changed, and not deleted: peers would go back to what they were started with";
+            return "the member list cannot be deleted, because peers would revert to their startup configuration";
         }
         try {
             MemberList.of(data);

@@ -35,7 +35,7 @@ final class QuotaChecks {
             return new WriteChecks.WriteRejection(
                     ErrorCode.UNIMPLEMENTED,
                     path,
-                    "there are quotas from semantics version " + SemanticsVersion.QUOTAS + " on, and this ensemble has "
+                    "quotas require semantics version " + SemanticsVersion.QUOTAS + ", but this ensemble is at version "
                             + state.semanticsVersion());
         }
         if (QuotaPaths.limitedBy(path) == null) {
@@ -47,6 +47,6 @@ final class QuotaChecks {
                 : new WriteChecks.WriteRejection(
                         ErrorCode.BAD_ARGUMENTS,
                         path,
-                        "the data of " + path + " are like " + EXAMPLE + ", -1 for no limit");
+                        "the data of " + path + " must look like " + EXAMPLE + "; use -1 for no limit");
     }
 }

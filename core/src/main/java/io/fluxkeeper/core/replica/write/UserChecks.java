@@ -20,8 +20,8 @@ final class UserChecks {
                     ? refusal(
                             ErrorCode.UNIMPLEMENTED,
                             operation,
-                            "there are users from semantics version " + SemanticsVersion.USERS
-                                    + " on, and this ensemble has " + semanticsVersion)
+                            "users require semantics version " + SemanticsVersion.USERS
+                                    + ", but this ensemble is at version " + semanticsVersion)
                     : null;
         }
         String wrong = validate(operation);
@@ -30,12 +30,12 @@ final class UserChecks {
 
     private static @Nullable String validate(Operation operation) {
         if (operation instanceof Operation.SetAcl) {
-            return "operators alone read and write users, and no ACL changes that";
+            return "the ACL of a user znode cannot be changed; only operators can read or write users";
         } else if (operation instanceof Operation.SetData set) {
             return validate(set.target(), set.data());
         } else if (operation instanceof Operation.Create create) {
             return create.mode() != CreateMode.PERSISTENT || create.ttl() != null
-                    ? "a user is a persistent znode without a time to live"
+                    ? "a user must be a persistent znode without a TTL"
                     : validate(create.target(), create.data());
         }
         return null;

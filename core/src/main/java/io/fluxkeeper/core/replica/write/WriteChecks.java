@@ -65,7 +65,7 @@ public final class WriteChecks {
                         ErrorCode.TOO_LARGE,
                         operations.get(0).target(),
                         "writes of more than " + ONE_FRAME_BYTES_MAX + " bytes need semantics version "
-                                + SemanticsVersion.VALUES_IN_JOURNAL + ", and this ensemble has "
+                                + SemanticsVersion.VALUES_IN_JOURNAL + ", but this ensemble is at version "
                                 + state.semanticsVersion());
     }
 
@@ -132,7 +132,7 @@ public final class WriteChecks {
             operation.withAcl(Acls.resolved(acl, identities));
             return null;
         } catch (IllegalArgumentException tooLong) { // the writer has too many identities
-            return "with whoever you are in the place of auth, " + tooLong.getMessage();
+            return "the ACL is too long after replacing 'auth' with your identities: " + tooLong.getMessage();
         }
     }
 

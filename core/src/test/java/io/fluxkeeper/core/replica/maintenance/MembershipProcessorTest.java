@@ -136,8 +136,7 @@ class MembershipProcessorTest {
                         Refused.class,
                         refused -> assertThat(refused.message())
                                 .isEqualTo(
-                                        "the members can be changed, and not deleted: peers would go back to what they were"
-                                                + " started with"));
+                                        "the member list cannot be deleted, because peers would revert to their startup configuration"));
         assertThat(ask(ANYBODY, change("1=a:1:2:observer")))
                 .isInstanceOfSatisfying(
                         Refused.class, refused -> assertThat(refused.message()).isEqualTo("no voter would be left"));

@@ -60,7 +60,7 @@ class QuotaChecksTest {
         ServerReply.Refused refused = create(LIMITS, "count=1,bytes=-1");
         assertThat(refused.code()).isEqualTo(ErrorCode.UNIMPLEMENTED);
         assertThat(refused.message())
-                .isEqualTo("there are quotas from semantics version 4 on, and this ensemble has 1");
+                .isEqualTo("quotas require semantics version 4, but this ensemble is at version 1");
     }
 
     @Test
@@ -72,7 +72,7 @@ class QuotaChecksTest {
         assertThat(malformed.code()).isEqualTo(ErrorCode.BAD_ARGUMENTS);
         assertThat(malformed.message())
                 .isEqualTo("the data of " + LIMITS
-                        + " are like count=80,bytes=-1=;byteHardLimit=-1;countHardLimit=100, -1 for no limit");
+                        + " must look like count=80,bytes=-1=;byteHardLimit=-1;countHardLimit=100; use -1 for no limit");
         assertThat(create("/zookeeper/quota/zookeeper_limits", "count=1").message())
                 .isEqualTo("neither / nor anything in /zookeeper can have a quota");
     }
@@ -91,8 +91,8 @@ class QuotaChecksTest {
                         ServerReply.Refused.class,
                         refused -> assertThat(refused.message())
                                 .isEqualTo(LIMITS
-                                        + " has not been enforced so far, and would limit /a from semantics version 4 on:"
-                                        + " delete it, and set it again afterwards"));
+                                        + " is not enforced yet, but semantics version 4 would enforce it on /a:"
+                        + " delete it, raise the version, then set it again"));
 
         write(List.of(StateHarness.delete(LIMITS, -1)));
         assertThat(raise()).isInstanceOf(ServerReply.SettingsChanged.class);

@@ -65,6 +65,6 @@ class UserChecksTest {
         assertThat(Objects.requireNonNull(UserChecks.check(
                                 create(Users.pathOf("a b"), CreateMode.PERSISTENT), SemanticsVersion.USERS))
                         .message())
-                .contains("64 letters");
+                .contains("64 characters");
     }
 }

@@ -51,7 +51,7 @@ class WriteChecksTest {
 
         assertThat(refusal.code()).isEqualTo(ErrorCode.UNIMPLEMENTED);
         assertThat(refusal.path()).isEqualTo("/a");
-        assertThat(refusal.message()).contains("from semantics version 4 on", "this ensemble has 3");
+        assertThat(refusal.message()).contains("requires semantics version 4,", "this ensemble is at version 3");
         raise(harness, SemanticsVersion.known());
         assertThat(checks.check(List.of(operation))).isNull();
     }
@@ -78,7 +78,7 @@ class WriteChecksTest {
         Operation config = new Operation.SetData(ZnodePath.of("/zookeeper/config"), null, -1);
         assertThat(checks.check(new ClientRequest.When(when, List.of(), List.of(), null))
                         .message())
-                .isEqualTo("there are conditions from semantics version 4 on, and this ensemble has 3");
+                .isEqualTo("a conditional write requires semantics version 4, but this ensemble is at version 3");
 
         raise(harness, SemanticsVersion.known());
 

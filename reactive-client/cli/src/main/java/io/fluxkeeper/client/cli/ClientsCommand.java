@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
         sortOptions = false,
         description = {
             "Lists the clients of the peers named by --connect, oldest connection first.",
-            "Requires an operator if the ensemble has users.",
+            "If the ensemble has users, you must authenticate as an operator.",
             ""
         })
 final class ClientsCommand extends ServiceCommand {

@@ -87,8 +87,8 @@ record Context(String name, SortedMap<String, String> values) {
         if (key.equals(AUTH)) {
             String name = value.startsWith(USER) ? value.substring(USER.length()) : value;
             return name.isEmpty() || name.indexOf(':') >= 0
-                    ? AUTH + " must be NAME or user:NAME; put the password in the file that " + PASSWORD_FILE
-                            + " names, or the variable that " + PASSWORD_VARIABLE + " names"
+                    ? AUTH + " must be NAME or user:NAME; supply the password with " + PASSWORD_FILE + " or "
+                        + PASSWORD_VARIABLE
                     : null;
         }
         return key.equals("tls") && !value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")

@@ -65,8 +65,8 @@ final class DataOptions {
                     .console()
                     .printError(
                             surroundings.hasInput()
-                                    ? "standard input is empty, so the data is '-' itself; use --file - for empty data"
-                                    : "the data is '-' itself: the shell needs standard input for its commands");
+                                    ? "standard input is empty, so a literal '-' is stored; use --file - to store empty data"
+                                    : "a literal '-' is stored, because the shell uses standard input for commands");
         }
         warnOfFile(typed, surroundings.console());
         return typed.getBytes(StandardCharsets.UTF_8);
@@ -78,7 +78,7 @@ final class DataOptions {
      */
     private static void warnOfFile(String typed, Console console) {
         if (typed.startsWith(AT + AT)) {
-            console.printError("'" + shortened(typed) + "' is stored as typed, including both @");
+            console.printError("'" + shortened(typed) + "' is stored as typed, including both @ signs");
         } else if (typed.startsWith(AT) && isFile(typed.substring(1))) {
             console.printError(
                     "'" + typed + "' is stored as typed; --file " + typed.substring(1) + " stores that file");

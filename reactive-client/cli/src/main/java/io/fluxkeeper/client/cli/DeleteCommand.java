@@ -79,7 +79,7 @@ final class DeleteCommand extends ServiceCommand {
         if (path.isRoot() && !service.root().isRoot()) {
             throw new ParameterException(
                     Objects.requireNonNull(spec).commandLine(),
-                    "--recursive: / is the root; to delete " + service.root() + ", connect without it");
+                    "--recursive: / is the chroot " + service.root() + "; to delete it, connect without the chroot");
         }
         if (path.isRoot() || ReservedZnodes.contain(service.root(), path)) {
             throw new ParameterException(

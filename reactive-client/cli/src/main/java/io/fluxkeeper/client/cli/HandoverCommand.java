@@ -23,7 +23,8 @@ import reactor.core.Exceptions;
         sortOptions = false,
         description = {
             "Transfers leadership to another peer. Writes pause briefly during the transfer.",
-            "Name the leader with --connect. Requires an operator if the ensemble has users.",
+            "Pass the current leader's address to --connect.",
+            "If the ensemble has users, you must authenticate as an operator.",
             ""
         })
 final class HandoverCommand extends ServiceCommand {

@@ -32,7 +32,7 @@ import reactor.core.publisher.Mono;
         description = {
             "Lists the holders and waiters of a lock or election, with their connections.",
             "Supports the locks, elections and semaphores of Fluxkeeper and of Curator.",
-            "Requires an operator if the ensemble has users.",
+            "If the ensemble has users, you must authenticate as an operator.",
             ""
         })
 final class HoldersCommand extends ServiceCommand {

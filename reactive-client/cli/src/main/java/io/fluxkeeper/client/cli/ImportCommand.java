@@ -137,7 +137,7 @@ final class ImportCommand extends ServiceCommand {
         } catch (NodeExistsException there) {
             environment()
                     .console()
-                    .printError(there.getMessage() + "; " + written + " were written before, and --overwrite goes on");
+                    .printError(there.getMessage() + "; " + written + " znodes were already imported. Rerun with --overwrite to continue");
             return Cli.REFUSED;
         } catch (RefusedException refused) {
             environment().console().printError(written + " znodes were imported before the failure");

@@ -10,7 +10,8 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "Prints a znode and everything below it, then every change, one per line.",
-            "RESET starts the state, EXACT completes it. Runs until interrupted, or for --count lines.",
+            "The initial state is printed between RESET and EXACT.",
+            "Runs until interrupted, or until --count lines are printed.",
             ""
         })
 final class ObserveCommand extends StreamCommand {

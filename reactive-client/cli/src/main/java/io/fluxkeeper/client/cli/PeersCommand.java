@@ -21,9 +21,9 @@ import reactor.core.publisher.Mono;
         sortOptions = false,
         description = {
             "Measures the peers named by --connect, and marks those that are slower than the others.",
-            "REPLY is a round trip to the peer, QUORUM one that also asks the leader and a",
-            "quorum. DISK is the latency of a journal write, LAG how many transactions",
-            "the peer is behind.",
+            "REPLY is the round-trip time to the peer; QUORUM also includes the leader and a",
+            "quorum. DISK is the latency of a journal write. LAG is the number of",
+            "transactions that the peer is behind.",
             ""
         })
 final class PeersCommand extends ServiceCommand {

@@ -125,7 +125,7 @@ final class UsageErrors {
     }
 
     private static String tooMany(String word, CommandLine at) {
-        return "'" + word + "' is one argument too many" + (takesData(at) ? "; quote data that has blanks" : "");
+        return "unexpected extra argument '" + word + "'" + (takesData(at) ? "; quote data that contains spaces" : "");
     }
 
     private static boolean takesData(CommandLine at) {

@@ -46,7 +46,7 @@ final class WhoAmICommand extends ServiceCommand {
         try {
             List<Acl> root = service.await(client.acl("/")).acl();
             return root == null || root.contains(Acl.OPEN)
-                    ? "everybody may create znodes in /, and do everything with those that have no ACL"
+                    ? "anyone can create znodes under / and has full access to znodes without an ACL"
                     : null;
         } catch (RefusedException closed) {
             return null;

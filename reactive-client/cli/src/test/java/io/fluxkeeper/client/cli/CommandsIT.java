@@ -138,7 +138,7 @@ class CommandsIT {
                 .extracting(ClientRequest.Create::options)
                 .containsExactly(Set.of(CreateOption.PARENTS, CreateOption.OR_GET), Set.of(CreateOption.LONG_SEQUENCE));
         assertThat(refused.code()).isEqualTo(2);
-        assertThat(refused.err()).contains("the option OR_GET is for znodes with a name of their own");
+        assertThat(refused.err()).contains("the option OR_GET cannot be used with the mode");
     }
 
     @Test
@@ -555,7 +555,7 @@ class CommandsIT {
         CliResult open = run("--auth", "user:anna:secret", "whoami");
         assertThat(open.lines()).containsExactly("ip:127.0.0.1", "user:anna");
         assertThat(open.err()).contains("does not enforce ACLs");
-        assertThat(run("whoami").err()).contains("have no ACL");
+        assertThat(run("whoami").err()).contains("without an ACL");
         assertThat(run("whoami").err()).isEmpty();
         assertThat(run("--auth", "anna:secret", "--json", "whoami").lines())
                 .containsExactly("{\"scheme\":\"ip\",\"id\":\"127.0.0.1\"}", "{\"scheme\":\"user\",\"id\":\"anna\"}");
@@ -696,7 +696,7 @@ class CommandsIT {
 
         assertThat(run.code()).isEqualTo(Cli.USAGE);
         assertThat(run.err())
-                .contains("a change is written NAME=NUMBER, not 'ephemeralsMax=many'")
+                .contains("a change must be NAME=NUMBER, not 'ephemeralsMax=many'")
                 .hasLineCount(1);
     }
 

@@ -117,8 +117,7 @@ class DataOptionsIT {
     @Test
     void aDashWithoutInputIsStoredAsADash() {
         assertThat(run("", "set", "/a", "-").err())
-                .isEqualTo("fluxkeeper: standard input is empty, so the data is '-' itself;"
-                        + " use --file - for empty data\n");
+                .isEqualTo("fluxkeeper: standard input is empty, so a literal '-' is stored; use --file - to store empty data\n");
         assertThat(storedText()).isEqualTo("-");
     }
 

@@ -112,7 +112,7 @@ class UsersCommandIT {
         assertWrong("usage: users add NAME", "add", "anna", "secret");
         assertWrong("the password is empty", "add", "anna");
         assertWrong("--remove requires users token", "remove", "--remove", "anna");
-        assertThat(run("secret", "add", "a/b").err()).contains("64 letters");
+        assertThat(run("secret", "add", "a/b").err()).contains("64 characters");
     }
 
     private void assertWrong(String why, String... args) {

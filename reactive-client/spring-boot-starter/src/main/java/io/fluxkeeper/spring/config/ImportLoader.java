@@ -56,7 +56,7 @@ final class ImportLoader implements ConfigDataLoader<ImportedPath> {
                         failed);
             }
             unreachable = failed instanceof NotReachableException;
-            log.warn("Starting without " + imported.location + ", which is applied as soon as it can be read: "
+            log.warn("Starting without " + imported.location + "; it will be applied once it can be read: "
                     + failed.getMessage());
             return ZnodePropertySource.unread(imported.path);
         }
@@ -69,7 +69,7 @@ final class ImportLoader implements ConfigDataLoader<ImportedPath> {
                 .requestTimeout(imported.timeout)
                 .connect();
         Mono<ZnodePropertySource> tooLate = Mono.error(() -> new NotReachableException(
-                imported.service + " has not sent it within " + imported.timeout.toMillis() + " ms", null));
+                imported.service + " did not return the configuration within " + imported.timeout.toMillis() + " ms", null));
         return Mono.usingWhen(
                         connecting,
                         client -> Subtree.versions(client, imported.path).next().timeout(imported.timeout, tooLate),

@@ -80,7 +80,7 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
     }
 
     private void announce(String office, boolean leading) {
-        LOG.info("This instance {} the office \"{}\"", leading ? "leads" : "no longer leads", office);
+        LOG.info("This instance {} the election \"{}\"", leading ? "leads" : "no longer leads", office);
         announcer.schedule(() -> events.publishEvent(new LeadershipChangedEvent(office, leading)));
     }
 

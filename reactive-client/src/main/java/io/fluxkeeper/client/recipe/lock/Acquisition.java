@@ -72,8 +72,8 @@ final class Acquisition implements Subscription {
             return new TimeoutException("the lock of " + spec + " could not be taken within " + timeout.toMillis()
                     + " ms: " + lastTransientFailure.getMessage());
         }
-        return new TimeoutException("the lock of " + spec + " is taken"
-                + (timeout.isZero() ? "" : ", and was not free within " + timeout.toMillis() + " ms"));
+        return new TimeoutException("the lock on " + spec + " is already held"
+                + (timeout.isZero() ? "" : " and was not released within " + timeout.toMillis() + " ms"));
     }
 
     private void begin() {

@@ -59,7 +59,7 @@ public final class OverrunDetector {
     private void reportIfBlocked() {
         Thread blocked = inside;
         if (blocked != null) {
-            Throwable where = new IllegalStateException("blocked by the work");
+            Throwable where = new IllegalStateException("stack trace of the blocked thread");
             where.setStackTrace(blocked.getStackTrace());
             LOG.error(
                     "{} has ended, but its work is still running: it blocks thread {} and cannot be cancelled",

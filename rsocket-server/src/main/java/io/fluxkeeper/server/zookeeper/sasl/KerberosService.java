@@ -69,6 +69,6 @@ final class KerberosService implements SaslMechanism {
                 return String.valueOf(cause.getMessage());
             }
         }
-        return "its name is not allowed, or it does not speak GSSAPI";
+        return "the client's principal name is not allowed, or the client does not use GSSAPI";
     }
 }

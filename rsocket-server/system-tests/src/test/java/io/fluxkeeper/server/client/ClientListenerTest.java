@@ -137,7 +137,7 @@ class ClientListenerTest {
                 client,
                 request("znode.explode", "{}"),
                 ErrorCode.UNKNOWN_ROUTE,
-                "no route \"znode.explode\"; there are session.(open, heartbeat, close, znodes), "
+                "unknown route \"znode.explode\"; valid routes: session.(open, heartbeat, close, znodes), "
                         + "znode.(create, get, set, delete, exists, children, unpin, multi, when, sync, reads, list), "
                         + "acl.(get, set), subtree.delete, auth, whoami, watch, observe, ensemble.(status, members, handover), "
                         + "settings.(list, change), peer.(clients, measure), pipeline, pipeline.compact");
@@ -145,8 +145,8 @@ class ClientListenerTest {
                 client,
                 request("znode\n" + "x".repeat(200), "{}"),
                 ErrorCode.UNKNOWN_ROUTE,
-                "no route \"znode?" + "x".repeat(30 - "znode?".length())
-                        + "\"; there are session.(open, heartbeat, close, znodes), "
+                "unknown route \"znode?" + "x".repeat(30 - "znode?".length())
+                        + "\"; valid routes: session.(open, heartbeat, close, znodes), "
                         + "znode.(create, get, set, delete, exists, children, unpin, multi, when, sync, reads, list), "
                         + "acl.(get, set), subtree.delete, auth, whoami, watch, observe, ensemble.(status, members, handover), "
                         + "settings.(list, change), peer.(clients, measure), pipeline, pipeline.compact");
@@ -183,12 +183,12 @@ class ClientListenerTest {
                 client,
                 request("znode.get", "{\"pth\":1,\"path\":\"/a\"}"),
                 ErrorCode.MALFORMED,
-                "unknown field \"pth\"; allowed are length, mzxid, offset, path, stamp");
+                "unknown field \"pth\"; valid fields: length, mzxid, offset, path, stamp");
         assertRefused(
                 client,
                 request("znode.get", "{\"path\":\"a\"}"),
                 ErrorCode.BAD_ARGUMENTS,
-                "path: a path starts with /: \"a\"");
+                "path: a path must start with /: \"a\"");
         assertRefused(
                 client,
                 request("watch", "{\"path\":\"/a\"}"),
@@ -202,11 +202,11 @@ class ClientListenerTest {
                 client,
                 request("znode.set", "{\"data\":\"" + "A".repeat(1_600_000) + "\"}"),
                 ErrorCode.TOO_LARGE,
-                "a request has at most 1572864 bytes, not 1600034");
+                "a request must have at most 1572864 bytes, not 1600034");
         assertThat(refusal(client.requestStream(request("watch", "x".repeat(1_600_000)))
                                 .next())
                         .message())
-                .isEqualTo("a request has at most 1572864 bytes, not 1600023");
+                .isEqualTo("a request must have at most 1572864 bytes, not 1600023");
         assertThat(ask(client, "znode.sync", "{}")).contains("zxid");
     }
 
@@ -234,7 +234,7 @@ class ClientListenerTest {
         String atLimit = "{" + " ".repeat(max - frame - 2) + "}";
         assertThat(ask(client, "znode.sync", atLimit)).contains("zxid");
         ServerReply.Refused refused = refusal(client.requestResponse(request("znode.sync", atLimit + " ")));
-        assertThat(refused.message()).isEqualTo("a request has at most 1572864 bytes, not 1572865");
+        assertThat(refused.message()).isEqualTo("a request must have at most 1572864 bytes, not 1572865");
     }
 
     @Test

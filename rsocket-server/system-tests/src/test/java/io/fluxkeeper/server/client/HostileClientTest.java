@@ -381,7 +381,7 @@ class HostileClientTest {
                 assertThat(gauge("unfinished.bytes")).isLessThan(UNFINISHED_BYTES_MAX + JUST_READ_BYTES_MAX);
             }
             assertThat(counter("closed.unfinished")).isBetween(100.0, 199.0);
-            assertThat(clients.get(0).readToTheEnd()).endsWith("this one has been incomplete for longest");
+            assertThat(clients.get(0).readToTheEnd()).endsWith("this connection's frame is the oldest");
             await().until(() -> gauge("connections") == 1 + clients.size() - counter("closed.unfinished"));
         } finally {
             for (RawClient client : clients) {
@@ -404,7 +404,7 @@ class HostileClientTest {
         }
         try (RawClient client = new RawClient(server.listening.webSocketAddress()).upgrade()) {
             client.webSocketFrame(0x82, 16_000_000, new byte[UNFINISHED_BYTES_MAX + 1]);
-            assertThat(client.readToTheEnd()).contains("this one has been incomplete for longest");
+            assertThat(client.readToTheEnd()).contains("this connection's frame is the oldest");
         }
         assertThat(counter("closed.unfinished")).isEqualTo(1);
     }

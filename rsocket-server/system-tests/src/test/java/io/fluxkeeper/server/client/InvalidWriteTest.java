@@ -65,7 +65,7 @@ class InvalidWriteTest {
         Refused refused = refused("znode.delete", "{\"path\":\"/a\",\"colour\":1," + stamp(1) + "}");
 
         assertThat(refused.code()).isEqualTo(ErrorCode.MALFORMED);
-        assertThat(refused.message()).isEqualTo("unknown field \"colour\"; allowed are path, previous, stamp, version");
+        assertThat(refused.message()).isEqualTo("unknown field \"colour\"; valid fields: path, previous, stamp, version");
         assertNumberTwoIsNext();
     }
 
@@ -75,7 +75,7 @@ class InvalidWriteTest {
                 refused("znode.set", "{\"path\":\"/a\",\"data\":\"" + "A".repeat(1_600_000) + "\"," + stamp(1) + "}");
 
         assertThat(refused.code()).isEqualTo(ErrorCode.TOO_LARGE);
-        assertThat(refused.message()).startsWith("a request has at most 1572864 bytes, not 1600");
+        assertThat(refused.message()).startsWith("a request must have at most 1572864 bytes, not 1600");
         assertThat(refused.zxid()).isGreaterThan(Zxid.ZERO);
         assertNumberTwoIsNext();
     }

@@ -267,7 +267,7 @@ class PipelineResponderTest {
         ReplicaInput.InvalidWrite told =
                 server.mailbox.told(ReplicaInput.InvalidWrite.class).get(0);
         assertThat(told.stamp()).isEqualTo(new WriteStamp(new SessionId(5), 3, 2));
-        assertThat(told.message()).isEqualTo("the data has not the compact form: operation kind 99 is unknown");
+        assertThat(told.message()).isEqualTo("the data is not in the compact format: operation kind 99 is unknown");
     }
 
     @Test

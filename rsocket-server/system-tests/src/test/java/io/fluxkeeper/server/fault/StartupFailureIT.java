@@ -160,7 +160,7 @@ class StartupFailureIT {
             assertThat(third.outputSinceStart().lines().filter(line -> line.startsWith("fluxkeeper: ")))
                     .singleElement(InstanceOfAssertFactories.STRING)
                     .matches("fluxkeeper: The data directory " + third.data() + " belongs to the ensemble [0-9a-f]+,"
-                            + " and the peers \\[1, 2] to the ensemble [0-9a-f]+: correct the ensemble or the data"
+                            + " but the peers \\[1, 2] belong to the ensemble [0-9a-f]+: correct --ensemble or the data"
                             + " directory\\.");
             ensemble.awaitServing(ensemble.peer(1));
             ensemble.awaitServing(ensemble.peer(2));

@@ -70,7 +70,7 @@ class ExportCommandTest {
         Path file = Files.writeString(directory.resolve("lines"), exported.out());
         assertThat(shell.run("import", file.toString()).err())
                 .startsWith(
-                        "fluxkeeper: NODE_EXISTS: /app exists already; 0 were written before, and --overwrite goes on");
+                        "fluxkeeper: NODE_EXISTS: /app exists already; 0 znodes were already imported. Rerun with --overwrite to continue");
         shell.run("set", "/app", "changed");
         assertThat(shell.run("import", "--overwrite", file.toString()).err())
                 .as("nobody may write to it")
@@ -86,7 +86,7 @@ class ExportCommandTest {
                 .collect(Collectors.joining());
         String lines = many + "{\"path\":\"/stop/there\"}\n{\"path\":\"/stop/later\"}";
         assertThat(shell.withInput(lines, "import", "-").err())
-                .contains("/stop/there exists already; 250 were written");
+                .contains("/stop/there exists already; 250 znodes were already imported");
         assertThat(shell.run("get", "/stop/later").err()).contains("NO_NODE");
         assertThat(shell.withInput(lines, "import", "--overwrite", "-").out()).isEqualTo("252 znodes\n");
 

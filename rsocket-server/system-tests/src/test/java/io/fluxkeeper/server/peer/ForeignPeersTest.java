@@ -56,8 +56,8 @@ class ForeignPeersTest {
         foreign.recordForeign(new PeerId(2), OTHER);
 
         assertThat(outvoted)
-                .containsExactly("belongs to the ensemble 7, and the peers [3, 4, 5] to the ensemble abc:"
-                        + " correct the ensemble or the data directory.");
+                .containsExactly("belongs to the ensemble 7, but the peers [3, 4, 5] belong to the ensemble abc:"
+                        + " correct --ensemble or the data directory.");
     }
 
     @Test
@@ -99,8 +99,8 @@ class ForeignPeersTest {
             await().until(() -> peers.get(0).mailbox.upLink(others.get(1)) != 0);
 
             assertThat(stray.outvoted)
-                    .containsExactly("belongs to the ensemble abc, and the peers " + others + " to the ensemble 7:"
-                            + " correct the ensemble or the data directory.");
+                    .containsExactly("belongs to the ensemble abc, but the peers " + others + " belong to the ensemble 7:"
+                            + " correct --ensemble or the data directory.");
             assertThat(peers).allSatisfy(peer -> assertThat(peer.outvoted).isEmpty());
             assertThat(stray.mailbox.all()).isNotEmpty().hasOnlyElementsOfType(ReplicaInput.ForeignPeer.class);
             stray.close();

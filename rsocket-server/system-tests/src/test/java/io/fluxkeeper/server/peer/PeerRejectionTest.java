@@ -62,7 +62,7 @@ class PeerRejectionTest {
 
     @Test
     void whoWantedAnotherPeerIsRefused() {
-        assertRefused(new PeerHandshake(3, 1, 7, "zab", 1), "peer 3 wanted peer 1, but this is peer 2");
+        assertRefused(new PeerHandshake(3, 1, 7, "zab", 1), "peer 3 tried to connect to peer 1, but this is peer 2");
     }
 
     @Test
@@ -78,7 +78,7 @@ class PeerRejectionTest {
     @Test
     void whoseIdIsSmallerDoesNotDial() {
         assertRefused(
-                new PeerHandshake(1, 2, 7, "zab", 1), "peer 1 does not dial peer 2: the one with the larger id dials");
+                new PeerHandshake(1, 2, 7, "zab", 1), "peer 1 must not connect to peer 2: the peer with the larger id opens the connection");
     }
 
     @Test
@@ -116,7 +116,7 @@ class PeerRejectionTest {
     void whoSpeaksAnotherVersionOrNoneIsRefused() {
         byte[] other = new PeerHandshake(3, 2, 7, "zab", 1).toBytes();
         other[7] = 9;
-        assertRefused(other, "the peer speaks version 9 of the peer protocol, this one version 1");
+        assertRefused(other, "peer protocol mismatch: the other peer uses version 9, but this peer uses version 1");
         assertRefused("hello".getBytes(StandardCharsets.UTF_8), "this is the peer port, but the caller is not a peer");
         assertRefused(new byte[1_000], "the peer handshake is longer than 256 bytes");
     }

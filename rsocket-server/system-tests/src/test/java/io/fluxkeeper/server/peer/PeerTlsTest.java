@@ -112,7 +112,7 @@ class PeerTlsTest {
             assertRefused(plain, "this ensemble requires TLS between peers: set tls.peers on the calling peer too");
             assertRefused(
                     asAnother,
-                    "the certificate of CN=elsewhere is not for 127.0.0.1, the caller's host in this peer's configuration");
+                    "the certificate of CN=elsewhere does not match 127.0.0.1, the host configured for the connecting peer");
         }
     }
 

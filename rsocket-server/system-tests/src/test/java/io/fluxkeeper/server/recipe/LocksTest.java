@@ -152,11 +152,11 @@ class LocksTest {
         Lease held = locks.acquire(spec.waitAtMost(Duration.ZERO)).block(SOON);
         assertThatThrownBy(() -> locks.acquire(spec.waitAtMost(Duration.ZERO)).block(SOON))
                 .hasCauseInstanceOf(TimeoutException.class)
-                .hasMessageContaining("the lock of /patience is taken");
+                .hasMessageContaining("the lock on /patience is already held");
         assertThatThrownBy(() ->
                         locks.acquire(spec.waitAtMost(Duration.ofMillis(50))).block(SOON))
                 .hasCauseInstanceOf(TimeoutException.class)
-                .hasMessageContaining("was not free within 50 ms");
+                .hasMessageContaining("was not released within 50 ms");
         await().atMost(SOON).until(() -> scene.children("/patience").size() == 1);
         held.release().block(SOON);
         scene.expectNothingLeftAt("/patience");

@@ -179,7 +179,7 @@ class RootPathTest {
 
     @Test
     void wrongRootsAndPathsAreNamed() {
-        assertThatThrownBy(() -> below("app")).hasMessage("root: a path starts with /: \"app\"");
+        assertThatThrownBy(() -> below("app")).hasMessage("root: a path must start with /: \"app\"");
         assertThatThrownBy(() -> FluxkeeperClient.builder().addresses("127.0.0.1:1/a,127.0.0.1:2/b"))
                 .hasMessage("a client must have only one root, not both /a and /b");
         FluxkeeperClient client = below("/teams/wrong");
@@ -198,7 +198,7 @@ class RootPathTest {
 
         assertThat(run(2, "/cli", "cp", "-r", "--replace", "/zookeeper", "/cli", "--to", address("")))
                 .contains("source and destination are in the same ensemble");
-        assertThat(run(2, "/cli", "delete", "-r", "/")).contains("connect without it");
+        assertThat(run(2, "/cli", "delete", "-r", "/")).contains("connect without the chroot");
         run(0, "/cli", "delete", "-r", "/zookeeper");
         assertThat(scene.children("/cli")).isEmpty();
     }

@@ -152,6 +152,6 @@ class SettingsTest {
         assertThatThrownBy(() -> numbers.get(client).block(SOON))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessage("/wrong/numbers is null");
-        assertThatThrownBy(() -> Setting.of("numbers", String.class)).hasMessageContaining("a path starts with /");
+        assertThatThrownBy(() -> Setting.of("numbers", String.class)).hasMessageContaining("a path must start with /");
     }
 }

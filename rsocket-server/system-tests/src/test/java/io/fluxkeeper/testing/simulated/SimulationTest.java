@@ -98,7 +98,7 @@ class SimulationTest {
                                 .exceptionally(refused -> null)
                                 .join()),
                 mistake(
-                        "went differently",
+                        "behaved differently",
                         ensemble -> ensemble.await(Mono.never(), Duration.ofSeconds(outlivesARun.incrementAndGet()))));
     }
 
