@@ -25,7 +25,7 @@ class JournalDirectoryTest {
     private static final Duration SOON = Duration.ofSeconds(30);
     private static final String SEGMENTS = "journal-";
     private static final String VALUES = "values-";
-    private static final String MOVE_THEM = "move the files journal-* and values-* there";
+    private static final String MOVE_THEM = "move the files journal-* and values-* to that directory";
 
     @TempDir
     private Path directory;

@@ -230,8 +230,8 @@ public final class InMemoryLog {
             List<ReplicatedEntry> due = entries.subList(0, deliveredCount).stream()
                     .map(SizedEntry::entry)
                     .toList();
-            int visitor = packed.add(due, packed.end(base), blockEntries, blockBytes, rest);
-            entries.subList(0, visitor).clear();
+            int packedCount = packed.add(due, packed.end(base), blockEntries, blockBytes, rest);
+            entries.subList(0, packedCount).clear();
         }
     }
 
