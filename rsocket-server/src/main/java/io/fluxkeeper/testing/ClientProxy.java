@@ -30,7 +30,7 @@ final class ClientProxy {
     private final AtomicInteger turns = new AtomicInteger();
     private volatile boolean cut;
 
-    ClientProxy(Supplier<List<HostPort>> peers, Duration patience) {
+    ClientProxy(Supplier<List<HostPort>> peers, Duration timeout) {
         int count = peers.get().size();
         listeners = IntStream.range(0, count)
                 .mapToObj(listener -> TcpServer.create()
@@ -38,13 +38,13 @@ final class ClientProxy {
                         .port(0)
                         .doOnConnection(this::opened)
                         .handle((in, out) -> forward(targetOf(listener, count, peers.get()), in, out))
-                        .bindNow(patience))
+                        .bindNow(timeout))
                 .toList();
     }
 
     /** Chooses the peer for a proxy port. With more peers than ports, connections are distributed round-robin. */
-    private HostPort targetOf(int listener, int doorCount, List<HostPort> peers) {
-        boolean hasOwn = peers.size() <= doorCount;
+    private HostPort targetOf(int listener, int portCount, List<HostPort> peers) {
+        boolean hasOwn = peers.size() <= portCount;
         return peers.get((hasOwn ? listener : turns.getAndIncrement() & Integer.MAX_VALUE) % peers.size());
     }
 

@@ -25,13 +25,13 @@ public final class TreeSizeLimit {
     }
 
     /** Why the transaction must be rejected; null if it may be proposed. */
-    public @Nullable String violation(EncodedTransaction draft, StateMachine state) {
+    public @Nullable String violation(EncodedTransaction encoded, StateMachine state) {
         if (bytesMax == 0 || state.treeBytes() < withReserve) {
             return null;
         }
         Transaction.Body body;
         try {
-            body = draft.decode().body();
+            body = encoded.decode().body();
         } catch (MalformedBytesException refusedByExecution) {
             return null;
         }

@@ -62,18 +62,18 @@ public sealed interface Input {
      * A link to a peer is up in both directions.
      *
      * @param link the link's id, higher than that of any earlier link at this peer
-     * @param knows the newest semantics version that the other peer supports
+     * @param supportedVersion the newest semantics version that the other peer supports
      * @param sendsMembershipState whether the other peer supports {@link MembershipState}; early releases do not
      */
-    record LinkUp(PeerId peer, long link, int knows, boolean sendsMembershipState) implements Input {
+    record LinkUp(PeerId peer, long link, int supportedVersion, boolean sendsMembershipState) implements Input {
         /** A link to a peer that reports no semantics version. */
         public LinkUp(PeerId peer, long link) {
             this(peer, link, SemanticsVersion.FOUNDING);
         }
 
         /** A link to a peer that does not support {@link MembershipState}. */
-        public LinkUp(PeerId peer, long link, int knows) {
-            this(peer, link, knows, false);
+        public LinkUp(PeerId peer, long link, int supportedVersion) {
+            this(peer, link, supportedVersion, false);
         }
 
         @Override

@@ -155,8 +155,8 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     }
 
     /** Handles a peer's report of its membership status. */
-    protected final void onMembershipStatus(PeerId from, MembershipStatus introduction) {
-        peer.bootstrap.heard(from, introduction, peer);
+    protected final void onMembershipStatus(PeerId from, MembershipStatus membershipStatus) {
+        peer.bootstrap.heard(from, membershipStatus, peer);
         current().onMembershipStatus(from);
     }
 
@@ -246,8 +246,8 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     private String whyNotServing(R present) {
         String gone = peer.voterTracker.removedNote();
         String known = gone.isEmpty() ? present.whyNotServing() : gone;
-        String rescue = peer.recoveryNote();
-        String reason = !known.isEmpty() ? known : !rescue.isEmpty() ? rescue : note;
+        String unsafeRecovery = peer.recoveryNote();
+        String reason = !known.isEmpty() ? known : !unsafeRecovery.isEmpty() ? unsafeRecovery : note;
         return reason.isEmpty() ? peer.voterTracker.missingMembersNote() : reason;
     }
 
@@ -328,8 +328,8 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
             if (isStaleLink(received.from(), received.link())) {
                 return;
             }
-            if (received.message() instanceof MembershipState greeting) {
-                peer.greeted(received.from(), greeting);
+            if (received.message() instanceof MembershipState membershipState) {
+                peer.greeted(received.from(), membershipState);
                 onMembershipState(received.from());
             } else if (received.message() instanceof HealthReport report) {
                 health.received(received.from(), report);

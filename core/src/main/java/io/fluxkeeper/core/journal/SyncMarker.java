@@ -131,9 +131,9 @@ final class SyncMarker implements AutoCloseable {
         if (exists(files)) {
             return new SyncMarker(files.open(NAME), self, newest);
         }
-        SyncMarker sidecar = new SyncMarker(files.create(NAME), self, null);
+        SyncMarker syncMarker = new SyncMarker(files.create(NAME), self, null);
         files.syncDirectory();
-        return sidecar;
+        return syncMarker;
     }
 
     /**

@@ -346,7 +346,7 @@ public final class Replica {
         if (input instanceof Input.Tick) {
             tick();
         } else if (input instanceof Input.LinkUp up) {
-            if (!versions.linkUp(up.peer(), up.link(), up.knows(), effects)) {
+            if (!versions.linkUp(up.peer(), up.link(), up.supportedVersion(), effects)) {
                 return;
             }
             gate.linkUp(up.peer(), up.link());

@@ -61,7 +61,7 @@ public final class PeerRecovery {
      * @param founding the initial settings of a new ensemble; must be the same on all peers
      * @param ensemble the configured peers, including this one; null for tools that only inspect the data
      * @param acceptLoss the operator's {@code --accept-loss}: continue with what is left of damaged data
-     * @param knows the newest semantics version that this release supports; data that needs a newer one is rejected
+     * @param supportedVersion the newest semantics version that this release supports; data that needs a newer one is rejected
      * @param startBits random bits that identify this run
      */
     public record Options(
@@ -71,7 +71,7 @@ public final class PeerRecovery {
             @Nullable SortedSet<PeerId> ensemble,
             boolean acceptLoss,
             JournalSettings journal,
-            int knows,
+            int supportedVersion,
             int startBits) {
         /** Options for a standalone peer, or for a peer whose ensemble is unspecified. */
         public Options(
@@ -81,8 +81,8 @@ public final class PeerRecovery {
                 boolean alone,
                 boolean acceptLoss,
                 JournalSettings journal,
-                int knows) {
-            this(self, consensus, founding, alone ? new TreeSet<>(Set.of(self)) : null, acceptLoss, journal, knows, 0);
+                int supportedVersion) {
+            this(self, consensus, founding, alone ? new TreeSet<>(Set.of(self)) : null, acceptLoss, journal, supportedVersion, 0);
         }
 
         public Options(
@@ -162,7 +162,7 @@ public final class PeerRecovery {
                     options.self(),
                     alone,
                     acceptLoss,
-                    options.knows(),
+                    options.supportedVersion(),
                     applied -> checkpointAt(applied, stores));
             AlgorithmFile.require(files, options.consensus(), journal);
             recovery = new PeerRecovery(files, stores, journal, acceptLoss, options);

@@ -42,7 +42,7 @@ final class StateLoader implements StateMachine.Loader {
     /** The settings to use if the store is empty. */
     private final EnsembleSettings founding;
 
-    private final int knows;
+    private final int supportedVersion;
 
     /**
      * Null until the first change log row is loaded. The log's limits come from the settings, which are loaded earlier.
@@ -63,9 +63,9 @@ final class StateLoader implements StateMachine.Loader {
     /** The zxid to look up in the change log for the lineage check; zero for none. */
     private final Zxid mark;
 
-    StateLoader(EnsembleSettings founding, int knows, Zxid mark) {
+    StateLoader(EnsembleSettings founding, int supportedVersion, Zxid mark) {
         this.founding = founding;
-        this.knows = knows;
+        this.supportedVersion = supportedVersion;
         this.mark = mark;
     }
 
@@ -114,7 +114,7 @@ final class StateLoader implements StateMachine.Loader {
                     + StateRows.hex(meta.digest()) + " was written for " + meta.applied());
         }
         if (empty) {
-            StateMachine nothing = new StateMachine(founding, meta.applied(), knows);
+            StateMachine nothing = new StateMachine(founding, meta.applied(), supportedVersion);
             nothing.changes().mark(mark);
             return nothing;
         }
@@ -130,7 +130,7 @@ final class StateLoader implements StateMachine.Loader {
         if (whole != null) {
             throw new DamagedStateException(whole);
         }
-        return new StateMachine(tree, table, log, new StateRows(digest), meta.applied(), time, knows);
+        return new StateMachine(tree, table, log, new StateRows(digest), meta.applied(), time, supportedVersion);
     }
 
     private @Nullable String restore(StateTable table, String key, byte[] value, long hash) {
@@ -168,7 +168,7 @@ final class StateLoader implements StateMachine.Loader {
     private @Nullable String checkVersion() {
         TreeMap<String, Long> ofEnsemble = new TreeMap<>(settings);
         ofEnsemble.remove(StateMachine.TIME_SETTING);
-        String ofSettings = EnsembleSettings.checkSupported(ofEnsemble, knows);
+        String ofSettings = EnsembleSettings.checkSupported(ofEnsemble, supportedVersion);
         if (ofSettings != null) {
             return ofSettings;
         }

@@ -39,7 +39,7 @@ final class StateSelection {
     private final PeerId self;
     private final EnsembleSettings founding;
     private final Algorithm consensus;
-    private final int knows;
+    private final int supportedVersion;
     private final boolean acceptLoss;
     /** The state file that the journal named before this startup. */
     private final String listed;
@@ -67,7 +67,7 @@ final class StateSelection {
         this.self = options.self();
         this.founding = options.founding();
         this.consensus = options.consensus();
-        this.knows = options.knows();
+        this.supportedVersion = options.supportedVersion();
         this.acceptLoss = acceptLoss;
         this.listed = journal.stateFile();
         this.state = emptyStateMachine();
@@ -190,7 +190,7 @@ final class StateSelection {
         if (opened.meta().applied().equals(Zxid.ZERO)) {
             return emptyStateMachine();
         }
-        StateMachine.Loader loader = StateMachine.loader(founding, knows);
+        StateMachine.Loader loader = StateMachine.loader(founding, supportedVersion);
         opened.load((table, key, row) -> {
             loader.accept(table, key, row);
             named.accept(table, key, row);
@@ -321,7 +321,7 @@ final class StateSelection {
     }
 
     private StateMachine emptyStateMachine() {
-        return new StateMachine(founding, Zxid.ZERO, knows);
+        return new StateMachine(founding, Zxid.ZERO, supportedVersion);
     }
 
     private String emptyState() throws IOException {

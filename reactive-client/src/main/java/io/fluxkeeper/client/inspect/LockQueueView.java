@@ -36,7 +36,7 @@ public final class LockQueueView {
 
     private static final String PERMIT = "-permit-";
     private static final Comparator<LockZnode> ORDER =
-            Comparator.comparing((LockZnode ticket) -> ticket.stat.czxid()).thenComparing(ticket -> ticket.name);
+            Comparator.comparing((LockZnode nodeName) -> nodeName.stat.czxid()).thenComparing(nodeName -> nodeName.name);
 
     /**
      * A holder or a waiter.
@@ -94,16 +94,16 @@ public final class LockQueueView {
 
     /** Returns the first holders and waiters, in queue order. */
     public List<Participant> participants() {
-        List<LockZnode> tickets = first.sorted();
+        List<LockZnode> nodeNames = first.sorted();
         List<Participant> places = new ArrayList<>();
         boolean exclusive = false;
-        for (int i = 0; i < tickets.size(); i++) {
-            LockZnode ticket = tickets.get(i);
-            boolean holds = ticket.kind.endsWith(PERMIT)
-                    ? isGranted(ticket, tickets)
-                    : i == 0 || ticket.isShared() && !exclusive;
-            exclusive |= !ticket.isShared();
-            places.add(ticket.place(holds));
+        for (int i = 0; i < nodeNames.size(); i++) {
+            LockZnode nodeName = nodeNames.get(i);
+            boolean holds = nodeName.kind.endsWith(PERMIT)
+                    ? isGranted(nodeName, nodeNames)
+                    : i == 0 || nodeName.isShared() && !exclusive;
+            exclusive |= !nodeName.isShared();
+            places.add(nodeName.place(holds));
         }
         return places;
     }
@@ -112,8 +112,8 @@ public final class LockQueueView {
      * Whether a permit has been granted. On acquiring its permits, a client updates the data of its last permit znode
      * to notify the next waiter, so a version above 0 marks the whole acquisition as granted.
      */
-    private static boolean isGranted(LockZnode ticket, List<LockZnode> all) {
-        return all.stream().anyMatch(other -> other.isTakenWith(ticket) && other.stat.version() > 0);
+    private static boolean isGranted(LockZnode nodeName, List<LockZnode> all) {
+        return all.stream().anyMatch(other -> other.isTakenWith(nodeName) && other.stat.version() > 0);
     }
 
     /**
@@ -135,7 +135,7 @@ public final class LockQueueView {
             isShown |= waits;
             places.add(lease.place(!waits));
         }
-        line.subList(isShown ? 1 : 0, line.size()).forEach(ticket -> places.add(ticket.place(false)));
+        line.subList(isShown ? 1 : 0, line.size()).forEach(nodeName -> places.add(nodeName.place(false)));
         return places;
     }
 

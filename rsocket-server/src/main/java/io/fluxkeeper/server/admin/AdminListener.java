@@ -57,11 +57,11 @@ public final class AdminListener {
      *     the caller disposes of it
      * @param tls the TLS setup; probes and scrapers may use plain HTTP even if TLS is required
      */
-    public AdminListener(HealthState vitals, PrometheusExporter metrics, LoopResources loops, PortTls tls) {
+    public AdminListener(HealthState healthState, PrometheusExporter metrics, LoopResources loops, PortTls tls) {
         this.loops = loops;
         this.tls = tls;
-        pages.put("/livez", new ProbePage(vitals::live, () -> null));
-        pages.put("/readyz", new ProbePage(vitals::ready, vitals::warning));
+        pages.put("/livez", new ProbePage(healthState::live, () -> null));
+        pages.put("/readyz", new ProbePage(healthState::ready, healthState::warning));
         pages.put("/metrics", new MetricsPage(metrics));
     }
 

@@ -46,7 +46,7 @@ public final class BackupPage implements AdminEndpoint {
     /** The timeout for the start of the response. A backup begins with a checkpoint, which takes seconds under load. */
     private static final Duration BEGIN_MAX = Duration.ofSeconds(45);
 
-    private final AdminQuery inquiry;
+    private final AdminQuery adminQuery;
     private final StoreTasks store;
     private final LongSupplier ensembleId;
     private final LongConsumer whenDone;
@@ -62,8 +62,8 @@ public final class BackupPage implements AdminEndpoint {
     private final Scheduler storeThread;
 
     /** @param whenDone called after a complete backup with the time of its state, in milliseconds since 1970 */
-    public BackupPage(AdminQuery inquiry, StoreTasks store, LongSupplier ensembleId, LongConsumer whenDone) {
-        this.inquiry = inquiry;
+    public BackupPage(AdminQuery adminQuery, StoreTasks store, LongSupplier ensembleId, LongConsumer whenDone) {
+        this.adminQuery = adminQuery;
         this.store = store;
         this.ensembleId = ensembleId;
         this.whenDone = whenDone;
@@ -91,7 +91,7 @@ public final class BackupPage implements AdminEndpoint {
                     "a backup of this peer is already in progress; try again later"));
         }
         PinnedState version = new PinnedState();
-        return inquiry.submit(
+        return adminQuery.submit(
                         new ClientRequest.Sync(ReadStamp.NONE)) // include every write that any peer has acknowledged
                 .flatMap(synced -> version.tryPin(synced.zxid())
                         .repeatWhenEmpty(POLLS_MAX, looks -> looks.delayElements(POLL_INTERVAL)))

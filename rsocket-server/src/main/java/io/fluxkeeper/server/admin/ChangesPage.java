@@ -26,7 +26,7 @@ import reactor.core.scheduler.Schedulers;
  *
  * @param token this peer's operator token, used to connect to the peer's client port
  */
-public record ChangesPage(AdminQuery inquiry, PeersByClient peers, String token) implements AdminEndpoint {
+public record ChangesPage(AdminQuery adminQuery, PeersByClient peers, String token) implements AdminEndpoint {
     /** The heartbeat interval. Heartbeats detect a client that has disconnected. */
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(15);
 
@@ -36,7 +36,7 @@ public record ChangesPage(AdminQuery inquiry, PeersByClient peers, String token)
     public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of("path"));
         ZnodePath path = query.znode("path");
-        return inquiry.submit(new ClientRequest.Sync(ReadStamp.NONE))
+        return adminQuery.submit(new ClientRequest.Sync(ReadStamp.NONE))
                 .map(synced -> new AdminResponse(
                         HttpResponseStatus.OK,
                         "text/event-stream",

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** {@code /commands/NAME}: compatible with ZooKeeper's AdminServer. */
-public record CommandsPage(AdminQuery inquiry, HttpCommands commands) implements AdminEndpoint {
+public record CommandsPage(AdminQuery adminQuery, HttpCommands commands) implements AdminEndpoint {
     /** The path prefix of all commands. */
     public static final String PATH = "/commands/";
 
@@ -23,7 +23,7 @@ public record CommandsPage(AdminQuery inquiry, HttpCommands commands) implements
         if (command == null) {
             return Mono.just(AdminResponse.error(HttpResponseStatus.NOT_FOUND, "unknown command " + name));
         }
-        return inquiry.overview()
+        return adminQuery.overview()
                 .map(overview -> overview.status().serving() || command.equals("ruok")
                         ? AdminResponse.json(commands.answer(command, overview))
                         : AdminResponse.json(HttpResponseStatus.SERVICE_UNAVAILABLE, notServing(command)));

@@ -18,7 +18,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** {@code /find?name=lock&path=/a}: finds the znodes below a path whose names contain a text, ignoring case. */
-public record FindPage(AdminQuery inquiry) implements AdminEndpoint {
+public record FindPage(AdminQuery adminQuery) implements AdminEndpoint {
     private static final int ITEMS_MAX = 100;
     private static final int ZNODES_MAX = 200_000;
 
@@ -68,7 +68,7 @@ public record FindPage(AdminQuery inquiry) implements AdminEndpoint {
             if (isFull()) {
                 return Flux.empty();
             }
-            return inquiry.submit(new ClientRequest.ListChildren(
+            return adminQuery.submit(new ClientRequest.ListChildren(
                             place.parent, place.after, LISTED_AT_ONCE, false, ReadStamp.NONE))
                     .cast(ServerReply.Listed.class)
                     .onErrorResume(AdminRequestException.class, gone -> scanned == 0 ? Mono.error(gone) : Mono.empty())

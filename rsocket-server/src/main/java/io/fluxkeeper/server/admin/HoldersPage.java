@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** {@code /holders?path=/a}: the holders and waiters of a lock, like {@code fluxkeeper holders}. */
-public record HoldersPage(AdminQuery inquiry) implements AdminEndpoint {
+public record HoldersPage(AdminQuery adminQuery) implements AdminEndpoint {
     private static final int ITEMS_MAX = 100;
     private static final int PAGE_CHILDREN_MAX = 1_000;
 
@@ -76,7 +76,7 @@ public record HoldersPage(AdminQuery inquiry) implements AdminEndpoint {
     }
 
     private Mono<ServerReply.Listed> list(ZnodePath path, @Nullable String after, boolean data) {
-        return inquiry.submit(new ClientRequest.ListChildren(path, after, PAGE_CHILDREN_MAX, data, ReadStamp.NONE))
+        return adminQuery.submit(new ClientRequest.ListChildren(path, after, PAGE_CHILDREN_MAX, data, ReadStamp.NONE))
                 .cast(ServerReply.Listed.class);
     }
 

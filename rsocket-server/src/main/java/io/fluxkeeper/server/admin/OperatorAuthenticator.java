@@ -84,7 +84,7 @@ final class OperatorAuthenticator {
             HttpServerRequest request, Identities who, AdminRequest query, Mono<AdminResponse> answer) {
         InetSocketAddress address =
                 (InetSocketAddress) ((Connection) request).channel().remoteAddress();
-        AuditTrail trail = front.oversight().audit().trail("http", address, who::known);
+        AuditTrail trail = front.requestObservers().audit().trail("http", address, who::known);
         if (trail == null) {
             return answer;
         }
@@ -95,7 +95,7 @@ final class OperatorAuthenticator {
             }
         };
         return answer.doOnNext(given -> tell.accept(result(given)))
-                .delayUntil(given -> front.oversight().audit().hasBacklog() ? Mono.delay(BACKLOG_PAUSE) : Mono.empty())
+                .delayUntil(given -> front.requestObservers().audit().hasBacklog() ? Mono.delay(BACKLOG_PAUSE) : Mono.empty())
                 .doOnCancel(() -> tell.accept(ErrorCode.OUTCOME_UNKNOWN.name())); // a write may still be applied
     }
 

@@ -8,11 +8,11 @@ import java.util.Set;
 import reactor.core.publisher.Mono;
 
 /** {@code /settings}: the settings of the ensemble, by name. */
-public record SettingsPage(AdminQuery inquiry) implements AdminEndpoint {
+public record SettingsPage(AdminQuery adminQuery) implements AdminEndpoint {
     @Override
     public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of());
-        return inquiry.submit(new ClientRequest.ListSettings())
+        return adminQuery.submit(new ClientRequest.ListSettings())
                 .cast(ServerReply.Settings.class)
                 .map(all -> {
                     Map<String, Long> json = new LinkedHashMap<>();

@@ -11,11 +11,11 @@ import reactor.core.publisher.Mono;
  *
  * @param address this peer's client address
  */
-public record StatusPage(AdminQuery inquiry, FrontPort port, String address) implements AdminEndpoint {
+public record StatusPage(AdminQuery adminQuery, FrontPort port, String address) implements AdminEndpoint {
     @Override
     public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of());
-        return inquiry.submit(new ClientRequest.EnsembleStatus())
+        return adminQuery.submit(new ClientRequest.EnsembleStatus())
                 .cast(ServerReply.Status.class)
                 .map(status -> AdminResponse.json(PeerJson.status(address, status, port.connections(), status.zxid())));
     }

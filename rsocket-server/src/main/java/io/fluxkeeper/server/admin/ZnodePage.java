@@ -29,7 +29,7 @@ import reactor.core.publisher.Mono;
  * {@code /znode?path=/a}: one znode with its data and ACL. POST creates it, PUT sets its data, and DELETE deletes it.
  * PUT and DELETE accept an expected version and an expected czxid, since versions restart when a znode is recreated.
  */
-public record ZnodePage(AdminQuery inquiry) implements AdminEndpoint {
+public record ZnodePage(AdminQuery adminQuery) implements AdminEndpoint {
     /** Longer data is truncated in the response. */
     private static final int DATA_BYTES_MAX = 256 << 10;
 
@@ -39,11 +39,11 @@ public record ZnodePage(AdminQuery inquiry) implements AdminEndpoint {
     public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of("path"));
         ZnodePath path = query.znode("path");
-        Mono<ServerReply.Data> data = inquiry.submit(
+        Mono<ServerReply.Data> data = adminQuery.submit(
                         new ClientRequest.GetData(path, 0, DATA_BYTES_MAX, null, ReadStamp.NONE))
                 .cast(ServerReply.Data.class);
         Mono<ServerReply.Access> access =
-                inquiry.submit(new ClientRequest.GetAcl(path, ReadStamp.NONE)).cast(ServerReply.Access.class);
+                adminQuery.submit(new ClientRequest.GetAcl(path, ReadStamp.NONE)).cast(ServerReply.Access.class);
         return Mono.zip(data, access, (held, allowed) -> AdminResponse.json(json(path, held, allowed.acl())));
     }
 
@@ -97,7 +97,7 @@ public record ZnodePage(AdminQuery inquiry) implements AdminEndpoint {
     }
 
     private Mono<OperationResult> write(ZnodePath path, Operation operation, AdminWrite change) {
-        Mono<OperationResult> plain = inquiry.submit(new ClientRequest.Multi(List.of(operation), null), change.who())
+        Mono<OperationResult> plain = adminQuery.submit(new ClientRequest.Multi(List.of(operation), null), change.who())
                 .map(reply -> ((ServerReply.MultiDone) reply).results().get(0));
         Zxid created = change.query().zxid("czxid");
         if (created == null) {
@@ -105,7 +105,7 @@ public record ZnodePage(AdminQuery inquiry) implements AdminEndpoint {
         }
         List<Condition> same = List.of(new Condition.Czxid(path, created));
         List<Operation> orGone = List.of(new Operation.Check(path, ANY_VERSION));
-        return inquiry.submit(new ClientRequest.When(same, List.of(operation), orGone, null), change.who())
+        return adminQuery.submit(new ClientRequest.When(same, List.of(operation), orGone, null), change.who())
                 .cast(ServerReply.Chosen.class)
                 .filter(ServerReply.Chosen::held)
                 .map(chosen -> chosen.results().get(0))
@@ -118,8 +118,8 @@ public record ZnodePage(AdminQuery inquiry) implements AdminEndpoint {
 
     /** A non-atomic czxid check, for an ensemble whose semantics version does not support conditions yet. */
     private Mono<Boolean> hasCzxid(ZnodePath path, Zxid created) {
-        return inquiry.submit(new ClientRequest.Sync(ReadStamp.NONE))
-                .then(inquiry.submit(new ClientRequest.GetAcl(path, ReadStamp.NONE)))
+        return adminQuery.submit(new ClientRequest.Sync(ReadStamp.NONE))
+                .then(adminQuery.submit(new ClientRequest.GetAcl(path, ReadStamp.NONE)))
                 .map(reply -> ((ServerReply.Access) reply).stat().czxid().equals(created));
     }
 
@@ -127,7 +127,7 @@ public record ZnodePage(AdminQuery inquiry) implements AdminEndpoint {
         change.query().allowOnly(Set.of("path", "parents"));
         Set<CreateOption> options =
                 change.query().number("parents", 0, 1, 0) == 1 ? Set.of(CreateOption.PARENTS) : Set.of();
-        return inquiry.submit(
+        return adminQuery.submit(
                         new ClientRequest.Create(
                                 path.value(), change.body(), CreateMode.PERSISTENT, null, null, options, null),
                         change.who())

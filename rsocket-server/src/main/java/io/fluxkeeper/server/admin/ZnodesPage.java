@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** {@code /znodes?path=/a}: a znode's stat, and its children with their stats, paged in name order. */
-public record ZnodesPage(AdminQuery inquiry) implements AdminEndpoint {
+public record ZnodesPage(AdminQuery adminQuery) implements AdminEndpoint {
     private static final int ITEMS_MAX = 100;
 
     @Override
@@ -22,7 +22,7 @@ public record ZnodesPage(AdminQuery inquiry) implements AdminEndpoint {
         query.allowOnly(Set.of("path", "after", "limit"));
         ZnodePath path = query.znode("path");
         int limit = (int) query.number("limit", 1, ITEMS_MAX, ITEMS_MAX);
-        return inquiry.submit(new ClientRequest.ListChildren(path, query.text("after"), limit, false, ReadStamp.NONE))
+        return adminQuery.submit(new ClientRequest.ListChildren(path, query.text("after"), limit, false, ReadStamp.NONE))
                 .cast(ServerReply.Listed.class)
                 .map(listed -> page(path, listed));
     }

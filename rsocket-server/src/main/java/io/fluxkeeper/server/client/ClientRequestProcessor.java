@@ -59,9 +59,9 @@ final class ClientRequestProcessor {
         this.connection = connection;
         this.listener = connection.listener;
         this.budget = listener.unanswered().open(connection.channel, connection::close);
-        RequestObservers oversight = listener.front().oversight();
-        this.slow = oversight.slow();
-        this.observations = oversight.observations() == null ? null : new RequestObservations(oversight.observations());
+        RequestObservers requestObservers = listener.front().requestObservers();
+        this.slow = requestObservers.slow();
+        this.observations = requestObservers.observations() == null ? null : new RequestObservations(requestObservers.observations());
         this.audit = connection.trail == null ? null : new RequestAudit(connection.trail);
     }
 

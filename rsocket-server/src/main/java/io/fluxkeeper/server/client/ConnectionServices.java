@@ -71,7 +71,7 @@ final class ConnectionServices {
                 listener.front().operators());
         identities.addCertificateSubject(PortTls.subject(channel));
         this.trail = listener.front()
-                .oversight()
+                .requestObservers()
                 .audit()
                 .trail("fluxkeeper", (InetSocketAddress) channel.remoteAddress(), identities::known);
         this.unsent = unsent;

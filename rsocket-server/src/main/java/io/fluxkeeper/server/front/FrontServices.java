@@ -23,7 +23,7 @@ public record FrontServices(
         PortTls tls,
         AccessSettings access,
         Authenticator users,
-        RequestObservers oversight) {
+        RequestObservers requestObservers) {
     /** Creates services without TLS and with the default access settings. */
     public static FrontServices of(Mailbox mailbox, FrontPort port, ClientLimits limits, Operators operators) {
         return of(mailbox, port, limits, operators, AccessSettings.DEFAULT, PortTls.OFF, RequestObservers.NONE);
@@ -36,7 +36,7 @@ public record FrontServices(
             Operators operators,
             AccessSettings access,
             PortTls tls,
-            RequestObservers oversight) {
+            RequestObservers requestObservers) {
         return new FrontServices(
                 mailbox,
                 port,
@@ -50,6 +50,6 @@ public record FrontServices(
                 tls,
                 access,
                 new Authenticator(mailbox, port, access.plain()),
-                oversight);
+                requestObservers);
     }
 }

@@ -108,7 +108,7 @@ final class PeerDialer {
         deadline = loop.schedule(() -> closeUnlessOpen(next, millis), millis, TimeUnit.MILLISECONDS);
         connecting = RSocketConnector.create()
                 .setupPayload(Mono.fromSupplier(() -> DefaultPayload.create(
-                        introduction().toBytes(), PeerVersions.local().toBytes())))
+                        handshake().toBytes(), PeerVersions.local().toBytes())))
                 .dataMimeType("application/vnd.fluxkeeper.peer")
                 .keepAlive(LiveConnection.OFF, LiveConnection.OFF)
                 .maxInboundPayloadSize(PeerLink.TRANSPORT_FRAME_MAX)
@@ -127,7 +127,7 @@ final class PeerDialer {
                 .subscribe(rsocket -> connected(next, rsocket), error -> failed(next, error));
     }
 
-    private PeerHandshake introduction() {
+    private PeerHandshake handshake() {
         return new PeerHandshake(
                 config.self().value(),
                 slot.peer().value(),

@@ -66,10 +66,10 @@ record PeerHandshake(int peer, int target, long ensembleId, String consensus, lo
                     "peer protocol mismatch: the other peer uses version " + version + ", but this peer uses version "
                              + VERSION);
         }
-        PeerHandshake introduction =
+        PeerHandshake handshake =
                 new PeerHandshake(in.readByte(), in.readByte(), in.readLong(), in.readString(), in.readLong());
         in.requireEnd();
-        return introduction;
+        return handshake;
     }
 
     /** Returns why this peer rejects the link, or null if it is acceptable. Does not check the ensemble id. */

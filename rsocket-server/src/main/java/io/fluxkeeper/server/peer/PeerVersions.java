@@ -24,15 +24,15 @@ record PeerVersions(int protocolMin, int protocolMax, int semanticsMax) {
     private static final int BYTES = 4 * Integer.BYTES;
 
     /** The first version of the peer protocol in which each side starts by sending {@link MembershipState}. */
-    private static final int GREETING = 3;
+    private static final int MEMBERSHIP_STATE = 3;
 
     /** The versions that this release supports. Protocol version 2 differs from 1 only by this metadata. */
     static PeerVersions local() {
-        return new PeerVersions(1, GREETING, SemanticsVersion.known());
+        return new PeerVersions(1, MEMBERSHIP_STATE, SemanticsVersion.known());
     }
 
     boolean sendsMembershipState() {
-        return protocolMax >= GREETING;
+        return protocolMax >= MEMBERSHIP_STATE;
     }
 
     byte[] toBytes() {

@@ -49,10 +49,10 @@ final class AdminPort {
     private final DisposableServer server;
 
     /** Blocks until the port is bound. */
-    AdminPort(ServerConfig config, HostPort address, HealthState vitals, PrometheusExporter metrics) {
+    AdminPort(ServerConfig config, HostPort address, HealthState healthState, PrometheusExporter metrics) {
         this.config = config;
         this.tls = TlsPorts.ofClients(config, true);
-        this.listener = new AdminListener(vitals, metrics, loops, tls);
+        this.listener = new AdminListener(healthState, metrics, loops, tls);
         this.server = Listening.listen(
                 List.of(new Listening.Port("administration", address)),
                 listener.start(Listening.address(config, address, "administration")));
@@ -84,22 +84,22 @@ final class AdminPort {
                         "fluxkeeper.clock.seconds",
                         "This machine's wall-clock time, as Unix time",
                         () -> System.currentTimeMillis() / 1_000.0);
-        pages.put("/backup", new BackupPage(inquiry(front), host.store(), host.ensembleId(), last::set));
+        pages.put("/backup", new BackupPage(adminQuery(front), host.store(), host.ensembleId(), last::set));
         listener.open(front, pages);
     }
 
-    private AdminQuery inquiry(FrontServices front) {
+    private AdminQuery adminQuery(FrontServices front) {
         return new AdminQuery(
                 front, Schedulers.fromExecutor(loops.onServer(true).next()));
     }
 
     private Map<String, AdminEndpoint> pages(FrontServices front, HostPort clients, @Nullable HttpCommands commands) {
-        AdminQuery inquiry = inquiry(front);
+        AdminQuery adminQuery = adminQuery(front);
         TlsSettings settings = config.tls();
         TlsFiles files = settings == null || settings.clients() == TlsUse.OFF ? null : settings.files();
         boolean tlsRequired = settings != null && settings.clients() == TlsUse.REQUIRED;
         Map<String, AdminEndpoint> pages = new HashMap<>();
-        pages.put("/status", new StatusPage(inquiry, front.port(), clients.toString()));
+        pages.put("/status", new StatusPage(adminQuery, front.port(), clients.toString()));
         PeersByClient all = new PeersByClient(
                 clientAddresses(clients),
                 clients.toString(),
@@ -108,16 +108,16 @@ final class AdminPort {
                 config.access().plain());
         pages.put("/ensemble", new EnsemblePage(all));
         pages.put("/disks", new DisksPage(all));
-        pages.put("/settings", new SettingsPage(inquiry));
-        pages.put("/holders", new HoldersPage(inquiry));
+        pages.put("/settings", new SettingsPage(adminQuery));
+        pages.put("/holders", new HoldersPage(adminQuery));
         pages.put("/connections", new ConnectionsPage(front.port()));
-        pages.put("/znodes", new ZnodesPage(inquiry));
-        pages.put("/znode", new ZnodePage(inquiry));
-        pages.put("/find", new FindPage(inquiry));
-        pages.put("/changes", new ChangesPage(inquiry, all, front.operators().token()));
+        pages.put("/znodes", new ZnodesPage(adminQuery));
+        pages.put("/znode", new ZnodePage(adminQuery));
+        pages.put("/find", new FindPage(adminQuery));
+        pages.put("/changes", new ChangesPage(adminQuery, all, front.operators().token()));
         pages.putAll(ConsolePage.all());
         if (commands != null) {
-            pages.put(CommandsPage.PATH, new CommandsPage(inquiry, commands));
+            pages.put(CommandsPage.PATH, new CommandsPage(adminQuery, commands));
         }
         return pages;
     }

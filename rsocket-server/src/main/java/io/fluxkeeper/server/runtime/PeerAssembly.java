@@ -145,9 +145,9 @@ public final class PeerAssembly implements PeerComponents {
     }
 
     @Override
-    public Admin admin(ServerConfig config, HealthState vitals, PrometheusExporter metrics) {
+    public Admin admin(ServerConfig config, HealthState healthState, PrometheusExporter metrics) {
         HostPort address = Objects.requireNonNull(config.admin(), "the admin address must be set");
-        AdminPort port = new AdminPort(config, address, vitals, metrics);
+        AdminPort port = new AdminPort(config, address, healthState, metrics);
         admin = port;
         return port.asPart(address.host());
     }
@@ -451,7 +451,7 @@ public final class PeerAssembly implements PeerComponents {
                 Operators.of(config.data(), config.access().operators()),
                 config.access(),
                 tls,
-                host.oversight());
+                host.requestObservers());
         ClientListener listener = new ClientListener(
                 front, Objects.requireNonNull(watchBudget, "the replica must be opened first"), host.meters(), loops);
         HostPort webSocket = config.webSocket();

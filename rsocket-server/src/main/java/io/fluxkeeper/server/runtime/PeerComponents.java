@@ -30,7 +30,7 @@ import reactor.core.publisher.Mono;
 /** Creates the components of a running peer: real ones in {@link PeerAssembly}, fakes in tests. */
 public interface PeerComponents {
     /** Creates the health state that probes read. */
-    default HealthState vitals() {
+    default HealthState healthState() {
         return new HealthState();
     }
 
@@ -46,7 +46,7 @@ public interface PeerComponents {
     }
 
     /** Opens the admin port, if {@link ServerConfig#admin} is set. Called first; blocks until the port is bound. */
-    Admin admin(ServerConfig config, HealthState vitals, PrometheusExporter metrics) throws Exception;
+    Admin admin(ServerConfig config, HealthState healthState, PrometheusExporter metrics) throws Exception;
 
     /** Creates the executor that runs the replica. */
     ReplicaExecutor replicaExecutor(ServerConfig config, PeerFailure failure);
@@ -85,7 +85,7 @@ public interface PeerComponents {
      * The running peer's services that the ports depend on.
      *
      * @param ensembleId supplies the ensemble id, or 0 while it is unknown
-     * @param oversight the observers of client requests
+     * @param requestObservers the observers of client requests
      * @param misplaced called on any thread if other peers reveal that the data directory belongs to another ensemble
      */
     record Host(
@@ -96,7 +96,7 @@ public interface PeerComponents {
             BlobTasks values,
             LongSupplier ensembleId,
             PeerMeters meters,
-            RequestObservers oversight,
+            RequestObservers requestObservers,
             Consumer<StartException> misplaced,
             RepairThread.Peer repairs,
             PeerFailure failure) {}

@@ -67,10 +67,10 @@ public final class RunningPeer implements ReplicaListener {
     private final ServerConfig config;
     private final PeerComponents parts;
     private final PeerMeters meters;
-    private final HealthState vitals;
+    private final HealthState healthState;
     private final @Nullable ObservationRegistry observations;
     /** Written by the starting thread before the replica runs. */
-    private volatile RequestObservers oversight = RequestObservers.NONE;
+    private volatile RequestObservers requestObservers = RequestObservers.NONE;
     /** Null if the admin port is disabled. */
     private final @Nullable PrometheusExporter metrics;
 
@@ -115,7 +115,7 @@ public final class RunningPeer implements ReplicaListener {
         this.onHeapExhausted = onHeapExhausted;
         this.config = config;
         this.parts = parts;
-        this.vitals = parts.vitals();
+        this.healthState = parts.healthState();
         this.observations = observations;
         this.metrics = config.admin() == null ? null : new PrometheusExporter(registry);
         this.meters = new PeerMeters(
@@ -147,7 +147,7 @@ public final class RunningPeer implements ReplicaListener {
         HostPort adminAddress = null;
         if (metrics != null) {
             closeLater(crash -> run(metrics));
-            PeerComponents.Admin admin = parts.admin(config, vitals, metrics);
+            PeerComponents.Admin admin = parts.admin(config, healthState, metrics);
             closeLater(crash -> admin.close().toFuture());
             adminAddress = admin.address();
         }
@@ -206,7 +206,7 @@ public final class RunningPeer implements ReplicaListener {
         RequestObservers told = RequestObservers.of(
                 config.audit(), new Delays(loop.longTurns(), journal.longAppends()), meters, observations);
         closeLater(crash -> told.stop());
-        oversight = told;
+        requestObservers = told;
         PeerComponents.Host host = new PeerComponents.Host(
                 config,
                 opened,
@@ -233,8 +233,8 @@ public final class RunningPeer implements ReplicaListener {
         registerMeters(inputs, opened.stateSize());
         mailbox = inputs;
         loop.start(new EffectExecutor(peers.port(), clients.port(), new DiskThreads(journal, store, values), this));
-        vitals.warnWith(opened.stateSize()::membershipWarning);
-        vitals.running(loop::lastTurnNanos);
+        healthState.warnWith(opened.stateSize()::membershipWarning);
+        healthState.running(loop::lastTurnNanos);
         replicaThread.startTicks(config.timing().tickTime(), inputs::tick);
         closeLater(crash -> run(replicaThread::stopTicks));
         RuntimeException failedMeanwhile = failure;
@@ -302,7 +302,7 @@ public final class RunningPeer implements ReplicaListener {
             return;
         }
         LOG.info("peer {}: stopping", config.id());
-        vitals.stopping();
+        healthState.stopping();
         inputs.internal(new ReplicaInput.ShutDown());
         CompletableFuture<Void> unused = readyToStop
                 .copy()
@@ -402,9 +402,9 @@ public final class RunningPeer implements ReplicaListener {
         String noteBefore = status.note();
         status = status.with(changed);
         String words = status.describe(noteBefore);
-        vitals.changed(changed.serving(), status.describe(null));
+        healthState.changed(changed.serving(), status.describe(null));
         if (changed.stalled()) {
-            vitals.stalled(status.describe(null));
+            healthState.stalled(status.describe(null));
         }
         if (status.needsOperator() || changed.stalled()) {
             LOG.warn("peer {}: {}", config.id(), words);
@@ -482,7 +482,7 @@ public final class RunningPeer implements ReplicaListener {
 
     @Override
     public void sessionExpired(SessionId session, Zxid zxid) {
-        oversight.audit().sessionExpired(session, zxid);
+        requestObservers.audit().sessionExpired(session, zxid);
     }
 
     @Override

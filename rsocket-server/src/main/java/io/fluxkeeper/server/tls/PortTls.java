@@ -158,12 +158,12 @@ public final class PortTls implements AutoCloseable {
     /** Inspects the first byte of a connection, installs the TLS handler if needed, and removes itself. */
     private final class TlsDetector extends ByteToMessageDecoder {
         private final ReloadedTls inUse;
-        private final Duration patience;
+        private final Duration timeout;
         private final String[] versions;
 
-        TlsDetector(ReloadedTls inUse, Duration patience, String[] versions) {
+        TlsDetector(ReloadedTls inUse, Duration timeout, String[] versions) {
             this.inUse = inUse;
-            this.patience = patience;
+            this.timeout = timeout;
             this.versions = versions;
         }
 
@@ -173,7 +173,7 @@ public final class PortTls implements AutoCloseable {
                 SslContext now = inUse.context();
                 SslHandler handler = now.newHandler(context.alloc());
                 handler.engine().setEnabledProtocols(versions);
-                handler.setHandshakeTimeout(patience.toNanos(), TimeUnit.NANOSECONDS);
+                handler.setHandshakeTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
                 handler.handshakeFuture().addListener(done -> {
                     if (!done.isSuccess()) {
                         LOG.debug(

@@ -134,7 +134,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                 this,
                 services.front().unfinished().new FrameAccount(channel, this::abort));
         this.trail = services.front()
-                .oversight()
+                .requestObservers()
                 .audit()
                 .trail("zookeeper", (InetSocketAddress) channel.remoteAddress(), identities::known);
         this.audit = trail == null ? null : new ZooKeeperAudit(this, trail);
@@ -524,7 +524,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     private void measure(PendingZooKeeperRequest pending, ServerReply reply, long took) {
         int route = OpRoutes.index(pending);
         services.timers().record(route, RequestTimers.refusal(reply), took);
-        SlowRequests slow = services.front().oversight().slow();
+        SlowRequests slow = services.front().requestObservers().slow();
         if (slow.isSlow(took)) {
             slow.log(
                     new SlowRequests.Requester(

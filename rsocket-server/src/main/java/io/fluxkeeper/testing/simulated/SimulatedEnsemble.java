@@ -99,11 +99,11 @@ public final class SimulatedEnsemble {
         return await(result, World.DEFAULT_TIMEOUT);
     }
 
-    /** Like {@link #await(Mono)}, with {@code patience} as the timeout in virtual time. */
-    public <T> @Nullable T await(Mono<T> result, Duration patience) {
+    /** Like {@link #await(Mono)}, with {@code timeout} as the timeout in virtual time. */
+    public <T> @Nullable T await(Mono<T> result, Duration timeout) {
         CompletableFuture<Signal<T>> end = result.materialize().toFuture();
         try {
-            world.runUntil("a result", end::isDone, patience);
+            world.runUntil("a result", end::isDone, timeout);
         } finally {
             end.cancel(false);
         }
@@ -124,9 +124,9 @@ public final class SimulatedEnsemble {
         runUntil(condition, World.DEFAULT_TIMEOUT);
     }
 
-    /** Like {@link #runUntil(BooleanSupplier)}, with {@code patience} as the timeout in virtual time. */
-    public void runUntil(BooleanSupplier condition, Duration patience) {
-        world.runUntil("a condition", condition, patience);
+    /** Like {@link #runUntil(BooleanSupplier)}, with {@code timeout} as the timeout in virtual time. */
+    public void runUntil(BooleanSupplier condition, Duration timeout) {
+        world.runUntil("a condition", condition, timeout);
     }
 
     /**

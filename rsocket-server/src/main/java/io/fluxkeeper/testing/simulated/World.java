@@ -23,10 +23,10 @@ record World(Timeline timeline, Network network, SplittableRandom random) {
         runUntil(awaited, condition, DEFAULT_TIMEOUT);
     }
 
-    void runUntil(String awaited, BooleanSupplier condition, Duration patience) {
-        if (!timeline.runUntil(condition, Timeline.nanosOf(patience))) {
+    void runUntil(String awaited, BooleanSupplier condition, Duration timeout) {
+        if (!timeline.runUntil(condition, Timeline.nanosOf(timeout))) {
             throw new AssertionError(
-                    "timed out waiting for " + awaited + ", after " + patience.toMillis() + " ms of virtual time");
+                    "timed out waiting for " + awaited + ", after " + timeout.toMillis() + " ms of virtual time");
         }
     }
 }

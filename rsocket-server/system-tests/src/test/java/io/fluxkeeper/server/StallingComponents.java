@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** Components of a real peer whose replica and journal a test can stall. */
 final class StallingComponents implements PeerComponents {
     private final PeerComponents real = new PeerAssembly();
-    private final HealthState vitals;
+    private final HealthState healthState;
 
     /** Runs on the replica thread before each client request. */
     volatile Runnable beforeRequest = () -> {};
@@ -36,13 +36,13 @@ final class StallingComponents implements PeerComponents {
     /** Runs on the store thread. It has an effect only if set before the peer starts. */
     volatile @Nullable Runnable beforeFold;
 
-    StallingComponents(HealthState vitals) {
-        this.vitals = vitals;
+    StallingComponents(HealthState healthState) {
+        this.healthState = healthState;
     }
 
     @Override
-    public HealthState vitals() {
-        return vitals;
+    public HealthState healthState() {
+        return healthState;
     }
 
     @Override

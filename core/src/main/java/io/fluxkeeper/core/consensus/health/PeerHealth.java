@@ -64,7 +64,7 @@ public final class PeerHealth {
     }
 
     public void linkUp(Input.LinkUp up) {
-        if (up.knows() >= SemanticsVersion.HEALTH_REPORTS) {
+        if (up.supportedVersion() >= SemanticsVersion.HEALTH_REPORTS) {
             recipients.add(up.peer());
             if (!sent.equals(HealthReport.HEALTHY)) {
                 sendReport(up.peer());

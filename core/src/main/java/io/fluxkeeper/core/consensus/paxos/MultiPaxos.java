@@ -76,8 +76,8 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
             }
         } else if (message instanceof PaxosMessage paxos) {
             paxos.handledBy(from, current());
-        } else if (message instanceof MembershipStatus introduction) {
-            onMembershipStatus(from, introduction);
+        } else if (message instanceof MembershipStatus membershipStatus) {
+            onMembershipStatus(from, membershipStatus);
         } else {
             Invariant.check(false, "not a Multi-Paxos message: %s", message);
         }
@@ -198,10 +198,10 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
 
     private final class Changes implements PaxosPeer.RoleChange {
         @Override
-        public void startElection(String reason, long patience) {
+        public void startElection(String reason, long timeout) {
             note(reason);
             long delay = health().isSlow() ? (long) SLOW_PEER_DELAY * peer.timing.electionTicks() : 0;
-            become(new PaxosLooking(peer, patience + delay));
+            become(new PaxosLooking(peer, timeout + delay));
         }
 
         @Override

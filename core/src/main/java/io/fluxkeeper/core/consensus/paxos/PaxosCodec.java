@@ -52,16 +52,16 @@ public final class PaxosCodec implements PeerMessageCodec {
             paxos.handledBy(UNUSED_SENDER, new Encoder(out));
             return true;
         }
-        if (message instanceof MembershipStatus introduction) {
-            introduction.writeTo(out.writeByte(MEMBERSHIP_STATUS));
+        if (message instanceof MembershipStatus membershipStatus) {
+            membershipStatus.writeTo(out.writeByte(MEMBERSHIP_STATUS));
             return true;
         }
         if (message instanceof HealthReport report) {
             report.writeTo(out.writeByte(HEALTH_REPORT));
             return true;
         }
-        if (message instanceof MembershipState greeting) {
-            greeting.writeTo(out.writeByte(MEMBERSHIP_STATE));
+        if (message instanceof MembershipState membershipState) {
+            membershipState.writeTo(out.writeByte(MEMBERSHIP_STATE));
             return true;
         }
         return false;

@@ -22,12 +22,12 @@ final class PaxosSnapshotTransfers {
     /**
      * One snapshot transfer.
      *
-     * @param bond the receiver's session
+     * @param followerSession the receiver's session
      * @param pinned the snapshot's zxid; null until the host has pinned the snapshot
      */
     private record OutgoingSnapshot(
             long transfer,
-            PaxosFollowerSession bond,
+            PaxosFollowerSession followerSession,
             long since,
             @Nullable Zxid pinned) {}
 
@@ -38,7 +38,7 @@ final class PaxosSnapshotTransfers {
     /** Starts a transfer, unless one is already running for this session. */
     void start(PeerId to, PaxosFollowerSession session) {
         OutgoingSnapshot before = outgoing.get(to);
-        if (before != null && before.bond().equals(session)) {
+        if (before != null && before.followerSession().equals(session)) {
             return;
         }
         release(to);
@@ -63,11 +63,11 @@ final class PaxosSnapshotTransfers {
             return;
         }
         peer.log.retention().pin(pinned.transfer(), pinned.zxid(), peer.isOrWillBeVoter(to));
-        outgoing.put(to, new OutgoingSnapshot(snapshot.transfer(), snapshot.bond(), snapshot.since(), pinned.zxid()));
+        outgoing.put(to, new OutgoingSnapshot(snapshot.transfer(), snapshot.followerSession(), snapshot.since(), pinned.zxid()));
         peer.send(
                 to,
                 new PaxosMessage.Snap(
-                        snapshot.bond(), pinned.transfer(), pinned.zxid(), pinned.chain(), pinned.digest()));
+                        snapshot.followerSession(), pinned.transfer(), pinned.zxid(), pinned.chain(), pinned.digest()));
     }
 
     /**

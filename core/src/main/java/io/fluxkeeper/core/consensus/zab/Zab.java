@@ -50,8 +50,8 @@ public final class Zab extends RolePeer<ZabRole> {
     protected void received(PeerId from, PeerMessage message) {
         if (message instanceof ZabMessage zab) {
             zab.handledBy(from, current());
-        } else if (message instanceof MembershipStatus introduction) {
-            onMembershipStatus(from, introduction);
+        } else if (message instanceof MembershipStatus membershipStatus) {
+            onMembershipStatus(from, membershipStatus);
         } else {
             Invariant.check(false, "not a Zab message: %s", message);
         }

@@ -69,7 +69,7 @@ public final class BlobRepair implements ReplicaProcessor {
         links.put(up.peer(), up.link());
         linksChangedTick = context.tick;
         sources.remove(up.peer());
-        if (up.knows() >= SemanticsVersion.REPAIR) {
+        if (up.supportedVersion() >= SemanticsVersion.REPAIR) {
             Source source = new Source(up.link(), new ArrayDeque<>(damaged));
             source.unasked.addAll(lost);
             sources.put(up.peer(), source);

@@ -34,7 +34,7 @@ public final class FeatureVersionGate {
             + SemanticsVersion.CHANGEABLE_SETTINGS
             + "` raises it irreversibly: older releases can then no longer read the data";
 
-    private record Linked(long link, int knows) {}
+    private record Linked(long link, int supportedVersion) {}
 
     private final ReplicaContext context;
     private final Map<PeerId, Linked> linked = new TreeMap<>();
@@ -63,12 +63,12 @@ public final class FeatureVersionGate {
      *
      * @return false if the link is being closed; no other component may use it then
      */
-    public boolean linkUp(PeerId peer, long link, int knows, List<ReplicaEffect> effects) {
-        if (knows < needed) {
-            effects.add(new ReplicaEffect.Disconnect(peer, link, tooOld(peer, knows)));
+    public boolean linkUp(PeerId peer, long link, int supportedVersion, List<ReplicaEffect> effects) {
+        if (supportedVersion < needed) {
+            effects.add(new ReplicaEffect.Disconnect(peer, link, tooOld(peer, supportedVersion)));
             return false;
         }
-        linked.put(peer, new Linked(link, knows));
+        linked.put(peer, new Linked(link, supportedVersion));
         return true;
     }
 
@@ -126,9 +126,9 @@ public final class FeatureVersionGate {
         }
         needed = version;
         linked.forEach((peer, of) -> {
-            if (of.knows < version) {
+            if (of.supportedVersion < version) {
                 gate.linkDown(peer, of.link); // also drops the unsent messages
-                effects.add(new ReplicaEffect.Disconnect(peer, of.link, tooOld(peer, of.knows)));
+                effects.add(new ReplicaEffect.Disconnect(peer, of.link, tooOld(peer, of.supportedVersion)));
             }
         });
     }
@@ -141,8 +141,8 @@ public final class FeatureVersionGate {
         }
     }
 
-    private String tooOld(PeerId peer, int knows) {
-        return "peer " + peer + " supports only semantics version " + knows + ", but this ensemble needs " + needed
+    private String tooOld(PeerId peer, int supportedVersion) {
+        return "peer " + peer + " supports only semantics version " + supportedVersion + ", but this ensemble needs " + needed
                 + ": upgrade that peer";
     }
 
@@ -150,7 +150,7 @@ public final class FeatureVersionGate {
     public @Nullable String checkForward(EncodedTransaction encoded) {
         PeerId leader = context.status.leader();
         Linked of = leader == null ? null : linked.get(leader);
-        return !encoded.isNew() || of != null && of.knows >= SemanticsVersion.CHANGEABLE_SETTINGS
+        return !encoded.isNew() || of != null && of.supportedVersion >= SemanticsVersion.CHANGEABLE_SETTINGS
                 ? null
                 : "the leader, peer " + leader
                         + ", runs a version that cannot change settings: start a newer one there";
@@ -212,12 +212,12 @@ public final class FeatureVersionGate {
             return ReservedPaths.conflictMessage(conflictingPath);
         }
         for (PeerSupport peer : peers()) {
-            if (peer.knows == null) {
+            if (peer.supportedVersion == null) {
                 return "peer " + peer.peer + " is not connected to the leader, peer " + self()
                         + ", and every peer must first confirm that it supports semantics version " + version;
             }
-            if (peer.knows < version) {
-                return "peer " + peer.peer + " supports semantics versions up to " + peer.knows + ", not " + version
+            if (peer.supportedVersion < version) {
+                return "peer " + peer.peer + " supports semantics versions up to " + peer.supportedVersion + ", not " + version
                         + ": upgrade it first";
             }
         }
@@ -228,13 +228,13 @@ public final class FeatureVersionGate {
         return context.config.ensemble().self();
     }
 
-    private record PeerSupport(PeerId peer, @Nullable Integer knows) {}
+    private record PeerSupport(PeerId peer, @Nullable Integer supportedVersion) {}
 
     private List<PeerSupport> peers() {
         List<PeerSupport> peers = new ArrayList<>();
         for (PeerId peer : context.config.ensemble().peers()) {
             Linked of = linked.get(peer);
-            Integer others = of == null ? null : of.knows;
+            Integer others = of == null ? null : of.supportedVersion;
             peers.add(new PeerSupport(
                     peer, peer.equals(self()) ? Integer.valueOf(context.state.supportedVersion()) : others));
         }
@@ -244,7 +244,7 @@ public final class FeatureVersionGate {
     /** Builds the response that lists the settings and, where known, the version that each peer supports. */
     public ServerReply.Settings toReply() {
         List<ServerReply.PeerVersion> peers = new ArrayList<>();
-        peers().forEach(peer -> peers.add(new ServerReply.PeerVersion(peer.peer, peer.knows)));
+        peers().forEach(peer -> peers.add(new ServerReply.PeerVersion(peer.peer, peer.supportedVersion)));
         List<ServerReply.SettingValue> settings = new ArrayList<>();
         context.state.settings().byName().forEach((name, value) -> settings.add(valueOf(name, value)));
         return new ServerReply.Settings(context.state.applied(), settings, peers);
@@ -254,7 +254,7 @@ public final class FeatureVersionGate {
         SettingDefinition setting = SettingDefinition.named(name);
         if (name.equals(SemanticsVersion.SETTING)) {
             long possible = peers().stream()
-                    .mapToLong(peer -> peer.knows == null ? value : peer.knows)
+                    .mapToLong(peer -> peer.supportedVersion == null ? value : peer.supportedVersion)
                     .min()
                     .orElse(value);
             return possible > value

@@ -70,7 +70,7 @@ public final class MembershipProcessor implements ReplicaProcessor {
 
     public void linkUp(Input.LinkUp up) {
         forget(up.peer());
-        if (up.knows() >= SemanticsVersion.ADDRESS_ANNOUNCEMENTS) {
+        if (up.supportedVersion() >= SemanticsVersion.ADDRESS_ANNOUNCEMENTS) {
             announcing.put(up.peer(), up.link());
             announce(up.peer(), up.link());
         }

@@ -437,26 +437,26 @@ public final class Mutants {
                             "the version is raised before every peer knows it",
                             UNKNOWN,
                             "replica/maintenance/FeatureVersionGate",
-                            "            if (peer.knows == null) {",
+                            "            if (peer.supportedVersion == null) {",
                             "            if (false) {")
                     .and(
                             "replica/maintenance/FeatureVersionGate",
-                            "            if (peer.knows < version) {",
+                            "            if (peer.supportedVersion < version) {",
                             "            if (false) {")
                     .and(
                             "replica/maintenance/FeatureVersionGate",
-                            "        if (knows < needed) {",
+                            "        if (supportedVersion < needed) {",
                             "        if (false) {")
                     .and(
                             "replica/maintenance/FeatureVersionGate",
-                            "            if (of.knows < version) {",
+                            "            if (of.supportedVersion < version) {",
                             "            if (false) {")
                     .overAnUpgrade(),
             Mutant.of(
                             "who has the new version in its log is linked with a peer that does not know it",
                             UNKNOWN,
                             "replica/maintenance/FeatureVersionGate",
-                            "        if (knows < needed) {",
+                            "        if (supportedVersion < needed) {",
                             "        if (false) {")
                     .overAnUpgrade(),
             Mutant.of(

@@ -45,7 +45,7 @@ final class ClientsCommand extends ServiceCommand {
 
     /** Formats the client's identities for JSON output. */
     static List<String> identities(ConnectedClient client) {
-        return withoutAddress(client).map(ClientsCommand::inWords).toList();
+        return withoutAddress(client).map(ClientsCommand::describe).toList();
     }
 
     /** Formats the client's identities for a table cell. */
@@ -60,7 +60,7 @@ final class ClientsCommand extends ServiceCommand {
         return client.identities().stream().filter(who -> !who.scheme().equals("ip"));
     }
 
-    private static String inWords(Identity who) {
+    private static String describe(Identity who) {
         return who.id().isEmpty() ? who.scheme() : who.scheme() + ":" + who.id();
     }
 
@@ -97,7 +97,7 @@ final class ClientsCommand extends ServiceCommand {
                 .put(
                         "identities",
                         client.identities().stream()
-                                .map(ClientsCommand::inWords)
+                                .map(ClientsCommand::describe)
                                 .toList());
     }
 }

@@ -93,12 +93,12 @@ final class HandoverCommand extends ServiceCommand {
     private PeerId awaitLeader(BlockingClient service, long epoch) throws InterruptedException {
         long begun = System.nanoTime();
         while (System.nanoTime() - begun < service.timeout().toNanos()) {
-            Optional<PeerStatus> knows = find(
+            Optional<PeerStatus> supportedVersion = find(
                     service.statusOfAllPeers(),
                     status -> status.serving() && status.leader() != null && status.epoch() > epoch);
-            if (knows.isPresent()) {
+            if (supportedVersion.isPresent()) {
                 return Objects.requireNonNull(
-                        Objects.requireNonNull(knows.get().status()).leader());
+                        Objects.requireNonNull(supportedVersion.get().status()).leader());
             }
             Thread.sleep(POLL_INTERVAL.toMillis());
         }

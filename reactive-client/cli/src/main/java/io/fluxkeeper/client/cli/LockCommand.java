@@ -23,7 +23,7 @@ final class LockCommand extends HoldingCommand {
     private boolean shared;
 
     @ArgGroup
-    private @Nullable WaitOptions patience;
+    private @Nullable WaitOptions timeout;
 
     private static final class WaitOptions {
         @Option(
@@ -49,7 +49,7 @@ final class LockCommand extends HoldingCommand {
     @Override
     LockSpec lock() {
         LockSpec lock = shared ? LockSpec.shared(path.value()) : LockSpec.exclusive(path.value());
-        return patience == null ? lock : lock.waitAtMost(patience.time());
+        return timeout == null ? lock : lock.waitAtMost(timeout.time());
     }
 
     @Override

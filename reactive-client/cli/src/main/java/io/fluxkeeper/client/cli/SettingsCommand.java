@@ -99,9 +99,9 @@ final class SettingsCommand extends ServiceCommand {
         TreeSet<Integer> known = new TreeSet<>();
         List<String> each = new ArrayList<>();
         for (ServerReply.PeerVersion peer : peers) {
-            Integer knows = peer.knows();
-            known.add(knows == null ? 0 : knows);
-            each.add("peer " + peer.peer() + (knows == null ? " is unreachable" : " supports " + knows));
+            Integer supportedVersion = peer.knows();
+            known.add(supportedVersion == null ? 0 : supportedVersion);
+            each.add("peer " + peer.peer() + (supportedVersion == null ? " is unreachable" : " supports " + supportedVersion));
         }
         return known.size() < 2
                 ? null

@@ -37,19 +37,19 @@ final class Candidacy {
     void join() {
         joined = true;
         candidacy = Elections.of(client)
-                .lead(path.value(), term -> Mono.using(() -> begin(term), reign -> Mono.never(), this::end))
+                .lead(path.value(), term -> Mono.using(() -> begin(term), leaderTask -> Mono.never(), this::end))
                 .subscribe(null, failed -> LOG.error("This instance cannot lead {}: {}", path, failed.getMessage()));
     }
 
     private LeaderTask begin(Term term) {
-        LeaderTask reign = new LeaderTask(term);
-        latest = reign;
+        LeaderTask leaderTask = new LeaderTask(term);
+        latest = leaderTask;
         onChange.accept(true);
-        return reign;
+        return leaderTask;
     }
 
-    private void end(LeaderTask reign) {
-        reign.end();
+    private void end(LeaderTask leaderTask) {
+        leaderTask.end();
         onChange.accept(false);
     }
 
@@ -59,8 +59,8 @@ final class Candidacy {
      */
     Optional<LeaderTask> currentTask() {
         return Optional.ofNullable(latest)
-                .filter(reign ->
-                        joined && !reign.isOver() && !client.leaseLeft().isZero());
+                .filter(leaderTask ->
+                        joined && !leaderTask.isOver() && !client.leaseLeft().isZero());
     }
 
     /** Stops the work, and leaves the election once the work has returned or the timeout has passed. */

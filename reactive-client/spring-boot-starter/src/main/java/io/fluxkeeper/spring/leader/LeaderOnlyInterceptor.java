@@ -15,13 +15,13 @@ import reactor.core.publisher.Mono;
 
 /** Invokes a {@link LeaderOnly} method only if this instance is the leader. */
 final class LeaderOnlyInterceptor implements MethodInterceptor {
-    private final Function<Method, Optional<LeaderTask>> reigns;
+    private final Function<Method, Optional<LeaderTask>> leaderTasks;
 
     /**
-     * @param reigns returns the {@link LeaderTask} for a method's election; empty unless this instance is the leader
+     * @param leaderTasks returns the {@link LeaderTask} for a method's election; empty unless this instance is the leader
      */
-    LeaderOnlyInterceptor(Function<Method, Optional<LeaderTask>> reigns) {
-        this.reigns = reigns;
+    LeaderOnlyInterceptor(Function<Method, Optional<LeaderTask>> leaderTasks) {
+        this.leaderTasks = leaderTasks;
     }
 
     @Override
@@ -29,9 +29,9 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         Method method = AopUtils.getMostSpecificMethod(
                 call.getMethod(), AopUtils.getTargetClass(Objects.requireNonNull(call.getThis())));
         if (method.getReturnType() == void.class) {
-            Optional<LeaderTask> reign = reigns.apply(method);
-            if (reign.isPresent()) {
-                reign.get().run(call);
+            Optional<LeaderTask> leaderTask = leaderTasks.apply(method);
+            if (leaderTask.isPresent()) {
+                leaderTask.get().run(call);
             }
             return null;
         }
@@ -39,7 +39,7 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         // run.
         Flux<Object> work = Flux.defer(() -> proceed((ProxyMethodInvocation) call));
         Flux<Object> guarded = Flux.defer(
-                () -> reigns.apply(method).map(reign -> reign.guard(work)).orElseGet(Flux::empty));
+                () -> leaderTasks.apply(method).map(leaderTask -> leaderTask.guard(work)).orElseGet(Flux::empty));
         return method.getReturnType() == Mono.class ? guarded.singleOrEmpty() : guarded;
     }
 

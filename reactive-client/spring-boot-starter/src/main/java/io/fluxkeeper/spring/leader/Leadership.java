@@ -91,12 +91,12 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
 
     /** Whether this instance is the leader of the named election; false if it has not joined it. */
     public boolean isLeader(String office) {
-        return reign(office).isPresent();
+        return leaderTask(office).isPresent();
     }
 
     /** The current term, for fencing writes or resigning; empty unless this instance is the leader. */
     public Optional<Term> term(String office) {
-        return reign(office).map(LeaderTask::term);
+        return leaderTask(office).map(LeaderTask::term);
     }
 
     /** The names of the elections in which this instance is currently the leader. */
@@ -109,7 +109,7 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
         return names.asFlux();
     }
 
-    Optional<LeaderTask> reign(String office) {
+    Optional<LeaderTask> leaderTask(String office) {
         return Optional.ofNullable(offices.get(office)).flatMap(Candidacy::currentTask);
     }
 

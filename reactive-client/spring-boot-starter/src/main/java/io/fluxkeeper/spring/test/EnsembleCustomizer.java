@@ -26,7 +26,7 @@ import reactor.core.publisher.Mono;
  */
 record EnsembleCustomizer(int peers, List<String> znodes, boolean slice) implements ContextCustomizer {
     private static final String NAME = "fluxkeeperEnsemble";
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration LOOK = Duration.ofMillis(20);
 
     EnsembleCustomizer {
@@ -45,16 +45,16 @@ record EnsembleCustomizer(int peers, List<String> znodes, boolean slice) impleme
             beans.registerSingleton(SliceFilter.class.getName(), new SliceFilter());
         }
         EmbeddedEnsemble ensemble =
-                EmbeddedEnsemble.start(peers).blockOptional(PATIENCE).orElseThrow();
+                EmbeddedEnsemble.start(peers).blockOptional(TIMEOUT).orElseThrow();
         try {
             pointAt(ensemble, context.getEnvironment());
-            ensemble.ready().then(prepare(context.getEnvironment())).block(PATIENCE);
+            ensemble.ready().then(prepare(context.getEnvironment())).block(TIMEOUT);
         } catch (RuntimeException failed) {
-            ensemble.close().block(PATIENCE);
+            ensemble.close().block(TIMEOUT);
             throw failed;
         }
         beans.registerSingleton(NAME, ensemble);
-        beans.registerDisposableBean(NAME, () -> ensemble.close().block(PATIENCE)); // first in, destroyed last
+        beans.registerDisposableBean(NAME, () -> ensemble.close().block(TIMEOUT)); // first in, destroyed last
     }
 
     private static void pointAt(EmbeddedEnsemble ensemble, ConfigurableEnvironment environment) {

@@ -83,9 +83,9 @@ final class Acquisition implements Subscription {
                 .switchIfEmpty(Mono.fromRunnable(this::failWithClientError))
                 .flatMap(opened -> {
                     FluxkeeperClient session = client.inSession(opened.session());
-                    LeaseTimer tenure = LeaseTimer.of(session, opened.session(), spec.notice());
+                    LeaseTimer leaseTimer = LeaseTimer.of(session, opened.session(), spec.notice());
                     return LockNodeCreator.to(spec, session, Set.copyOf(withCurator))
-                            .doOnNext(entrance -> enter(entrance, tenure));
+                            .doOnNext(entrance -> enter(entrance, leaseTimer));
                 });
         follow(entering, () -> {});
     }
@@ -103,13 +103,13 @@ final class Acquisition implements Subscription {
     }
 
     /** Creates the lock nodes. Never cancelled, because that could leak znodes. */
-    private void enter(LockNodeCreator entrance, LeaseTimer tenure) {
+    private void enter(LockNodeCreator entrance, LeaseTimer leaseTimer) {
         if (!isOver()) {
-            entrance.create().subscribe(taken -> entered(taken, tenure), this::failed);
+            entrance.create().subscribe(taken -> entered(taken, leaseTimer), this::failed);
         }
     }
 
-    private void entered(LockNodes taken, LeaseTimer tenure) {
+    private void entered(LockNodes taken, LeaseTimer leaseTimer) {
         boolean unwanted;
         synchronized (this) {
             unwanted = over;
@@ -121,11 +121,11 @@ final class Acquisition implements Subscription {
             List<WaitQueue> lines = taken.all().stream()
                     .map(place -> new WaitQueue(taken.session(), place))
                     .toList();
-            follow(turn(lines, tenure), () -> granted(taken, lines, tenure));
+            follow(turn(lines, leaseTimer), () -> granted(taken, lines, leaseTimer));
         }
     }
 
-    private Mono<Void> turn(List<WaitQueue> lines, LeaseTimer tenure) {
+    private Mono<Void> turn(List<WaitQueue> lines, LeaseTimer leaseTimer) {
         Duration timeout = spec.timeout();
         Mono<Void> busy = timeout != null && timeout.isZero() ? Mono.error(() -> timeoutError(timeout)) : null;
         Mono<Void> turns = Flux.fromIterable(lines)
@@ -133,15 +133,15 @@ final class Acquisition implements Subscription {
                 .then();
         return Mono.firstWithSignal(
                         turns.retryWhen(RetryPolicy.of("the lock of " + spec))
-                                .then(tenure.awaitValid())
+                                .then(leaseTimer.awaitValid())
                                 .thenReturn(true),
-                        tenure.sessionOver().thenReturn(false))
-                .flatMap(ours -> ours ? Mono.empty() : Mono.error(new SessionExpiredException(tenure.session())));
+                        leaseTimer.sessionOver().thenReturn(false))
+                .flatMap(ours -> ours ? Mono.empty() : Mono.error(new SessionExpiredException(leaseTimer.session())));
     }
 
-    private void granted(LockNodes taken, List<WaitQueue> lines, LeaseTimer tenure) {
+    private void granted(LockNodes taken, List<WaitQueue> lines, LeaseTimer leaseTimer) {
         taken.notifyNextWaiter();
-        Lease lease = new Lease(taken, lines, tenure, spec);
+        Lease lease = new Lease(taken, lines, leaseTimer, spec);
         synchronized (this) {
             if (over) {
                 return; // end() has already deleted the lock nodes

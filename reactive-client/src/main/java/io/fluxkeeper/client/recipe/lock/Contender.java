@@ -23,10 +23,10 @@ public record Contender(String name, long number) {
     static List<Contender> inOrder(List<Child> children) {
         Map<LockNodeName, Contender> places = new LinkedHashMap<>();
         for (Child child : children) {
-            LockNodeName ticket = LockNodeName.of(child.name());
-            if (ticket != null) {
+            LockNodeName nodeName = LockNodeName.of(child.name());
+            if (nodeName != null) {
                 places.put(
-                        ticket,
+                        nodeName,
                         new Contender(
                                 LockNodeData.holderOf(child.data()),
                                 child.stat().czxid().value()));

@@ -53,7 +53,7 @@ final class CuratorNames {
     }
 
     /** Parses the name of a node created by one of the two Curator recipes; null for any other name. */
-    static @Nullable LockNodeName ticket(String name) {
+    static @Nullable LockNodeName nodeName(String name) {
         Matcher place = PLACE.matcher(name);
         return place.find()
                 ? LockNodeName.numbered(

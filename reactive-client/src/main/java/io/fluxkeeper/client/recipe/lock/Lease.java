@@ -14,7 +14,7 @@ import reactor.core.publisher.Sinks;
  */
 public final class Lease {
     private final LockNodes places;
-    private final LeaseTimer tenure;
+    private final LeaseTimer leaseTimer;
     private final Fence fence;
     private final AtomicBoolean releasing = new AtomicBoolean();
     private final Sinks.Empty<Void> released = Sinks.empty();
@@ -26,12 +26,12 @@ public final class Lease {
     private volatile boolean taken = true;
 
     /** @param lines the wait queues in which the lock was granted */
-    Lease(LockNodes places, List<WaitQueue> lines, LeaseTimer tenure, LockSpec spec) {
+    Lease(LockNodes places, List<WaitQueue> lines, LeaseTimer leaseTimer, LockSpec spec) {
         this.places = places;
-        this.tenure = tenure;
+        this.leaseTimer = leaseTimer;
         this.fence = Fence.of(places.session(), "the lock of " + spec, places.taken(), places.paths());
         this.presence = LockNodeMonitor.awaitDeletion(places.session(), lines)
-                .takeUntilOther(tenure.sessionOver())
+                .takeUntilOther(leaseTimer.sessionOver())
                 .subscribe(null, ended -> lose(), this::lose);
     }
 
@@ -49,7 +49,7 @@ public final class Lease {
      * How long the lock is guaranteed to be held without further contact with the service; zero when work must stop.
      */
     public Duration left() {
-        return releasing.get() || !taken ? Duration.ZERO : tenure.left();
+        return releasing.get() || !taken ? Duration.ZERO : leaseTimer.left();
     }
 
     /**
@@ -58,7 +58,7 @@ public final class Lease {
      * another client may already hold the lock. Signals on Reactor's parallel scheduler or the client's event loop.
      */
     public Mono<Void> over() {
-        return Mono.firstWithSignal(tenure.awaitExpiry(), gone.asMono(), released.asMono());
+        return Mono.firstWithSignal(leaseTimer.awaitExpiry(), gone.asMono(), released.asMono());
     }
 
     /**

@@ -25,7 +25,7 @@ record LockNode(LockSpec.Part part, Zxid directory, List<LockNodeName> names, Li
         return names.get(names.size() - 1);
     }
 
-    ZnodePath pathOf(LockNodeName ticket) {
-        return part.path().child(ticket.name());
+    ZnodePath pathOf(LockNodeName nodeName) {
+        return part.path().child(nodeName.name());
     }
 }

@@ -106,16 +106,16 @@ final class LockNodeCreator {
         for (int i = 0; i < directories.size(); i++) {
             LockSpec.Part part = spec.parts().get(i);
             int end = next + names(i).size();
-            List<LockNodeName> tickets = new ArrayList<>();
+            List<LockNodeName> nodeNames = new ArrayList<>();
             for (int permit = 0; permit < part.permits(); permit++) {
-                LockNodeName ticket = LockNodeName.of(paths.get(next++).name());
-                if (ticket == null) {
+                LockNodeName nodeName = LockNodeName.of(paths.get(next++).name());
+                if (nodeName == null) {
                     throw new IllegalStateException(
                             "the service returned a lock node without a sequence number: " + paths);
                 }
-                tickets.add(ticket);
+                nodeNames.add(nodeName);
             }
-            places.add(new LockNode(part, directories.get(i), List.copyOf(tickets), paths.subList(next, end)));
+            places.add(new LockNode(part, directories.get(i), List.copyOf(nodeNames), paths.subList(next, end)));
             next = end;
         }
         return new LockNodes(session, List.copyOf(places), data, zxid);

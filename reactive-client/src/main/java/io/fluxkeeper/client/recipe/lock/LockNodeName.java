@@ -54,7 +54,7 @@ record LockNodeName(String name, Kind kind, int number, boolean needsTwins) {
         }
         int at = name.lastIndexOf(ANY_LOCK);
         return at < 0
-                ? CuratorNames.ticket(name)
+                ? CuratorNames.nodeName(name)
                 : numbered(name, Kind.EXCLUSIVE, name.substring(at + ANY_LOCK.length()), false);
     }
 

@@ -191,23 +191,23 @@ final class WaitQueue {
         void add(ServerReply.ChildNames page) {
             zxid = zxid.equals(Zxid.ZERO) ? page.zxid() : zxid;
             for (String name : page.names()) {
-                LockNodeName ticket = LockNodeName.of(name);
-                if (ticket != null) {
-                    add(ticket);
+                LockNodeName nodeName = LockNodeName.of(name);
+                if (nodeName != null) {
+                    add(nodeName);
                 }
             }
         }
 
-        private void add(LockNodeName ticket) {
-            if (place.names().contains(ticket)) {
+        private void add(LockNodeName nodeName) {
+            if (place.names().contains(nodeName)) {
                 own++;
-            } else if (ticket.isBefore(place.first())) {
+            } else if (nodeName.isBefore(place.first())) {
                 before++;
-                behindCurator |= ticket.needsTwins();
-                namesInOrder &= ticket.name().compareTo(place.first().name()) < 0;
-                boolean bothShare = ticket.kind() == Kind.SHARED && place.part().kind() == Kind.SHARED;
-                if (!bothShare && (nearest == null || nearest.isBefore(ticket))) {
-                    nearest = ticket;
+                behindCurator |= nodeName.needsTwins();
+                namesInOrder &= nodeName.name().compareTo(place.first().name()) < 0;
+                boolean bothShare = nodeName.kind() == Kind.SHARED && place.part().kind() == Kind.SHARED;
+                if (!bothShare && (nearest == null || nearest.isBefore(nodeName))) {
+                    nearest = nodeName;
                 }
             }
         }

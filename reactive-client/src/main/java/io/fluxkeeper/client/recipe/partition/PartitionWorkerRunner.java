@@ -49,7 +49,7 @@ final class PartitionWorkerRunner {
     private final BitSet inUse = new BitSet();
 
     private @Nullable Registration registration;
-    private @Nullable LeaseTimer currentTenure;
+    private @Nullable LeaseTimer currentLeaseTimer;
     private Disposable laterGain = Disposables.disposed();
     private Disposable clock = Disposables.disposed();
     private SessionEvent.@Nullable Lost lost;
@@ -103,12 +103,12 @@ final class PartitionWorkerRunner {
     }
 
     private void enter(FluxkeeperClient session, SessionEvent opened) {
-        LeaseTimer tenure = LeaseTimer.of(session, opened.session(), null);
-        currentTenure = tenure;
+        LeaseTimer leaseTimer = LeaseTimer.of(session, opened.session(), null);
+        currentLeaseTimer = leaseTimer;
         register(session);
-        clock = tenure.awaitValid()
+        clock = leaseTimer.awaitValid()
                 .then(Mono.fromRunnable(() -> executor.execute(() -> setLeaseValid(true))))
-                .then(Mono.defer(tenure::awaitExpiry))
+                .then(Mono.defer(leaseTimer::awaitExpiry))
                 .then(Mono.fromRunnable(() -> {
                     holdings.values().forEach(Holding::end); // now, even if a subscriber is blocking
                     executor.execute(() -> setLeaseValid(false));
@@ -196,10 +196,10 @@ final class PartitionWorkerRunner {
     }
 
     private void gain(int partition, Registration mine) {
-        LeaseTimer tenure = currentTenure;
-        if (tenure != null && tenure.left().isZero()) { // after a pause, the lease timer may not have fired yet
+        LeaseTimer leaseTimer = currentLeaseTimer;
+        if (leaseTimer != null && leaseTimer.left().isZero()) { // after a pause, the lease timer may not have fired yet
             laterGain.dispose();
-            laterGain = tenure.awaitValid().subscribe(null, null, () -> executor.execute(this::reconcile));
+            laterGain = leaseTimer.awaitValid().subscribe(null, null, () -> executor.execute(this::reconcile));
             return;
         }
         String right = "partition " + partition + " of " + directory.parent();
