@@ -210,7 +210,7 @@ public final class Main {
                 .ifPresent(address -> line.append(", by WebSocket at ").append(address));
         server.zooKeeperAddress()
                 // Scripts read the port from this line, so it keeps the released wording.
-.ifPresent(address -> line.append(", those of ZooKeeper at ").append(address));
+                .ifPresent(address -> line.append(", those of ZooKeeper at ").append(address));
         server.peerAddress().ifPresent(address -> line.append(", peers at ").append(address));
         server.adminAddress()
                 .ifPresent(address -> line.append(", administration at ").append(address));

@@ -338,8 +338,8 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     @Override
     public final void onForcedConfigOverruled(PeerId to) {
         bootstrap.loseVote(this);
-        startElection("peer " + to
-                + " overruled the configuration forced by an unsafe recovery. Rejoining without a vote");
+        startElection(
+                "peer " + to + " overruled the configuration forced by an unsafe recovery. Rejoining without a vote");
     }
 
     @Override

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * batches demotes the peer to a learner. This class only reads; {@link FileJournal#start} persists the outcome.
  */
 public final class JournalRecovery {
-    private static final String BOTH_KEYS = "the settings 'data' and 'journal.directory' point to the same peer's directories";
+    private static final String BOTH_KEYS =
+            "the settings 'data' and 'journal.directory' point to the same peer's directories";
 
     private final FileSystemPort files;
     private final PeerId self;

@@ -178,7 +178,8 @@ public final class PartialState {
         znodes.keySet().stream().map(PartialState::parentOf).distinct().forEach(needed::add);
         for (String path : needed) {
             for (String at = path; znodes.putIfAbsent(at, placeholder) == null; at = parentOf(at)) {
-                losses.add("the data and ACL of " + at + ", which is now empty" + (hasAcls ? " and inaccessible to clients" : ""));
+                losses.add("the data and ACL of " + at + ", which is now empty"
+                        + (hasAcls ? " and inaccessible to clients" : ""));
             }
         }
     }

@@ -82,7 +82,15 @@ public final class PeerRecovery {
                 boolean acceptLoss,
                 JournalSettings journal,
                 int supportedVersion) {
-            this(self, consensus, founding, alone ? new TreeSet<>(Set.of(self)) : null, acceptLoss, journal, supportedVersion, 0);
+            this(
+                    self,
+                    consensus,
+                    founding,
+                    alone ? new TreeSet<>(Set.of(self)) : null,
+                    acceptLoss,
+                    journal,
+                    supportedVersion,
+                    0);
         }
 
         public Options(

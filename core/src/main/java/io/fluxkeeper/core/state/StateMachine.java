@@ -289,7 +289,7 @@ public final class StateMachine {
                         ErrorCode.NO_AUTH,
                         path.value(),
                         "permission denied: the ACL of " + path + " does not grant "
-                        + (permission == Acl.ADMIN ? "ADMIN" : "READ"));
+                                + (permission == Acl.ADMIN ? "ADMIN" : "READ"));
     }
 
     /** Whether a client with these identities may read the znode. */
@@ -562,7 +562,7 @@ public final class StateMachine {
                     path,
                     "the data of " + path
                             + " is damaged, and no reachable peer has a copy: start the peers that are down, or overwrite"
-                        + " or delete the znode");
+                            + " or delete the znode");
         }
         int size = znode.dataLength();
         Integer offset = request.offset();

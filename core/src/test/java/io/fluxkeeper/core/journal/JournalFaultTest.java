@@ -293,15 +293,13 @@ class JournalFaultTest {
         files.delete(SyncMarker.NAME);
         assertThatThrownBy(() -> TestJournal.read(files))
                 .isInstanceOf(DataDirectoryException.class)
-                .hasMessage(
-                        "The data directory memory lacks journal.state: restore it, or empty the"
-                                + " directory to rejoin as a learner, or start once with --accept-loss.");
+                .hasMessage("The data directory memory lacks journal.state: restore it, or empty the"
+                        + " directory to rejoin as a learner, or start once with --accept-loss.");
         assertThatThrownBy(() -> JournalRecovery.read(files, SELF, true, false))
                 .as("with nobody to learn from, an empty directory is all lost")
                 .isInstanceOf(DataDirectoryException.class)
-                .hasMessage(
-                        "The data directory memory lacks journal.state: restore it, or start once"
-                                + " with --accept-loss.");
+                .hasMessage("The data directory memory lacks journal.state: restore it, or start once"
+                        + " with --accept-loss.");
         FaultyFiles other = new FaultyFiles();
         try (FileSystemPort.OpenFile file = other.create(SyncMarker.NAME)) {
             file.write(0, ByteBuffer.wrap(sidecar));

@@ -220,8 +220,7 @@ class PeerRecoveryTest {
         stores.delete("state-0000000000000000.mv");
         assertThatThrownBy(this::start)
                 .isInstanceOf(DataDirectoryException.class)
-                .hasMessageStartingWith(
-                        "The data directory memory lacks state-0000000000000000.mv");
+                .hasMessageStartingWith("The data directory memory lacks state-0000000000000000.mv");
     }
 
     @Test

@@ -101,7 +101,8 @@ class ReadsTest {
                 (Refused) read(new ClientRequest.Children(ZnodePath.of("/p"), null, null, ReadStamp.NONE), 79);
         assertThat(refused.code()).isEqualTo(ErrorCode.REPLY_TOO_LARGE);
         assertThat(refused.message())
-                .isEqualTo("/p has 10 children, too many for one reply of 79 bytes: page through them with 'limit' and 'after'");
+                .isEqualTo(
+                        "/p has 10 children, too many for one reply of 79 bytes: page through them with 'limit' and 'after'");
 
         assertThat(children("/p", null, null, 80).names()).hasSize(10);
         ChildNames cut = children("/p", null, 10, 79);
@@ -120,7 +121,8 @@ class ReadsTest {
         Refused refused = (Refused) read(get("/a", null, null, null), 9);
         assertThat(refused.code()).isEqualTo(ErrorCode.REPLY_TOO_LARGE);
         assertThat(refused.message())
-                .isEqualTo("/a has 10 bytes, which exceeds the reply limit of 9 bytes: read it in parts, using 'offset'");
+                .isEqualTo(
+                        "/a has 10 bytes, which exceeds the reply limit of 9 bytes: read it in parts, using 'offset'");
         assertThat(part("/a", 0, null, null, 9)).isEqualTo("012345678");
         assertThat(part("/a", 0, 4, null, 9)).isEqualTo("0123");
         assertThat(part("/a", 4, 100, written, 9)).isEqualTo("456789");

@@ -127,7 +127,8 @@ class ChangeLogTest {
         assertRefused("the block key does not match its first zxid 1:1", second, value);
         assertRefused("wanted 8 bytes, 7 are left", first, Arrays.copyOf(value, 7));
         assertRefused("the block is empty", first, Arrays.copyOf(value, 8));
-        assertRefused("count 101 is invalid for the 100 remaining bytes", first, Arrays.copyOf(value, value.length - 1));
+        assertRefused(
+                "count 101 is invalid for the 100 remaining bytes", first, Arrays.copyOf(value, value.length - 1));
         byte[] tooMany = Arrays.copyOf(value, value.length + rows.get(second).length);
         System.arraycopy(rows.get(second), 8, tooMany, value.length, rows.get(second).length - 8);
         assertRefused("the block continues after it is full", first, tooMany);

@@ -35,8 +35,9 @@ public final class LockQueueView {
     private static final Pattern TWIN = Pattern.compile("^in[0-9a-f]+-twin-");
 
     private static final String PERMIT = "-permit-";
-    private static final Comparator<LockZnode> ORDER =
-            Comparator.comparing((LockZnode nodeName) -> nodeName.stat.czxid()).thenComparing(nodeName -> nodeName.name);
+    private static final Comparator<LockZnode> ORDER = Comparator.comparing(
+                    (LockZnode nodeName) -> nodeName.stat.czxid())
+            .thenComparing(nodeName -> nodeName.name);
 
     /**
      * A holder or a waiter.

@@ -91,8 +91,8 @@ public final class BackupPage implements AdminEndpoint {
                     "a backup of this peer is already in progress; try again later"));
         }
         PinnedState version = new PinnedState();
-        return adminQuery.submit(
-                        new ClientRequest.Sync(ReadStamp.NONE)) // include every write that any peer has acknowledged
+        return adminQuery
+                .submit(new ClientRequest.Sync(ReadStamp.NONE)) // include every write that any peer has acknowledged
                 .flatMap(synced -> version.tryPin(synced.zxid())
                         .repeatWhenEmpty(POLLS_MAX, looks -> looks.delayElements(POLL_INTERVAL)))
                 .map(ready -> new AdminResponse(

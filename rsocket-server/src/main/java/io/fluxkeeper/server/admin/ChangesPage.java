@@ -36,7 +36,8 @@ public record ChangesPage(AdminQuery adminQuery, PeersByClient peers, String tok
     public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of("path"));
         ZnodePath path = query.znode("path");
-        return adminQuery.submit(new ClientRequest.Sync(ReadStamp.NONE))
+        return adminQuery
+                .submit(new ClientRequest.Sync(ReadStamp.NONE))
                 .map(synced -> new AdminResponse(
                         HttpResponseStatus.OK,
                         "text/event-stream",

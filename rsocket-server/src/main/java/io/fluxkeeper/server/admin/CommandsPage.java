@@ -23,7 +23,8 @@ public record CommandsPage(AdminQuery adminQuery, HttpCommands commands) impleme
         if (command == null) {
             return Mono.just(AdminResponse.error(HttpResponseStatus.NOT_FOUND, "unknown command " + name));
         }
-        return adminQuery.overview()
+        return adminQuery
+                .overview()
                 .map(overview -> overview.status().serving() || command.equals("ruok")
                         ? AdminResponse.json(commands.answer(command, overview))
                         : AdminResponse.json(HttpResponseStatus.SERVICE_UNAVAILABLE, notServing(command)));

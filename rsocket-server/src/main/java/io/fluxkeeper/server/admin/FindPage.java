@@ -68,7 +68,8 @@ public record FindPage(AdminQuery adminQuery) implements AdminEndpoint {
             if (isFull()) {
                 return Flux.empty();
             }
-            return adminQuery.submit(new ClientRequest.ListChildren(
+            return adminQuery
+                    .submit(new ClientRequest.ListChildren(
                             place.parent, place.after, LISTED_AT_ONCE, false, ReadStamp.NONE))
                     .cast(ServerReply.Listed.class)
                     .onErrorResume(AdminRequestException.class, gone -> scanned == 0 ? Mono.error(gone) : Mono.empty())

@@ -76,7 +76,8 @@ public record HoldersPage(AdminQuery adminQuery) implements AdminEndpoint {
     }
 
     private Mono<ServerReply.Listed> list(ZnodePath path, @Nullable String after, boolean data) {
-        return adminQuery.submit(new ClientRequest.ListChildren(path, after, PAGE_CHILDREN_MAX, data, ReadStamp.NONE))
+        return adminQuery
+                .submit(new ClientRequest.ListChildren(path, after, PAGE_CHILDREN_MAX, data, ReadStamp.NONE))
                 .cast(ServerReply.Listed.class);
     }
 

@@ -95,7 +95,8 @@ final class OperatorAuthenticator {
             }
         };
         return answer.doOnNext(given -> tell.accept(result(given)))
-                .delayUntil(given -> front.requestObservers().audit().hasBacklog() ? Mono.delay(BACKLOG_PAUSE) : Mono.empty())
+                .delayUntil(given ->
+                        front.requestObservers().audit().hasBacklog() ? Mono.delay(BACKLOG_PAUSE) : Mono.empty())
                 .doOnCancel(() -> tell.accept(ErrorCode.OUTCOME_UNKNOWN.name())); // a write may still be applied
     }
 

@@ -12,7 +12,8 @@ public record SettingsPage(AdminQuery adminQuery) implements AdminEndpoint {
     @Override
     public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of());
-        return adminQuery.submit(new ClientRequest.ListSettings())
+        return adminQuery
+                .submit(new ClientRequest.ListSettings())
                 .cast(ServerReply.Settings.class)
                 .map(all -> {
                     Map<String, Long> json = new LinkedHashMap<>();

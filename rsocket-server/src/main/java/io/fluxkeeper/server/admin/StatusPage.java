@@ -15,7 +15,8 @@ public record StatusPage(AdminQuery adminQuery, FrontPort port, String address) 
     @Override
     public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of());
-        return adminQuery.submit(new ClientRequest.EnsembleStatus())
+        return adminQuery
+                .submit(new ClientRequest.EnsembleStatus())
                 .cast(ServerReply.Status.class)
                 .map(status -> AdminResponse.json(PeerJson.status(address, status, port.connections(), status.zxid())));
     }

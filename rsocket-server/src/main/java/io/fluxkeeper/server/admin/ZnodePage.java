@@ -39,11 +39,12 @@ public record ZnodePage(AdminQuery adminQuery) implements AdminEndpoint {
     public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of("path"));
         ZnodePath path = query.znode("path");
-        Mono<ServerReply.Data> data = adminQuery.submit(
-                        new ClientRequest.GetData(path, 0, DATA_BYTES_MAX, null, ReadStamp.NONE))
+        Mono<ServerReply.Data> data = adminQuery
+                .submit(new ClientRequest.GetData(path, 0, DATA_BYTES_MAX, null, ReadStamp.NONE))
                 .cast(ServerReply.Data.class);
-        Mono<ServerReply.Access> access =
-                adminQuery.submit(new ClientRequest.GetAcl(path, ReadStamp.NONE)).cast(ServerReply.Access.class);
+        Mono<ServerReply.Access> access = adminQuery
+                .submit(new ClientRequest.GetAcl(path, ReadStamp.NONE))
+                .cast(ServerReply.Access.class);
         return Mono.zip(data, access, (held, allowed) -> AdminResponse.json(json(path, held, allowed.acl())));
     }
 
@@ -97,7 +98,8 @@ public record ZnodePage(AdminQuery adminQuery) implements AdminEndpoint {
     }
 
     private Mono<OperationResult> write(ZnodePath path, Operation operation, AdminWrite change) {
-        Mono<OperationResult> plain = adminQuery.submit(new ClientRequest.Multi(List.of(operation), null), change.who())
+        Mono<OperationResult> plain = adminQuery
+                .submit(new ClientRequest.Multi(List.of(operation), null), change.who())
                 .map(reply -> ((ServerReply.MultiDone) reply).results().get(0));
         Zxid created = change.query().zxid("czxid");
         if (created == null) {
@@ -105,7 +107,8 @@ public record ZnodePage(AdminQuery adminQuery) implements AdminEndpoint {
         }
         List<Condition> same = List.of(new Condition.Czxid(path, created));
         List<Operation> orGone = List.of(new Operation.Check(path, ANY_VERSION));
-        return adminQuery.submit(new ClientRequest.When(same, List.of(operation), orGone, null), change.who())
+        return adminQuery
+                .submit(new ClientRequest.When(same, List.of(operation), orGone, null), change.who())
                 .cast(ServerReply.Chosen.class)
                 .filter(ServerReply.Chosen::held)
                 .map(chosen -> chosen.results().get(0))
@@ -118,7 +121,8 @@ public record ZnodePage(AdminQuery adminQuery) implements AdminEndpoint {
 
     /** A non-atomic czxid check, for an ensemble whose semantics version does not support conditions yet. */
     private Mono<Boolean> hasCzxid(ZnodePath path, Zxid created) {
-        return adminQuery.submit(new ClientRequest.Sync(ReadStamp.NONE))
+        return adminQuery
+                .submit(new ClientRequest.Sync(ReadStamp.NONE))
                 .then(adminQuery.submit(new ClientRequest.GetAcl(path, ReadStamp.NONE)))
                 .map(reply -> ((ServerReply.Access) reply).stat().czxid().equals(created));
     }
@@ -127,7 +131,8 @@ public record ZnodePage(AdminQuery adminQuery) implements AdminEndpoint {
         change.query().allowOnly(Set.of("path", "parents"));
         Set<CreateOption> options =
                 change.query().number("parents", 0, 1, 0) == 1 ? Set.of(CreateOption.PARENTS) : Set.of();
-        return adminQuery.submit(
+        return adminQuery
+                .submit(
                         new ClientRequest.Create(
                                 path.value(), change.body(), CreateMode.PERSISTENT, null, null, options, null),
                         change.who())

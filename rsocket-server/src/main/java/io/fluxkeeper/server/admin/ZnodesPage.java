@@ -22,7 +22,8 @@ public record ZnodesPage(AdminQuery adminQuery) implements AdminEndpoint {
         query.allowOnly(Set.of("path", "after", "limit"));
         ZnodePath path = query.znode("path");
         int limit = (int) query.number("limit", 1, ITEMS_MAX, ITEMS_MAX);
-        return adminQuery.submit(new ClientRequest.ListChildren(path, query.text("after"), limit, false, ReadStamp.NONE))
+        return adminQuery
+                .submit(new ClientRequest.ListChildren(path, query.text("after"), limit, false, ReadStamp.NONE))
                 .cast(ServerReply.Listed.class)
                 .map(listed -> page(path, listed));
     }

@@ -61,7 +61,9 @@ final class ClientRequestProcessor {
         this.budget = listener.unanswered().open(connection.channel, connection::close);
         RequestObservers requestObservers = listener.front().requestObservers();
         this.slow = requestObservers.slow();
-        this.observations = requestObservers.observations() == null ? null : new RequestObservations(requestObservers.observations());
+        this.observations = requestObservers.observations() == null
+                ? null
+                : new RequestObservations(requestObservers.observations());
         this.audit = connection.trail == null ? null : new RequestAudit(connection.trail);
     }
 

@@ -84,11 +84,8 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
                     + " sasl:admin,digest:admin:xQJmxLMiHGwaqBvst5y6rkB6HQs=",
             ConfigValues::identities);
     public static final ConfigKey<Boolean> PLAIN = key("access.plain", "false", "true or false", ConfigValues::yesOrNo);
-    public static final ConfigKey<Set<String>> REQUIRED = key(
-            "access.required",
-            "",
-            "one or more of user, sasl and x509, comma-separated",
-            ConfigValues::requirable);
+    public static final ConfigKey<Set<String>> REQUIRED =
+            key("access.required", "", "one or more of user, sasl and x509, comma-separated", ConfigValues::requirable);
     public static final ConfigKey<Path> JAAS =
             key("access.jaas", "", "a JAAS file with a section Server", ConfigValues::path);
     /** This key and {@link #REMOVE_REALM} have the same names as in ZooKeeper. */

@@ -269,7 +269,8 @@ public record ServerConfig(
             return null;
         }
         if (certificate == null) {
-            throw new ConfigException("tls.certificate: is required when tls.clients or tls.peers is enabled; set it to a PEM file");
+            throw new ConfigException(
+                    "tls.certificate: is required when tls.clients or tls.peers is enabled; set it to a PEM file");
         }
         if (ca == null && (certificates || peers != TlsUse.OFF)) {
             throw new ConfigException("tls.ca: is missing; set it to a PEM file with the trusted CA certificates");

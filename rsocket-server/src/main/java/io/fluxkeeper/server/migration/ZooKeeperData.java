@@ -45,7 +45,8 @@ final class ZooKeeperData {
         this.snapshots = files(data, SNAPSHOT);
         this.logs = files(logs == null ? data : logs, LOG);
         if (snapshots.isEmpty()) {
-            throw new IOException("no ZooKeeper " + SNAPSHOT + "* file found in " + data + " or its " + INNER + " subdirectory");
+            throw new IOException(
+                    "no ZooKeeper " + SNAPSHOT + "* file found in " + data + " or its " + INNER + " subdirectory");
         }
         if (logs == null && this.logs.isEmpty()) {
             throw new IOException("there is no transaction log in " + data + ", so the latest writes would be missing:"

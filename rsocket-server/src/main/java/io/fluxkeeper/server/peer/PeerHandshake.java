@@ -62,9 +62,8 @@ record PeerHandshake(int peer, int target, long ensembleId, String consensus, lo
         }
         int version = in.readInt();
         if (version != VERSION) {
-            throw new MalformedBytesException(
-                    "peer protocol mismatch: the other peer uses version " + version + ", but this peer uses version "
-                             + VERSION);
+            throw new MalformedBytesException("peer protocol mismatch: the other peer uses version " + version
+                    + ", but this peer uses version " + VERSION);
         }
         PeerHandshake handshake =
                 new PeerHandshake(in.readByte(), in.readByte(), in.readLong(), in.readString(), in.readLong());

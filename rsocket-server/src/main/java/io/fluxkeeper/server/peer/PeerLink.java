@@ -372,7 +372,8 @@ final class PeerLink implements LiveConnection.Listener {
             @Override
             public Flux<Payload> requestChannel(Publisher<Payload> payloads) {
                 if (dialled) {
-                    return Flux.error(new IllegalStateException("only the peer that opened the connection may open lanes"));
+                    return Flux.error(
+                            new IllegalStateException("only the peer that opened the connection may open lanes"));
                 }
                 return Flux.from(new LaneStream(PeerLink.this, null, payloads).outgoing());
             }

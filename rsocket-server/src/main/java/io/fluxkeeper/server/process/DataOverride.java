@@ -35,7 +35,8 @@ public final class DataOverride {
                         + " directory to ReadWritePaths. To use " + config.data() + ", remove data: from the file";
         if (!hasData(config.data())) {
             throw new ConfigException("data: --data points to " + config.data()
-                    + ", which has no data, but the configuration file points to " + inFile + ", which does. " + advice);
+                    + ", which has no data, but the configuration file points to " + inFile + ", which does. "
+                    + advice);
         }
         LoggerFactory.getLogger(DataOverride.class)
                 .warn("--data overrides 'data' in the configuration file, and both directories have data. {}", advice);

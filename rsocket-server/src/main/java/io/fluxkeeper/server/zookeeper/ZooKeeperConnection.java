@@ -126,7 +126,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                 services,
                 outbox,
                 this::resumeReading,
-                () -> abort("the event memory is full, and this client is the furthest behind in reading watch events"));
+                () -> abort(
+                        "the event memory is full, and this client is the furthest behind in reading watch events"));
         this.lane = new ReplicaLane(channel.eventLoop(), services.front().mailbox(), this::resumeReading);
         this.budget = services.front().unanswered().open(channel, this::abort);
         this.frames = new FrameReader(

@@ -138,7 +138,8 @@ final class VirtualLoop extends AbstractEventLoop {
 
     @Override
     public Future<?> terminationFuture() {
-        return newFailedFuture(new UnsupportedOperationException("not supported: the simulation manages process termination"));
+        return newFailedFuture(
+                new UnsupportedOperationException("not supported: the simulation manages process termination"));
     }
 
     @Deprecated

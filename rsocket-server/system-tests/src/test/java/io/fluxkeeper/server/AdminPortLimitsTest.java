@@ -103,7 +103,9 @@ class AdminPortLimitsTest {
         for (int i = 1; i < 64; i++) {
             readUntil(send(changes), "BEGIN");
         }
-        assertThat(readUntil(send(changes), "}\n")).startsWith("HTTP/1.1 503").contains("64 operator requests and streams");
+        assertThat(readUntil(send(changes), "}\n"))
+                .startsWith("HTTP/1.1 503")
+                .contains("64 operator requests and streams");
         Socket idle = send("");
         for (int i = 0; i < 75; i++) {
             send("GET /livez HTTP/1.1\r\nHost: pe");

@@ -85,9 +85,7 @@ class AdminPortUsersTest {
         HttpResponse<String> wrong = as("anna:" + token + "0");
         assertThat(wrong.statusCode()).isEqualTo(401);
         assertThat(wrong.headers().firstValue("WWW-Authenticate")).hasValue("Bearer");
-        assertThat(wrong.body())
-                .contains("wrong user name, password or token")
-                .doesNotContain(token);
+        assertThat(wrong.body()).contains("wrong user name, password or token").doesNotContain(token);
 
         operator.users().removeToken("anna", "curl").block(SOON);
         assertThat(as("anna:" + token).statusCode()).isEqualTo(401);

@@ -147,7 +147,8 @@ class JournalDirectoryTest {
         assertThatThrownBy(() -> start("mount-point", "a-journal"))
                 .hasMessageContaining("and both disks are mounted. If it is really lost,");
         assertThatThrownBy(() -> start("a", "b-journal"))
-                .hasMessageContaining("check that the settings 'data' and 'journal.directory' point to the same peer's directories");
+                .hasMessageContaining(
+                        "check that the settings 'data' and 'journal.directory' point to the same peer's directories");
 
         FluxkeeperServer right = start("a", "a-journal");
         assertWritten(right, "/a");

@@ -135,7 +135,8 @@ public final class BinaryReader {
     public int readCount(int bytesEach) {
         int count = readInt();
         if (count < 0 || (long) count * bytesEach > remaining()) {
-            throw new MalformedBytesException("count " + count + " is invalid for the " + remaining() + " remaining bytes");
+            throw new MalformedBytesException(
+                    "count " + count + " is invalid for the " + remaining() + " remaining bytes");
         }
         return count;
     }

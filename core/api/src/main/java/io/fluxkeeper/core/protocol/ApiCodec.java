@@ -219,7 +219,8 @@ public final class ApiCodec implements MessageCodec {
             return Json.CODEC.readReply(ServerReply.Refused.class, bytes, 0, bytes.length);
         } catch (IllegalArgumentException notOurs) {
             String head = json.length() <= 300 ? json : json.substring(0, 300) + "...";
-            return ServerReply.Refused.of(Zxid.ZERO, ErrorCode.OUTCOME_UNKNOWN, "cannot parse the error response: " + head);
+            return ServerReply.Refused.of(
+                    Zxid.ZERO, ErrorCode.OUTCOME_UNKNOWN, "cannot parse the error response: " + head);
         }
     }
 

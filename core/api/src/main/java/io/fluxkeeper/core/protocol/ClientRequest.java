@@ -829,7 +829,8 @@ public sealed interface ClientRequest {
             throw new IllegalArgumentException("shown requires from");
         }
         if (shown != null && !path.contains(shown)) {
-            throw new IllegalArgumentException("the field 'shown' must be " + path + " or a path below it, not " + shown);
+            throw new IllegalArgumentException(
+                    "the field 'shown' must be " + path + " or a path below it, not " + shown);
         }
     }
 

@@ -34,8 +34,7 @@ final class CreateOptions {
                     + " characters, not " + path.length());
         }
         if (options.contains(CreateOption.OR_GET) && mode.isSequential()) {
-            throw new IllegalArgumentException(
-                    "the option OR_GET cannot be used with the mode " + mode);
+            throw new IllegalArgumentException("the option OR_GET cannot be used with the mode " + mode);
         }
         if (options.contains(CreateOption.LONG_SEQUENCE) && !mode.isSequential()) {
             throw new IllegalArgumentException("the option LONG_SEQUENCE requires a sequential mode, not " + mode);

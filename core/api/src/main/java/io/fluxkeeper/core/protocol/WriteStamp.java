@@ -18,7 +18,8 @@ public record WriteStamp(SessionId session, long cxid, long acked) {
             throw new IllegalArgumentException("cxid must be at least 1, not " + cxid);
         }
         if (acked < 0 || acked >= cxid) {
-            throw new IllegalArgumentException("acked (" + acked + ") must be at least 0 and less than cxid (" + cxid + ")");
+            throw new IllegalArgumentException(
+                    "acked (" + acked + ") must be at least 0 and less than cxid (" + cxid + ")");
         }
     }
 }

@@ -34,7 +34,8 @@ public final class Acls {
     private static @Nullable String validate(Identity identity, List<Identity> who) {
         String id = identity.id();
         return switch (identity.scheme()) {
-            case "world" -> identity.equals(Identity.ANYONE) ? null : "the id for scheme 'world' must be 'anyone', not " + id;
+            case "world" ->
+                identity.equals(Identity.ANYONE) ? null : "the id for scheme 'world' must be 'anyone', not " + id;
             case "digest" ->
                 id.matches("[^:]*:[^:]+") ? null : "the id for scheme 'digest' must be NAME:HASH, not " + id;
             case "ip" ->
@@ -43,10 +44,7 @@ public final class Acls {
                         : "the scheme ip has an address or a network such as 10.0.0.0/8, not " + id;
             case Users.SCHEME -> Users.validateName(id);
             case "sasl", "x509" -> id.isEmpty() ? "the scheme " + identity.scheme() + " needs an id" : null;
-            case AUTH ->
-                authenticated(who).isEmpty()
-                        ? "the scheme 'auth' requires an authenticated client"
-                        : null;
+            case AUTH -> authenticated(who).isEmpty() ? "the scheme 'auth' requires an authenticated client" : null;
             default ->
                 "unknown scheme " + identity.scheme() + "; valid schemes: world, auth, digest, ip, sasl, user, x509";
         };

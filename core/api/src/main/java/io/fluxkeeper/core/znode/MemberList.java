@@ -129,7 +129,8 @@ public record MemberList(SortedMap<PeerId, Member> peers) {
             throw new IllegalArgumentException(FORM + ", not " + shortened(peer + "=" + text));
         }
         if (host.equals("0.0.0.0") || host.equals("[::]")) {
-            throw new IllegalArgumentException(host + " is a wildcard address: give an address at which others can reach peer " + peer);
+            throw new IllegalArgumentException(
+                    host + " is a wildcard address: give an address at which others can reach peer " + peer);
         }
         return new Member(
                 host, port(address.substring(middle + 1, last)), port(address.substring(last + 1)), !observes);

@@ -186,7 +186,8 @@ final class PaxosFollowing implements PaxosRole {
         }
         for (byte[] payload : accept.payloads()) {
             if (!acceptor.accept(ballot, acceptor.nextOfRun(), payload)) {
-                peer.startElection("leader " + leader + " uses ballot " + ballot + ", but this peer has promised a higher one");
+                peer.startElection(
+                        "leader " + leader + " uses ballot " + ballot + ", but this peer has promised a higher one");
                 return;
             }
             accepted++;

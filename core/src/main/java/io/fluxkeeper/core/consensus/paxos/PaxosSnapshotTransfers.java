@@ -63,7 +63,9 @@ final class PaxosSnapshotTransfers {
             return;
         }
         peer.log.retention().pin(pinned.transfer(), pinned.zxid(), peer.isOrWillBeVoter(to));
-        outgoing.put(to, new OutgoingSnapshot(snapshot.transfer(), snapshot.followerSession(), snapshot.since(), pinned.zxid()));
+        outgoing.put(
+                to,
+                new OutgoingSnapshot(snapshot.transfer(), snapshot.followerSession(), snapshot.since(), pinned.zxid()));
         peer.send(
                 to,
                 new PaxosMessage.Snap(

@@ -120,8 +120,8 @@ final class ZabFollowing implements ZabRole {
             return;
         }
         if (epoch < peer.log.acceptedEpoch()) {
-            peer.startElection("leader " + leader + " proposes epoch " + epoch + ", but this peer has already promised epoch "
-                    + peer.log.acceptedEpoch());
+            peer.startElection("leader " + leader + " proposes epoch " + epoch
+                    + ", but this peer has already promised epoch " + peer.log.acceptedEpoch());
             return;
         }
         // A repeated promise must not count, because the first may have gone to another leader with the same epoch.

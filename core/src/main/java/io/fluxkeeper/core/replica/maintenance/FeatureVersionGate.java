@@ -142,8 +142,8 @@ public final class FeatureVersionGate {
     }
 
     private String tooOld(PeerId peer, int supportedVersion) {
-        return "peer " + peer + " supports only semantics version " + supportedVersion + ", but this ensemble needs " + needed
-                + ": upgrade that peer";
+        return "peer " + peer + " supports only semantics version " + supportedVersion + ", but this ensemble needs "
+                + needed + ": upgrade that peer";
     }
 
     /** On a follower: returns an error if the leader is too old for the transaction; otherwise null. */
@@ -217,8 +217,8 @@ public final class FeatureVersionGate {
                         + ", and every peer must first confirm that it supports semantics version " + version;
             }
             if (peer.supportedVersion < version) {
-                return "peer " + peer.peer + " supports semantics versions up to " + peer.supportedVersion + ", not " + version
-                        + ": upgrade it first";
+                return "peer " + peer.peer + " supports semantics versions up to " + peer.supportedVersion + ", not "
+                        + version + ": upgrade it first";
             }
         }
         return null;

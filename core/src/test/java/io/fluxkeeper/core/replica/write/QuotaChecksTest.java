@@ -71,8 +71,9 @@ class QuotaChecksTest {
         ServerReply.Refused malformed = create(LIMITS, "many");
         assertThat(malformed.code()).isEqualTo(ErrorCode.BAD_ARGUMENTS);
         assertThat(malformed.message())
-                .isEqualTo("the data of " + LIMITS
-                        + " must look like count=80,bytes=-1=;byteHardLimit=-1;countHardLimit=100; use -1 for no limit");
+                .isEqualTo(
+                        "the data of " + LIMITS
+                                + " must look like count=80,bytes=-1=;byteHardLimit=-1;countHardLimit=100; use -1 for no limit");
         assertThat(create("/zookeeper/quota/zookeeper_limits", "count=1").message())
                 .isEqualTo("neither / nor anything in /zookeeper can have a quota");
     }
@@ -92,7 +93,7 @@ class QuotaChecksTest {
                         refused -> assertThat(refused.message())
                                 .isEqualTo(LIMITS
                                         + " is not enforced yet, but semantics version 4 would enforce it on /a:"
-                        + " delete it, raise the version, then set it again"));
+                                        + " delete it, raise the version, then set it again"));
 
         write(List.of(StateHarness.delete(LIMITS, -1)));
         assertThat(raise()).isInstanceOf(ServerReply.SettingsChanged.class);

@@ -88,7 +88,7 @@ record Context(String name, SortedMap<String, String> values) {
             String name = value.startsWith(USER) ? value.substring(USER.length()) : value;
             return name.isEmpty() || name.indexOf(':') >= 0
                     ? AUTH + " must be NAME or user:NAME; supply the password with " + PASSWORD_FILE + " or "
-                        + PASSWORD_VARIABLE
+                            + PASSWORD_VARIABLE
                     : null;
         }
         return key.equals("tls") && !value.equalsIgnoreCase("true") && !value.equalsIgnoreCase("false")

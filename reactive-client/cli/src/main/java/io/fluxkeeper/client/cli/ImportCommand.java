@@ -137,7 +137,8 @@ final class ImportCommand extends ServiceCommand {
         } catch (NodeExistsException there) {
             environment()
                     .console()
-                    .printError(there.getMessage() + "; " + written + " znodes were already imported. Rerun with --overwrite to continue");
+                    .printError(there.getMessage() + "; " + written
+                            + " znodes were already imported. Rerun with --overwrite to continue");
             return Cli.REFUSED;
         } catch (RefusedException refused) {
             environment().console().printError(written + " znodes were imported before the failure");

@@ -101,7 +101,8 @@ final class SettingsCommand extends ServiceCommand {
         for (ServerReply.PeerVersion peer : peers) {
             Integer supportedVersion = peer.knows();
             known.add(supportedVersion == null ? 0 : supportedVersion);
-            each.add("peer " + peer.peer() + (supportedVersion == null ? " is unreachable" : " supports " + supportedVersion));
+            each.add("peer " + peer.peer()
+                    + (supportedVersion == null ? " is unreachable" : " supports " + supportedVersion));
         }
         return known.size() < 2
                 ? null

@@ -117,7 +117,8 @@ class DataOptionsIT {
     @Test
     void aDashWithoutInputIsStoredAsADash() {
         assertThat(run("", "set", "/a", "-").err())
-                .isEqualTo("fluxkeeper: standard input is empty, so a literal '-' is stored; use --file - to store empty data\n");
+                .isEqualTo(
+                        "fluxkeeper: standard input is empty, so a literal '-' is stored; use --file - to store empty data\n");
         assertThat(storedText()).isEqualTo("-");
     }
 

@@ -69,7 +69,8 @@ final class ImportLoader implements ConfigDataLoader<ImportedPath> {
                 .requestTimeout(imported.timeout)
                 .connect();
         Mono<ZnodePropertySource> tooLate = Mono.error(() -> new NotReachableException(
-                imported.service + " did not return the configuration within " + imported.timeout.toMillis() + " ms", null));
+                imported.service + " did not return the configuration within " + imported.timeout.toMillis() + " ms",
+                null));
         return Mono.usingWhen(
                         connecting,
                         client -> Subtree.versions(client, imported.path).next().timeout(imported.timeout, tooLate),

@@ -38,8 +38,10 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
         // Check leadership per subscription: Spring's scheduler calls a reactive method once and resubscribes for each
         // run.
         Flux<Object> work = Flux.defer(() -> proceed((ProxyMethodInvocation) call));
-        Flux<Object> guarded = Flux.defer(
-                () -> leaderTasks.apply(method).map(leaderTask -> leaderTask.guard(work)).orElseGet(Flux::empty));
+        Flux<Object> guarded = Flux.defer(() -> leaderTasks
+                .apply(method)
+                .map(leaderTask -> leaderTask.guard(work))
+                .orElseGet(Flux::empty));
         return method.getReturnType() == Mono.class ? guarded.singleOrEmpty() : guarded;
     }
 

@@ -83,7 +83,8 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
             return Instant.parse(text);
         } catch (DateTimeParseException wrong) {
             throw new IllegalStateException(
-                    znode + " is not a ShedLock lock, because it has no timestamp: delete it, or rename the lock", wrong);
+                    znode + " is not a ShedLock lock, because it has no timestamp: delete it, or rename the lock",
+                    wrong);
         }
     }
 

@@ -205,7 +205,8 @@ final class WaitQueue {
                 before++;
                 behindCurator |= nodeName.needsTwins();
                 namesInOrder &= nodeName.name().compareTo(place.first().name()) < 0;
-                boolean bothShare = nodeName.kind() == Kind.SHARED && place.part().kind() == Kind.SHARED;
+                boolean bothShare =
+                        nodeName.kind() == Kind.SHARED && place.part().kind() == Kind.SHARED;
                 if (!bothShare && (nearest == null || nearest.isBefore(nodeName))) {
                     nearest = nodeName;
                 }

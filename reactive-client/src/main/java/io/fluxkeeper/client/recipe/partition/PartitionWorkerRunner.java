@@ -106,7 +106,8 @@ final class PartitionWorkerRunner {
         LeaseTimer leaseTimer = LeaseTimer.of(session, opened.session(), null);
         currentLeaseTimer = leaseTimer;
         register(session);
-        clock = leaseTimer.awaitValid()
+        clock = leaseTimer
+                .awaitValid()
                 .then(Mono.fromRunnable(() -> executor.execute(() -> setLeaseValid(true))))
                 .then(Mono.defer(leaseTimer::awaitExpiry))
                 .then(Mono.fromRunnable(() -> {

@@ -65,7 +65,8 @@ class InvalidWriteTest {
         Refused refused = refused("znode.delete", "{\"path\":\"/a\",\"colour\":1," + stamp(1) + "}");
 
         assertThat(refused.code()).isEqualTo(ErrorCode.MALFORMED);
-        assertThat(refused.message()).isEqualTo("unknown field \"colour\"; valid fields: path, previous, stamp, version");
+        assertThat(refused.message())
+                .isEqualTo("unknown field \"colour\"; valid fields: path, previous, stamp, version");
         assertNumberTwoIsNext();
     }
 

@@ -102,7 +102,9 @@ class ContextCommandTest {
                 .doesNotContain("s3cret");
         Run wrong = run(Map.of(), "context", "set", "mine", "--auth", "user:anna:s3cret");
         assertThat(wrong.code()).isEqualTo(2);
-        assertThat(wrong.err()).contains("supply the password with password-file").doesNotContain("s3cret");
+        assertThat(wrong.err())
+                .contains("supply the password with password-file")
+                .doesNotContain("s3cret");
         assertThat(run(Map.of(), "context", "delete", "mine").code()).isZero();
         assertThat(run(Map.of(), "context", "show", "mine").err()).contains("there is no context 'mine'");
     }

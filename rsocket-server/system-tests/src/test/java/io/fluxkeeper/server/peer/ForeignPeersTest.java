@@ -99,8 +99,8 @@ class ForeignPeersTest {
             await().until(() -> peers.get(0).mailbox.upLink(others.get(1)) != 0);
 
             assertThat(stray.outvoted)
-                    .containsExactly("belongs to the ensemble abc, but the peers " + others + " belong to the ensemble 7:"
-                            + " correct --ensemble or the data directory.");
+                    .containsExactly("belongs to the ensemble abc, but the peers " + others
+                            + " belong to the ensemble 7:" + " correct --ensemble or the data directory.");
             assertThat(peers).allSatisfy(peer -> assertThat(peer.outvoted).isEmpty());
             assertThat(stray.mailbox.all()).isNotEmpty().hasOnlyElementsOfType(ReplicaInput.ForeignPeer.class);
             stray.close();

@@ -78,7 +78,8 @@ class PeerRejectionTest {
     @Test
     void whoseIdIsSmallerDoesNotDial() {
         assertRefused(
-                new PeerHandshake(1, 2, 7, "zab", 1), "peer 1 must not connect to peer 2: the peer with the larger id opens the connection");
+                new PeerHandshake(1, 2, 7, "zab", 1),
+                "peer 1 must not connect to peer 2: the peer with the larger id opens the connection");
     }
 
     @Test

@@ -110,7 +110,8 @@ class LockCommandTest {
         Locks locks = Locks.of(client);
         Lease lease = locks.acquire(LockSpec.shared("/a")).block(SOON);
         assertThat(run("lock", "-n", "/a", "--", "true")).isEqualTo(1);
-        assertThat(said.toString(UTF_8)).isEqualTo("fluxkeeper: the lock on /a is already held" + System.lineSeparator());
+        assertThat(said.toString(UTF_8))
+                .isEqualTo("fluxkeeper: the lock on /a is already held" + System.lineSeparator());
         assertThat(run("lock", "-w", "50ms", "/a", "--", "true")).isEqualTo(1);
         assertThat(run("lock", "--shared", "-n", "/a", "--", "true")).isZero();
         CompletableFuture<Integer> waiting =
