@@ -929,8 +929,7 @@ public abstract class AtomicBroadcastContract {
         assertThat(cluster.host(1).status().membership()).isEqualTo(Membership.NONE);
         assertThat(cluster.host(1).role()).isEqualTo(Role.LOOKING);
         assertThat(cluster.host(1).status().note())
-                .isEqualTo(
-                        "not in an ensemble yet: bootstrap starts when peers 1, 2, 3 are all up; still waiting for: 3");
+                .isEqualTo("no ensemble yet: bootstrap starts when peers 1, 2, 3 are all up; waiting for: 3");
     }
 
     @Test

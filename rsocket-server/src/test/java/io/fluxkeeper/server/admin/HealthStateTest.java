@@ -62,9 +62,9 @@ class HealthStateTest {
     @Test
     void whoNeverServedHasNoElectionToWaitFor() {
         vitals.running(lastTurn::get);
-        vitals.changed(false, "LOOKING, epoch 0: still waiting for: 2, 3");
+        vitals.changed(false, "LOOKING, epoch 0: waiting for: 2, 3");
 
-        assertThat(vitals.ready().why()).contains("still waiting for: 2, 3");
+        assertThat(vitals.ready().why()).contains("waiting for: 2, 3");
     }
 
     @Test

@@ -58,7 +58,7 @@ class GrayFailureTest {
         AtomicInteger started = new AtomicInteger();
         ensemble = EmbeddedEnsemble.start(3, builder -> {
                     StallingComponents own = new StallingComponents(new HealthState());
-                    own.beforeFold = hinderStores ? () -> {} : null;
+                    own.beforeStage = hinderStores ? () -> {} : null;
                     parts.add(started.getAndIncrement() % 3, own);
                     builder.parts(() -> own)
                             .set(ConfigKey.CONSENSUS, consensus)
@@ -122,7 +122,7 @@ class GrayFailureTest {
         await().atMost(SOON).until(() -> seen.get().isAfter(Zxid.ZERO));
 
         if (store) {
-            partsOf(follower).beforeFold = diskRecovers::join;
+            partsOf(follower).beforeStage = diskRecovers::join;
             Flux.range(0, 12_000)
                     .flatMap(i -> writer.create("/n" + i, null), 200)
                     .blockLast(SOON);

@@ -66,7 +66,7 @@ class RestoreBootstrapTest {
             machines.empty(1);
             machines.restore(1, 1, backup);
             machines.start(1, 1, 2, 3);
-            machines.awaitRefusal(1, "still waiting for: 2, 3");
+            machines.awaitRefusal(1, "waiting for: 2, 3");
 
             machines.start(2, 1, 2, 3);
             machines.start(3, 1, 2, 3);

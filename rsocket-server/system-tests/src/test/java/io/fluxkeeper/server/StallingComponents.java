@@ -34,7 +34,7 @@ final class StallingComponents implements PeerComponents {
     volatile Runnable beforeAppend = () -> {};
 
     /** Runs on the store thread. It has an effect only if set before the peer starts. */
-    volatile @Nullable Runnable beforeFold;
+    volatile @Nullable Runnable beforeStage;
 
     StallingComponents(HealthState healthState) {
         this.healthState = healthState;
@@ -52,7 +52,7 @@ final class StallingComponents implements PeerComponents {
                 new Replica(opened.replica()),
                 opened.stateSize(),
                 new Disk(opened.journal()),
-                beforeFold == null ? opened.store() : hindered(opened.store()),
+                beforeStage == null ? opened.store() : hindered(opened.store()),
                 opened.stores(),
                 opened.values(),
                 opened.committed(),
@@ -65,8 +65,8 @@ final class StallingComponents implements PeerComponents {
 
     private StateStore hindered(StateStore store) {
         InvocationHandler delegate = (proxy, method, arguments) -> {
-            if (method.getName().equals("fold")) {
-                Objects.requireNonNull(beforeFold).run();
+            if (method.getName().equals("stage")) {
+                Objects.requireNonNull(beforeStage).run();
             }
             try {
                 return method.invoke(store, arguments);

@@ -129,8 +129,8 @@ public final class Bootstrap {
     private String waiting(Quorum quorum, Supplier<String> newestPeerNote) {
         return switch (membership) {
             case NONE ->
-                "not in an ensemble yet: bootstrap starts when peers " + joinIds(founders) + " are all up"
-                        + missingFounders(heard::containsKey, "still waiting for: ");
+                "no ensemble yet: bootstrap starts when peers " + joinIds(founders) + " are all up"
+                        + missingFounders(heard::containsKey, "waiting for: ");
             case FOUNDING ->
                 "bootstrapping an ensemble" + missingFounders(this::agrees, "waiting for agreement from: ");
             case LEARNER, FOUNDED -> missingVotes(quorum, newestPeerNote);

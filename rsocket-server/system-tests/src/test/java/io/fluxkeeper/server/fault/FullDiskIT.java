@@ -156,14 +156,16 @@ class FullDiskIT {
         }
     }
 
-    /** @return how many znodes were written */
+    /** Returns one more than the number of the last acknowledged znode. A write that timed out may be missing. */
     private static int fillUntilRefused(FluxkeeperClient client) {
-        for (int written = 0; written < WRITES_MAX; written++) {
+        int acknowledged = 0;
+        for (int i = 0; i < WRITES_MAX; i++) {
             try {
-                client.create("/fill-" + written, value(written)).block(PATIENCE);
+                client.create("/fill-" + i, value(i)).block(PATIENCE);
+                acknowledged = i + 1;
             } catch (OutcomeUnknownException timedOut) {
                 if (String.valueOf(timedOut.getCause()).contains("DISK_FULL")) {
-                    return written;
+                    return acknowledged;
                 }
             }
         }

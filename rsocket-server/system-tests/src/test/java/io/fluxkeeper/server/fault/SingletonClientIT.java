@@ -114,7 +114,7 @@ class SingletonClientIT {
                     .until(() -> application.client.sessionStates().blockLast(PATIENCE) != null);
             HttpResponse<String> answer = answer(application.naming("after"));
             assertThat(answer.statusCode()).isEqualTo(503);
-            assertThat(answer.body()).matches("session s\\S+ is over");
+            assertThat(answer.body()).matches("session s\\S+ has expired or was closed");
         }
     }
 
