@@ -103,7 +103,7 @@ class FrameReaderTest {
         channel.writeInbound(Unpooled.buffer().writeInt(2_000).writeZero(100));
         assertThat(unfinished.counted()).isPositive().isLessThan(UNFINISHED_MAX);
         channel.writeInbound(Unpooled.buffer().writeZero(1_500));
-        assertThat(told).singleElement().asString().contains("unfinished");
+        assertThat(told).singleElement().asString().contains("incomplete frames");
         assertThat(unfinished.counted()).isZero();
         assertThat(read()).isEmpty();
     }

@@ -77,7 +77,7 @@ class DataOptionsIT {
     @Test
     void bothSignsOfADiffAreStored() {
         assertThat(run("", "set", "/a", "@@ -1 +1 @@").err())
-                .isEqualTo("fluxkeeper: '@@ -1 +1 @@' is stored as typed, including both @\n");
+                .isEqualTo("fluxkeeper: '@@ -1 +1 @@' is stored as typed, including both @ signs\n");
         assertThat(storedText()).isEqualTo("@@ -1 +1 @@");
     }
 
