@@ -496,7 +496,7 @@ public final class JournalRecovery {
         }
         state = known.withCommitted(highest);
         restartAt(checkpoint.file(), highest, checkpoint.chain());
-        note(damage + ": no data is lost, because the state file contains all the affected transactions.");
+        note(damage + ": skipping them, because the state file contains all the affected transactions.");
         return true;
     }
 
