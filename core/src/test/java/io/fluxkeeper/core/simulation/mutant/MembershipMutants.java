@@ -193,7 +193,7 @@ final class MembershipMutants {
                             "a new leader says how far the service is before it knows",
                             "sync is linearizable",
                             "consensus/zab/Broadcast",
-                            "            peer.log.commit(initialLast); // before the status change, on which waiting reads request their read index\n            peer.statusChanged();\n",
+                            "            peer.log.commit(initialLast); // commit first: waiting reads take their read index on the status change\n            peer.statusChanged();\n",
                             "            peer.statusChanged();\n            peer.log.commit(initialLast);\n")
                     .whereMembersAreWritten());
 

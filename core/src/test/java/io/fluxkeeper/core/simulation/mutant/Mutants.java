@@ -26,8 +26,8 @@ public final class Mutants {
                             "history.between(delivered(), committed, ")
                     .and(
                             LOG,
-                            "installs.isEmpty() && Zxid.min(committed, durable).isAfter(delivered)",
-                            "installs.isEmpty() && committed.isAfter(delivered)"),
+                            "installs.isEmpty() && Zxid.min(committed, durable).isAfter(delivered())",
+                            "installs.isEmpty() && committed.isAfter(delivered())"),
             Mutant.of(
                     "own ack counted before the own fsync",
                     "committed is durable, durable before applied",
