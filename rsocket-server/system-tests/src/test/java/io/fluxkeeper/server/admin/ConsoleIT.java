@@ -247,7 +247,7 @@ class ConsoleIT {
         choose("/parent/offspring");
         unfold("#about");
         browser.click("#remove");
-        browser.awaitText("#asked", "Delete /parent/offspring");
+        browser.awaitText("#asked", "Permanently delete /parent/offspring");
         browser.click("#agree");
         await().atMost(SOON).until(() -> browser.text("#path").equals("/parent"));
         assertThat(client.sync().then(client.exists("/parent/offspring")).blockOptional(SOON))
