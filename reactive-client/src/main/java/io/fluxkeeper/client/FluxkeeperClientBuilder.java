@@ -337,8 +337,8 @@ public final class FluxkeeperClientBuilder {
     }
 
     /**
-     * Queries the status of every address, like {@link FluxkeeperClient#statusOfAllPeers(Duration)}, but without a
-     * client, so it also works when no peer is reachable. Cold.
+     * Queries the status of every address, like {@link FluxkeeperClient#statusOfAllPeers(Duration)}, but needs no
+     * connected client, so it also works when no peer is reachable. Nothing is sent until the result is subscribed to.
      *
      * @param timeout for the whole call; the other timeouts do not apply
      * @throws IllegalArgumentException if an option is invalid

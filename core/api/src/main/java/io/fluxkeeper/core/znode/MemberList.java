@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * While that znode does not exist, the members are the peers in {@code --ensemble}.
  *
  * @param peers the members by id; at least one must be a voter
+ * @hidden not API; the POM lists it only because JDK 17's javadoc fails on the nested types of an unlisted record
  */
 public record MemberList(SortedMap<PeerId, Member> peers) {
     public static final String PATH = "/zookeeper/members";

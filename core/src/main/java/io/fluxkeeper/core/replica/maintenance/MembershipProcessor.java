@@ -125,7 +125,7 @@ public final class MembershipProcessor implements ReplicaProcessor {
 
     @Override
     public void tick() {
-        if (warning != null) { // contacts with other ensembles expire
+        if (warning != null) { // the contact with another ensemble that caused the warning may have expired
             updateWarning();
         }
     }

@@ -68,7 +68,7 @@ final class TaskPageRunner<I, R> {
         this.version = stored.stat().version();
     }
 
-    /** Completes when the page is done or, if the page is being reassigned, after the current task. */
+    /** Completes when all tasks of the page are done. A page that is being reassigned ends after its current task. */
     static <I, R> Mono<Void> run(
             FluxkeeperClient client,
             RunLayout layout,
