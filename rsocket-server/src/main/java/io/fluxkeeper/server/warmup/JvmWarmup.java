@@ -2,6 +2,7 @@ package io.fluxkeeper.server.warmup;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.consensus.AtomicBroadcast;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.protocol.ClientRequest;
@@ -90,9 +91,9 @@ public final class JvmWarmup {
         return leader;
     }
 
-    @SuppressWarnings("NullAway") // NullAway cannot see in class files that the password array may be null
     private WarmupSession open(PeerId peer) {
-        ServerReply reply = ensemble.submit(peer, new ClientRequest.OpenSession(SESSION_MILLIS, null, null, null));
+        ServerReply reply = ensemble.submit(
+                peer, new ClientRequest.OpenSession(SESSION_MILLIS, null, NullableBytes.of(null), null));
         if (reply instanceof ServerReply.SessionOpened opened) {
             answered++;
             return new WarmupSession(peer, opened.session(), opened.password());

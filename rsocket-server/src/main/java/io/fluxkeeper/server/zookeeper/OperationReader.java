@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.zookeeper;
 
+import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
@@ -57,7 +58,7 @@ final class OperationReader {
                 if (path.equals(ConfigZnode.PATH)) {
                     throw new RejectedOperationException(ErrorCode.NO_AUTH);
                 }
-                return new Operation.SetData(path(path), nullable(data), version(version));
+                return new Operation.SetData(path(path), NullableBytes.of(data), version(version));
             }
             case OpCode.DELETE -> {
                 int version = in.readInt();
@@ -125,16 +126,10 @@ final class OperationReader {
         }
         path(mode.isSequential() ? path + "1" : path);
         try {
-            return new Operation.Create(path, nullable(data), mode, nullIfOpen(resolved), withTtl ? ttl : null);
+            return new Operation.Create(path, NullableBytes.of(data), mode, nullIfOpen(resolved), withTtl ? ttl : null);
         } catch (IllegalArgumentException tooLong) {
             throw new RejectedOperationException(ErrorCode.INVALID_ACL);
         }
-    }
-
-    /** Returns its argument, even if null. Needed because NullAway does not read array annotations from class files. */
-    @SuppressWarnings("NullAway")
-    private static byte[] nullable(byte @Nullable [] bytes) {
-        return bytes;
     }
 
     /** Returns null for an invalid ACL entry. */
