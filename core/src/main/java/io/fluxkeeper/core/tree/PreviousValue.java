@@ -19,7 +19,7 @@ final class PreviousValue {
 
     /**
      * Rejects an operation whose requested previous value is too large or not readable by the writer. Applying the
-     * operation without returning the value would lose that value for good.
+     * operation without returning the value would lose that value permanently.
      *
      * @param znode null if the znode does not exist
      * @return the rejection, or null if the operation may proceed

@@ -28,7 +28,7 @@ public final class ShortWaits implements BlockHoundIntegration {
     }
 
     /**
-     * An error thrown while acquiring a lock can leave the lock unusable for good. Every thread that needs it then
+     * An error thrown while acquiring a lock can leave the lock unusable forever. Every thread that needs it then
      * hangs, without explanation if the error was swallowed.
      */
     private static void refuse(BlockingMethod method) {

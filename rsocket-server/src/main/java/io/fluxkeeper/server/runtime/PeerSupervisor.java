@@ -55,7 +55,7 @@ public final class PeerSupervisor {
     }
 
     /**
-     * Ends the peer for good.
+     * Stops the peer without restarting it.
      *
      * @param how the stop or kill action; if a restart is in progress, it is also applied to the new peer
      */
