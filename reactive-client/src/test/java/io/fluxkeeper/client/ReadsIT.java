@@ -61,10 +61,11 @@ class ReadsIT {
                 .isEqualTo(new ReadStamp(ClientFixture.SESSION, 1, zxid(1)));
         sent.reply(dataSet(5));
         get(write);
-        send(client.get("/a"));
+        CompletableFuture<?> read = call(client.get("/a"));
         TestServer.Received<GetData> second = server.expect(GetData.class);
         assertThat(second.request.stamp()).isEqualTo(new ReadStamp(ClientFixture.SESSION, 1, zxid(5)));
         second.reply(data(4)); // the zxid in the stamp never decreases
+        get(read);
         send(client.get("/a"));
         assertThat(server.expect(GetData.class).request.stamp().atLeast()).isEqualTo(zxid(5));
     }

@@ -309,8 +309,9 @@ class WritesIT {
         TestServer.Received<SetData> again = server.expect(SetData.class);
         assertThat(again.request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 1, 0));
         again.reply(dataSet(10));
-        send(client.get("/a"));
-        server.expect(GetData.class);
+        CompletableFuture<?> laterRead = call(client.get("/a")); // its reply follows the write's
+        server.expect(GetData.class).reply(ClientFixture.data(10));
+        get(laterRead);
         send(client.set("/next", null));
         assertThat(server.expect(SetData.class).request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 2, 1));
     }
