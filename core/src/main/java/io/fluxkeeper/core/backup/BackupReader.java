@@ -40,11 +40,12 @@ public final class BackupReader {
     public StateMeta read(ChunkConsumer consumer) throws IOException {
         try {
             if (in.readInt() != BackupWriter.MAGIC) {
-                throw new DamagedBackupException("this is not a Fluxkeeper backup");
+                throw new DamagedBackupException("the file is not a Fluxkeeper backup");
             }
             int format = in.readInt();
             if (format != BackupWriter.FORMAT) {
-                throw new DamagedBackupException("the backup has format " + format + ", which needs a newer version");
+                throw new DamagedBackupException(
+                        "the backup has format " + format + ", which requires a newer Fluxkeeper release");
             }
             in.readLong(); // the ensemble id, for information only
             return readState(consumer);

@@ -27,7 +27,7 @@ record BatchBody(@Nullable SegmentStart start, List<DurableRecord> records) {
     private static final int ACCEPTED = 8;
     private static final int DECIDED = 9;
 
-    /** An upper bound on the batch's size, including header and padding but excluding a segment start. */
+    /** An upper bound on the batch's size, including header and padding but excluding a {@link SegmentStart} record. */
     static long bytesMax(List<DurableRecord> records) {
         long bytes = BatchHeader.BYTES + 8;
         for (DurableRecord record : records) {
@@ -140,7 +140,7 @@ record BatchBody(@Nullable SegmentStart start, List<DurableRecord> records) {
         } else if (record instanceof DurableRecord.Decided decided) {
             out.writeByte(DECIDED).writeLong(decided.last().value()).writeLong(decided.chain());
         } else {
-            throw new IllegalArgumentException("the journal cannot encode " + record);
+            throw new IllegalArgumentException("cannot encode an unsupported journal record: " + record);
         }
     }
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The 32-byte header of a blob that is stored outside a batch: a magic number, the reference, and their CRC32C.
  *
- * @param lost whether the blob was given up as lost, so that no bytes follow
+ * @param lost whether the blob was declared lost, in which case no data follows the header
  */
 record BlobHeader(BlobRef name, boolean lost) {
     static final int BYTES = 32;

@@ -8,8 +8,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /**
- * The blobs that this peer's state or log needs but that cannot be read. Nothing here is persisted, because every
- * startup checks all blobs. Thread-safe, and never blocks on disk I/O.
+ * Tracks the unreadable blobs that this peer's state or log needs. This list is not persisted, because every startup
+ * checks all blobs. Thread-safe, and never blocks on disk I/O.
  */
 public final class DamagedBlobs {
     private final TreeMap<BlobRef, BlobCondition> conditions = new TreeMap<>();

@@ -164,7 +164,7 @@ public final class FaultyFiles implements FileSystemPort {
     public void delete(String name) throws IOException {
         if (--deletionsUntilDeath == 0) {
             killProcess();
-            throw new IOException("killed");
+            throw new IOException("simulated process crash before a file deletion");
         }
         visible.remove(name);
         directoryChanged();

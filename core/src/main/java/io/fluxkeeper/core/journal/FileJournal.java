@@ -99,7 +99,10 @@ public final class FileJournal implements Journal {
         persistMembership(batches);
         for (JournalBatch batch : batches) {
             Invariant.check(
-                    batch.number() == lastNumber + 1, "batch %s does not follow batch %s", batch.number(), lastNumber);
+                    batch.number() == lastNumber + 1,
+                            "journal batch numbers must be consecutive, but batch %s follows batch %s",
+                            batch.number(),
+                            lastNumber);
             add(batch.journalRecordsOnly());
         }
         forceBatches();
@@ -286,13 +289,13 @@ public final class FileJournal implements Journal {
         } else if (record instanceof DurableRecord.Accepted accepted) {
             Invariant.check(
                     accepted.slot().isAfter(state.last()),
-                    "cannot accept slot %s: the log is already decided up to %s",
+                    "cannot accept a value for Multi-Paxos slot %s: the log is already decided up to %s",
                     accepted.slot(),
                     state.last());
         } else if (record instanceof DurableRecord.Decided decided) {
             Invariant.check(
                     !state.last().isAfter(decided.last()),
-                    "the decided position must not move back from %s to %s",
+                    "the last decided Multi-Paxos slot must not move backwards from %s to %s",
                     state.last(),
                     decided);
         }

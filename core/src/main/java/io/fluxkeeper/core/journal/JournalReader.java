@@ -177,7 +177,7 @@ final class JournalReader {
 
     private Segment begin(String name, @Nullable SegmentStart start) throws IOException {
         if (start == null) {
-            throw new IOException(name + " does not begin with the hard state");
+            throw new IOException("journal segment " + name + " lacks its initial hard state record");
         }
         if (segments.isEmpty() || start.reset()) {
             entries.clear();
@@ -190,7 +190,8 @@ final class JournalReader {
             // An earlier recovery found more decided slots than the records show.
             decide(start.state().last(), start.state().chain());
         } else if (!start.state().last().equals(state.last())) {
-            throw new IOException(name + " begins at " + start.state().last() + ", after " + state.last());
+            throw new IOException("journal segment " + name + " starts at zxid "
+                    + start.state().last() + ", but the previous segment ends at zxid " + state.last());
         }
         state = start.state();
         Segment segment = new Segment(name, state);
@@ -202,7 +203,8 @@ final class JournalReader {
         if (record instanceof DurableRecord.Append append) {
             ReplicatedEntry entry = append.entry();
             if (!entry.isChainedTo(lastEntry(), lastChain())) {
-                throw new IOException("entry " + entry.zxid() + " is not chained to " + lastEntry());
+                throw new IOException("journal entry " + entry.zxid() + " does not follow entry " + lastEntry()
+                        + ": its previous zxid or chain hash does not match");
             }
             entries.add(entry);
             accepted.dropUpTo(entry.zxid());
@@ -244,14 +246,16 @@ final class JournalReader {
         }
         entries.addAll(decided);
         if (lastChain() != chain) {
-            throw new IOException("the accepted values up to " + last + " differ from the decided values");
+            throw new IOException(
+                    "the journal's accepted Multi-Paxos values up to slot " + last + " differ from the decided values");
         }
     }
 
-    /** Checks that the header and the records agree on the log's end. A mismatch is a bug, not disk corruption. */
+    /** Checks that the header and the records agree on the last zxid. A mismatch is a bug, not disk corruption. */
     private void checkEnd(BatchHeader header) throws IOException {
         if (header.after() != state.last().value() || !state.last().equals(lastEntry())) {
-            throw new IOException("batch " + header.number() + " ends at " + lastEntry() + ", its header says "
+            throw new IOException("journal batch " + header.number() + " ends at zxid " + lastEntry()
+                    + ", but its header records zxid "
                     + new Zxid(header.after()));
         }
         state = state.at(lastEntry(), lastChain(), true);
@@ -306,7 +310,8 @@ final class JournalReader {
         try {
             return BatchBody.read(bytes, at + BatchHeader.BYTES, header.bodyLength());
         } catch (MalformedBytesException malformed) {
-            throw new IOException("batch " + header.number() + " has a valid CRC but malformed records", malformed);
+            throw new IOException(
+                    "journal batch " + header.number() + " has a valid CRC but malformed records", malformed);
         }
     }
 }

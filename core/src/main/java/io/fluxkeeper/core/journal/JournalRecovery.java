@@ -138,7 +138,7 @@ public final class JournalRecovery {
                 recovery.handleDamage(damage);
             }
         } else if (acceptLoss && recovery.membership() == Membership.LEARNER) {
-            recovery.loseVote("This peer had lost its vote");
+            recovery.loseVote("This peer lost its vote in an earlier run");
         }
         return recovery;
     }
@@ -496,7 +496,7 @@ public final class JournalRecovery {
         }
         state = known.withCommitted(highest);
         restartAt(checkpoint.file(), highest, checkpoint.chain());
-        note(damage + ": skipping them, because the state file contains all the affected transactions.");
+        note(damage + ": skipping the unreadable batches, because the state file contains all the affected transactions.");
         return true;
     }
 

@@ -59,7 +59,7 @@ public final class SplitDirectories implements FileSystemPort {
             throw new DataDirectoryException("The data directory " + data.location()
                     + " has a journal, but journal.directory is " + journal + ": move the files "
                     + Segment.PREFIX + "* and " + BlobFiles.PREFIX + "*"
-                    + " to that directory, unless it has newer ones.");
+                    + " to that directory, unless it already contains a newer journal.");
         }
         if (Files.notExists(journal) && SyncMarker.exists(data)) {
             throw new DataDirectoryException(
@@ -111,7 +111,8 @@ public final class SplitDirectories implements FileSystemPort {
     @Override
     public void rename(String from, String to) throws IOException {
         if (isJournalFile(from) != isJournalFile(to)) {
-            throw new IOException(from + " cannot be renamed to " + to + ", which belongs on another disk");
+            throw new IOException(
+                    "cannot rename " + from + " to " + to + ": only one of them belongs in the journal directory");
         }
         directoryOf(from).rename(from, to);
         changed(from);

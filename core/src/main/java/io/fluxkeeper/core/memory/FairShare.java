@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.memory;
 
 /**
- * The admission rule for every budget that clients share. One client may take up to seven eighths of a budget. The last
- * eighth is a reserve for clients that hold little, so that a greedy client cannot starve the others.
+ * The admission rule for every budget that clients share. Any client may use the first 87.5% of a budget. The remaining
+ * 12.5% is reserved for clients that use little, so that a greedy client cannot starve the others.
  *
  * <p>The unit of a budget may be bytes or items. The caller keeps the counters.
  */
@@ -11,7 +11,7 @@ public final class FairShare {
     /** The reserve is a budget divided by this number. */
     private static final int RESERVE_DIVISOR = 8;
 
-    /** The reserve has room for this many clients that each hold {@link #smallHolding}. */
+    /** The reserve is large enough for this many clients that each use {@link #smallHolding}. */
     private static final int RESERVE_CLIENTS = 128;
 
     private FairShare() {}

@@ -33,8 +33,8 @@ public final class WatchBudget {
 
     /** The error message for a watch that exceeds the budget. */
     public String exhaustedMessage() {
-        return "No memory for another watch: this peer's watches may take " + max
-                + " bytes (limits.watchBytesMax), and the last eighth is reserved for connections with few watches."
+        return "No memory for another watch: watches on this peer are limited to " + max
+                + " bytes (limits.watchBytesMax), of which 12.5% is reserved for connections with few watches."
                 + " Cancel some watches, or try another peer";
     }
 
@@ -58,7 +58,7 @@ public final class WatchBudget {
 
         private Account() {}
 
-        /** Charges the bytes to this connection. Returns false, and charges nothing, if the budget has no room. */
+        /** Charges the bytes to this connection. Returns false, and charges nothing, if they exceed the budget. */
         public boolean tryCharge(long bytes) {
             long before = addAndGet.applyAsLong(bytes) - bytes;
             if (!FairShare.admits(max, before, held, bytes)) {

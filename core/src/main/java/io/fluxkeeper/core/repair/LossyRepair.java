@@ -63,7 +63,7 @@ public final class LossyRepair {
         Salvaged salvaged = salvage(candidates, copies, acknowledged.format());
         PartialState.Written state = salvaged.state();
         report.accept("Recovered up to " + end + " from the intact data on all peers. Lost: " + state.losses()
-                + (acknowledged.last().isAfter(end) ? "; the transactions up to " + acknowledged.last() : ""));
+                + (acknowledged.last().isAfter(end) ? "; later transactions up to zxid " + acknowledged.last() : ""));
         return new RepairResult(
                 files,
                 self,
@@ -114,7 +114,7 @@ public final class LossyRepair {
             String file = new StateRebuild(candidate.copy, candidate.meta, copies).into(stores);
             if (file != null) {
                 return new Salvaged(
-                        new PartialState.Written(file, candidate.meta, "no rows of the state"), candidate.entries);
+                        new PartialState.Written(file, candidate.meta, "no checkpoint data"), candidate.entries);
             }
         }
         Candidate newest = Collections.max(candidates, Comparator.comparing(candidate -> candidate.meta.applied()));

@@ -85,7 +85,7 @@ public final class RepairResponder {
 
     private StateSalvage open(StateStore inUse, String name) throws IOException {
         if (!offeredStates(inUse).contains(name)) {
-            throw new IOException("the requested state file no longer exists");
+            throw new IOException("the state file requested for repair no longer exists");
         }
         return name.equals(inUse.fileName()) ? inUse.salvage() : states.salvage(name);
     }
@@ -110,7 +110,7 @@ public final class RepairResponder {
         String name = in.readString();
         int table = in.readByte();
         if (table >= StateTable.STORED.size()) {
-            throw new MalformedBytesException("unknown table number " + table);
+            throw new MalformedBytesException("unknown table number " + table + " in a repair request");
         }
         RowPage.Range range = new RowPage.Range(StateTable.STORED.get(table), in.readString(), in.readNullableString());
         try (StateSalvage state = open(inUse, name)) {
@@ -140,7 +140,7 @@ public final class RepairResponder {
         Zxid after = new Zxid(in.readNonNegative("a zxid"));
         Zxid upTo = new Zxid(in.readNonNegative("a zxid"));
         if (!JournalScan.segments(journal).contains(name)) {
-            throw new IOException("the requested journal segment no longer exists");
+            throw new IOException("the journal segment requested for repair no longer exists");
         }
         return JournalScan.entries(journal, name, self, after, upTo);
     }

@@ -61,7 +61,7 @@ public final class RepairSource {
         if (!page.rows().isIntact()
                 || page.rows().table() != range.table()
                 || next != null && next.compareTo(range.from()) <= 0) {
-            throw new MalformedBytesException("the received rows are damaged or do not match the request");
+            throw new MalformedBytesException("the rows received for repair are damaged or do not match the request");
         }
         return page;
     }

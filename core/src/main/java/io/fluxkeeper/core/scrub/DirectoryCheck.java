@@ -100,7 +100,7 @@ public final class DirectoryCheck {
     private static Result reach(String detail, StateStore store, JournalRecovery journal) {
         journal.extendBackTo(store.meta().applied(), store.meta().chain());
         boolean gap = journal.base().isAfter(store.meta().applied());
-        return new Result("state", !gap, gap ? detail + ", but the journal begins only at " + journal.base() : detail);
+        return new Result("state", !gap, gap ? detail + ", but the journal starts later, at zxid " + journal.base() : detail);
     }
 
     private void values(BlobRefCollector named, ZnodeTree tree) throws IOException {

@@ -138,8 +138,8 @@ public final class Scrubber {
             if (!stateDamaged) {
                 findings.accept("The state file " + store.fileName() + " is damaged ("
                         + (damage == null ? "" : damage.getMessage())
-                        + "). A peer of an ensemble restarts to repair it. Keep a single peer running, and save the tree,"
-                        + " which is intact in memory, with `fluxkeeper export`");
+                        + "). Ensemble members restart to repair it. If standalone, do not stop this peer before"
+                        + " running `fluxkeeper export`");
             }
             stateDamaged = true;
         }
@@ -195,7 +195,8 @@ public final class Scrubber {
                 if (check.hasFoundDamage()) {
                     findings.accept(
                             "The journal segment " + name
-                                    + " is damaged. Further writes go to a new one, and checkpoints replace it; check this peer's disk");
+                                    + " is damaged. Writes continue in a new segment; the damaged one is removed after a"
+                                    + " checkpoint. Check the disk");
                 }
                 return bytes;
             }

@@ -238,7 +238,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
         } else if (result instanceof OperationResult.SubtreeDeleted deleted) {
             return new ServerReply.SubtreeDeleted(zxid, deleted.deleted(), deleted.more());
         }
-        return new ServerReply.MultiDone(zxid, results); // a single check has no reply type of its own
+        return new ServerReply.MultiDone(zxid, results); // a single check has no dedicated reply type
     }
 
     @Override

@@ -159,7 +159,7 @@ public final class PeerRecovery {
         Closeable lock = files.tryLock(LOCK_FILE);
         if (lock == null) {
             throw new DataDirectoryException("The data directory " + files.location()
-                    + " is in use by another process: stop that one, or give this peer a directory of its own.");
+                    + " is in use by another process: stop that process, or use a different data directory.");
         }
         PeerRecovery recovery = null;
         try {

@@ -110,8 +110,8 @@ final class StateLoader implements StateMachine.Loader {
             throw new DamagedStateException(firstError);
         }
         if (digest != meta.digest()) {
-            throw new DamagedStateException("the rows have digest " + StateRows.hex(digest) + ", but "
-                    + StateRows.hex(meta.digest()) + " was written for " + meta.applied());
+            throw new DamagedStateException("state digest mismatch: computed " + StateRows.hex(digest) + ", expected "
+                    + StateRows.hex(meta.digest()) + " at zxid " + meta.applied());
         }
         if (empty) {
             StateMachine nothing = new StateMachine(founding, meta.applied(), supportedVersion);
@@ -143,7 +143,7 @@ final class StateLoader implements StateMachine.Loader {
                 sessions.add(new StoredSession(Session.decode(new SessionId(hex(key, 0, 16)), value), hash));
             case REPLIES -> {
                 if (key.length() != 32) {
-                    return "the key must have 32 digits";
+                    return "the row key must have 32 hexadecimal digits, but has " + key.length();
                 }
                 replies.add(
                         new Reply(new SessionId(hex(key, 0, 16)), hex(key, 16, 32), RecordedReplies.pack(value), hash));
@@ -183,7 +183,7 @@ final class StateLoader implements StateMachine.Loader {
         try {
             changes = emptyLog(settingsOfRows());
         } catch (IllegalArgumentException | ArithmeticException e) {
-            firstError = "settings: " + e.getMessage();
+            firstError = "invalid ensemble settings: " + e.getMessage();
         }
     }
 
@@ -197,7 +197,7 @@ final class StateLoader implements StateMachine.Loader {
         try {
             return settingsOfRows();
         } catch (IllegalArgumentException | ArithmeticException e) {
-            throw new DamagedStateException("settings: " + e.getMessage());
+            throw new DamagedStateException("invalid ensemble settings: " + e.getMessage());
         }
     }
 
@@ -230,7 +230,8 @@ final class StateLoader implements StateMachine.Loader {
 
     private static long hex(String key, int from, int to) {
         if (key.length() < to) {
-            throw new MalformedBytesException("the key must have " + to + " digits");
+            throw new MalformedBytesException(
+                    "the row key must have " + to + " hexadecimal digits, but has " + key.length());
         }
         return java.util.HexFormat.fromHexDigitsToLong(key, from, to);
     }

@@ -161,7 +161,7 @@ public final class StateMachine {
     private void requireKnown(Transaction transaction) {
         if (transaction.body() instanceof Transaction.ChangeSettings change
                 && change.semanticsVersion() > supportedVersion) {
-            throw new UnknownFormatException("semantics version " + change.semanticsVersion() + " is not known");
+            throw new UnknownFormatException("semantics version " + change.semanticsVersion() + " is not supported");
         }
     }
 
@@ -584,7 +584,11 @@ public final class StateMachine {
                     path + " changed during the read: its mzxid is now " + znode.mzxid() + ", not " + request.mzxid());
         }
         if (offset > size) {
-            return Refused.at(applied, ErrorCode.BAD_ARGUMENTS, path, "offset must be 0.." + size + ", not " + offset);
+            return Refused.at(
+                    applied,
+                    ErrorCode.BAD_ARGUMENTS,
+                    path,
+                    "'offset' must be at most the znode's data length (" + size + " bytes), but is " + offset);
         }
         int wanted = request.length() == null ? replyBytesMax : Math.min(request.length(), replyBytesMax);
         int end = offset + Math.min(wanted, size - offset);

@@ -164,14 +164,16 @@ final class StateSelection {
         checkValues();
         if (meta.applied().isAfter(journal.last()) && !journal.decide(meta.applied(), meta.chain())) {
             repairable &= journal.damageFound() != null;
-            journal.loseVote("The journal ends at " + journal.last() + ", before the state at " + meta.applied());
+            journal.loseVote("The journal ends at " + journal.last() + ", but the state file is newer, at zxid "
+                    + meta.applied());
             journal.restartAt(opened.fileName(), meta.applied(), meta.chain());
             return opened;
         }
         journal.extendBackTo(meta.applied(), meta.chain());
         if (journal.base().isAfter(meta.applied())) {
             return resetHistory(
-                    "The journal begins at " + journal.base() + ", after the state at " + meta.applied(), true);
+                    "The journal begins at " + journal.base() + ", but the state file is older, at zxid " + meta.applied(),
+                            true);
         }
         Long chain = journal.chainAt(meta.applied());
         if (chain == null || chain != meta.chain()) {
@@ -212,7 +214,7 @@ final class StateSelection {
         if (journal.isAlone()) {
             journal.loseVote(check.describe()); // refuses to start unless the loss is accepted
         } else {
-            journal.note(check.describe() + ": fetching them from the other peers.");
+            journal.note(check.describe() + ". Fetching the missing data from the other peers.");
         }
         if (journal.isAlone() && acceptLoss) {
             check.declareLost();
@@ -296,7 +298,8 @@ final class StateSelection {
         if (journal.membership() != Membership.LEARNER || !repairable) {
             copy.invalidate();
         } else if (journal.hasJustLostVote() && !copy.keep()) {
-            journal.note("The disk has no room for a copy of the journal, so only a leader can repair this peer.");
+            journal.note("Not enough disk space to keep a copy of the damaged journal: this peer can only recover"
+                    + " from a leader.");
         }
     }
 

@@ -124,7 +124,7 @@ public final class TransactionCodec {
             in.requireEnd();
             return new Transaction(timeMillis, origin, body);
         } catch (IllegalArgumentException e) { // an invalid path, number or combination of fields
-            throw new MalformedBytesException("not a transaction: " + e.getMessage());
+            throw new MalformedBytesException("invalid transaction: " + e.getMessage());
         }
     }
 
@@ -172,7 +172,7 @@ public final class TransactionCodec {
         } else if (body instanceof TruncateChangeLog) {
             return TRUNCATE_CHANGE_LOG;
         }
-        throw new IllegalArgumentException("cannot encode " + body);
+        throw new IllegalArgumentException("cannot encode an unsupported transaction type: " + body);
     }
 
     private static void writeBody(BinaryWriter out, Body body) {
@@ -209,7 +209,7 @@ public final class TransactionCodec {
         } else if (body instanceof DeleteContainer delete) {
             out.writeString(delete.path().value()).writeLong(delete.pzxid().value());
         } else if (!(body instanceof TruncateChangeLog)) {
-            throw new IllegalArgumentException("cannot encode " + body);
+            throw new IllegalArgumentException("cannot encode an unsupported transaction type: " + body);
         }
     }
 

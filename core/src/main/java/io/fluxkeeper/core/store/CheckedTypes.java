@@ -77,7 +77,7 @@ final class CheckedTypes {
         if (length < 0 || length > buffer.remaining()) {
             throw new MVStoreException(
                     DataUtils.ERROR_FILE_CORRUPT,
-                    "invalid length " + length + " with " + buffer.remaining() + " bytes left");
+                    "invalid key or value length " + length + " (" + buffer.remaining() + " bytes remain in the page)");
         }
         byte[] bytes = new byte[length];
         buffer.get(bytes);

@@ -270,7 +270,7 @@ final class MvStateStore implements StateStore {
     private void writeMeta(StateMeta next) throws IOException {
         Invariant.check(
                 !meta.applied().isAfter(next.applied()),
-                "%s must not move backwards from %s to %s",
+                "the checkpoint in %s must not move backwards from %s to %s",
                 fileName,
                 meta,
                 next);
@@ -351,7 +351,7 @@ final class MvStateStore implements StateStore {
     private MVMap<String, byte[]> table(StateTable table) {
         MVMap<String, byte[]> map = tables.get(table);
         if (map == null) {
-            throw new IllegalStateException("no map for " + table);
+            throw new IllegalStateException("the state file has no MVStore map for table " + table);
         }
         return map;
     }
@@ -359,12 +359,12 @@ final class MvStateStore implements StateStore {
     /** Detects a file closed by an interrupt: {@code sync} returns normally in that case, but a read fails. */
     private void checkOpen() throws IOException {
         if (store.isClosed() || store.getPanicException() != null) {
-            throw new IOException(fileName + " was closed by MVStore");
+            throw new IOException("state file " + fileName + " was closed unexpectedly by MVStore");
         }
         try {
             store.getFileStore().readFully(null, 0, 16);
         } catch (MVStoreException closed) {
-            throw new IOException(fileName + " was closed during a write", closed);
+            throw new IOException("state file " + fileName + " was closed during a write", closed);
         }
     }
 
@@ -417,7 +417,7 @@ final class MvStateStore implements StateStore {
             }
             return new StateMeta(new Zxid(in.readLong()), in.readLong(), in.readLong());
         } catch (MalformedBytesException | IllegalArgumentException invalid) {
-            throw new DamagedStateException(fileName + " has an invalid meta record");
+            throw new DamagedStateException(fileName + " has invalid checkpoint metadata");
         }
     }
 
@@ -461,7 +461,7 @@ final class MvStateStore implements StateStore {
             return new ChunkIterator(chunkBytes, () -> damageFound = true, table -> {
                 MVMap<String, byte[]> version = versions.get(table);
                 if (version == null || closed) {
-                    throw new IllegalStateException("the pin is closed");
+                    throw new IllegalStateException("cannot read the checkpoint: its reader is already closed");
                 }
                 return new MvRows(table, version, null, table == StateTable.CHANGES ? pinned.lastKeyOfChanges() : null);
             });

@@ -38,7 +38,7 @@ final class PendingChanges {
     void add(StateDelta delta) {
         Invariant.check(
                 meta == null || !meta.applied().isAfter(delta.applied()),
-                "the store received the delta for %s after a newer one",
+                "the state store received changes out of order: zxid %s arrived after a later zxid",
                 delta.applied());
         for (StateChange change : delta.changes()) {
             merge(Objects.requireNonNull(changes.get(change.table())), change);

@@ -87,7 +87,8 @@ final class StateFile extends RandomAccessStore {
             }
             return ByteBuffer.wrap(bytes);
         } catch (IOException failure) {
-            throw failed(DataUtils.ERROR_READING_FAILED, "cannot read " + length + " bytes at " + position, failure);
+            throw failed(
+                    DataUtils.ERROR_READING_FAILED, "cannot read " + length + " bytes at offset " + position, failure);
         }
     }
 
@@ -109,7 +110,8 @@ final class StateFile extends RandomAccessStore {
             }
             file.write(position, source);
         } catch (IOException failure) {
-            throw failed(DataUtils.ERROR_WRITING_FAILED, "cannot write " + length + " bytes at " + position, failure);
+            throw failed(
+                    DataUtils.ERROR_WRITING_FAILED, "cannot write " + length + " bytes at offset " + position, failure);
         }
         setSize(Math.max(size(), position + length));
     }
@@ -158,7 +160,7 @@ final class StateFile extends RandomAccessStore {
         try {
             file.force();
         } catch (IOException failure) {
-            throw failed(DataUtils.ERROR_WRITING_FAILED, "cannot sync", failure);
+            throw failed(DataUtils.ERROR_WRITING_FAILED, "cannot fsync the state file", failure);
         }
     }
 
@@ -167,7 +169,8 @@ final class StateFile extends RandomAccessStore {
         try {
             file.truncate(size);
         } catch (IOException failure) {
-            throw failed(DataUtils.ERROR_WRITING_FAILED, "cannot truncate to " + size, failure);
+            throw failed(
+                    DataUtils.ERROR_WRITING_FAILED, "cannot truncate the state file to " + size + " bytes", failure);
         }
         setSize(Math.min(size(), size));
     }
@@ -191,7 +194,7 @@ final class StateFile extends RandomAccessStore {
         try {
             file.close();
         } catch (IOException failure) {
-            throw failed(DataUtils.ERROR_WRITING_FAILED, "cannot close", failure);
+            throw failed(DataUtils.ERROR_WRITING_FAILED, "cannot close the state file", failure);
         }
     }
 
@@ -208,17 +211,17 @@ final class StateFile extends RandomAccessStore {
 
     @Override
     public void open(String fileName, boolean readOnly, char @Nullable [] encryptionKey) {
-        throw new UnsupportedOperationException("the file is already open");
+        throw new UnsupportedOperationException("the state file is already open");
     }
 
     @Override
     public FileStore<SFChunk> open(String fileName, boolean readOnly) {
-        throw new UnsupportedOperationException("opening a second file store is not supported");
+        throw new UnsupportedOperationException("opening a second MVStore file store is not supported");
     }
 
     @Override
     public void backup(ZipOutputStream out) {
-        throw new UnsupportedOperationException("not supported; pin a checkpoint to copy it");
+        throw new UnsupportedOperationException("MVStore backup is not supported; use StateStore.pin() instead");
     }
 
     private WriteBuffer largestBuffer() {

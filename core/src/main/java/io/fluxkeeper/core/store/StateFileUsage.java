@@ -46,7 +46,9 @@ record StateFileUsage(long file, long state, long inUse, long free) {
         return inUse - state - state / 4;
     }
 
-    /** Whether the free space exceeds the live size, which means that chunks near the end keep the file large. */
+    /**
+     * Whether the free space exceeds the live size, which means that chunks near the end prevent truncating the file.
+     */
     boolean hasHole() {
         return free > state;
     }

@@ -31,14 +31,19 @@ final class QuotaAudit {
             Invariant.check(
                     quota.limits().equals(limits), "the indexed limits of %s differ from the stored ones", limited);
             QuotaUse use = recount(limited);
-            Invariant.check(quota.use().equals(use), "%s uses %s, but the index has %s", limited, use, quota.use());
+            Invariant.check(
+                    quota.use().equals(use),
+                    "the quota usage of %s is %s, but the quota index records %s",
+                    limited,
+                    use,
+                    quota.use());
             long excess = entries.values().stream()
                     .filter(entry -> (entry.path() + "/").startsWith(limited + "/"))
                     .mapToLong(ZnodeTree.Entry::excess)
                     .sum();
             Invariant.check(
                     quota.excess() == excess,
-                    "%s has %s excess bytes, but the index has %s",
+                    "long paths and ACLs under %s use %s extra bytes, but the quota index records %s",
                     limited,
                     excess,
                     quota.excess());
@@ -46,11 +51,12 @@ final class QuotaAudit {
                     || QuotaLimits.isAbove(use.bytes(), limits.softBytes());
             Invariant.check(
                     above == exceeded.contains(limited),
-                    "the index is wrong about the soft limit of %s (exceeded: %s)",
+                    "the quota index has the wrong soft limit status for %s (expected exceeded=%s)",
                     limited,
                     above);
         }
-        Invariant.check(found == indexed.size(), "%s paths have quotas, but the index has %s", found, indexed.size());
+        Invariant.check(
+                found == indexed.size(), "%s paths have quotas, but the quota index lists %s", found, indexed.size());
     }
 
     private QuotaUse recount(String limited) {

@@ -23,11 +23,11 @@ public final class ReservedPaths {
         return current < since && next >= since;
     }
 
-    /** Returns the message that explains why the znode blocks the upgrade. It is stored in the reply table. */
+    /** Returns the message that explains why the znode blocks the upgrade. */
     public static String conflictMessage(String conflict) {
         boolean users = conflict.equals(Users.PATH);
-        return conflict + " exists, and from semantics version "
-                + (users ? SemanticsVersion.USERS : SemanticsVersion.MEMBERS) + " on it holds the "
-                + (users ? "users" : "members") + ": delete it first, with all that is below it";
+        return conflict + " already exists, but semantics version "
+                + (users ? SemanticsVersion.USERS : SemanticsVersion.MEMBERS) + " reserves that path for the "
+                + (users ? "user accounts" : "member list") + ": delete it first, including its subtree";
     }
 }

@@ -6,7 +6,7 @@ import io.fluxkeeper.core.Zxid;
 final class SequenceNumber {
     private static final int WIDTH = 10;
 
-    /** Enough digits for any zxid; the next constant covers any operation index. */
+    /** Enough digits for any zxid. {@link #INDEX_WIDTH} is enough for any operation index. */
     private static final int ZXID_WIDTH = 19;
 
     private static final int INDEX_WIDTH = 4;

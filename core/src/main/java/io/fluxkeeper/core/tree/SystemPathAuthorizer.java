@@ -61,7 +61,7 @@ final class SystemPathAuthorizer {
     /** Whether the operation creates this path with no data and no sequence suffix. */
     private static boolean isEmpty(Operation operation, String path) {
         return operation instanceof Operation.Create create
-                && (!path.equals(create.path()) // a missing parent
+                && (!path.equals(create.path()) // the operation is creating a missing parent
                         || !create.mode().isSequential() && (create.data() == null || create.data().length == 0));
     }
 

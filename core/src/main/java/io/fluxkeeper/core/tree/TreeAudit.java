@@ -35,22 +35,28 @@ final class TreeAudit {
         int indexed = ephemerals.values().stream().mapToInt(TreeSet::size).sum();
         Invariant.check(
                 children == entries.size() - 1, "the tree has %s znodes but %s child links", entries.size(), children);
-        Invariant.check(owned == indexed, "%s znodes are ephemeral, but the index has %s", owned, indexed);
+        Invariant.check(owned == indexed, "%s znodes are ephemeral, but the ephemeral index lists %s", owned, indexed);
         Invariant.check(
                 emptyCount == emptyContainers.size(),
-                "%s containers are empty, but the index has %s",
+                "%s containers are empty, but the empty container index lists %s",
                 emptyCount,
                 emptyContainers.size());
         Invariant.check(
-                expiring == expiries.size(), "%s znodes can expire, but the index has %s", expiring, expiries.size());
+                expiring == expiries.size(),
+                        "%s znodes can expire, but the TTL index lists %s",
+                        expiring,
+                        expiries.size());
         Invariant.check(
-                heapBytes == heapBytesKept, "the tree uses %s bytes, but the counter has %s", heapBytes, heapBytesKept);
+                heapBytes == heapBytesKept,
+                        "the tree uses %s bytes of heap, but its size counter records %s",
+                        heapBytes,
+                        heapBytesKept);
     }
 
     private void checkEntry(String path, ZnodeTree.Entry entry) {
         Znode znode = entry.znode();
         Set<String> names = entry.children();
-        Invariant.check(entry.path().equals(path), "%s is stored under the key %s", entry.path(), path);
+        Invariant.check(entry.path().equals(path), "znode %s is indexed under the wrong path %s", entry.path(), path);
         Invariant.check(names.size() == znode.numChildren(), "the child count of %s does not match its children", path);
         int ephemeralChildren = 0;
         for (String name : names) {

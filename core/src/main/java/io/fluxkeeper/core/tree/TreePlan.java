@@ -196,7 +196,7 @@ public final class TreePlan {
         Znode znode = get(path.value());
         if (znode == null || !znode.isEmptiedContainer() || !znode.pzxid().equals(pzxid)) {
             return refused(
-                    ErrorCode.NO_NODE, path.value(), path + " is not the container any more that lost its last child");
+                    ErrorCode.NO_NODE, path.value(), "container " + path + " changed after it was selected for deletion");
         }
         delete(path, znode);
         return null;
@@ -212,7 +212,10 @@ public final class TreePlan {
         Znode znode = get(expiry.path());
         Long expiresAt = znode == null ? null : znode.expiresAt();
         if (znode == null || expiresAt == null || expiresAt != expiry.atMillis() || expiresAt > timeMillis) {
-            return refused(ErrorCode.NO_NODE, expiry.path(), expiry.path() + " does not expire now");
+            return refused(
+                    ErrorCode.NO_NODE,
+                    expiry.path(),
+                    "TTL znode " + expiry.path() + " has changed or has not expired, so it was not deleted");
         }
         delete(new ZnodePath(expiry.path()), znode);
         return null;
@@ -283,7 +286,7 @@ public final class TreePlan {
             return denied;
         }
         if (parent == null) {
-            throw new IllegalStateException(parentPath + " was not created");
+            throw new IllegalStateException("parent znode " + parentPath + " is missing after creating the parents");
         }
         String path = create.mode().isSequential() ? wanted + sequenceSuffix(create, parent) : wanted;
         Znode existing = get(path);
@@ -477,7 +480,7 @@ public final class TreePlan {
         String parentPath = ZnodeTree.parentOf(path.value());
         Znode parent = get(parentPath);
         if (parent == null) {
-            throw new IllegalStateException(path + " has no parent");
+            throw new IllegalStateException("cannot delete " + path + ": its parent znode is missing");
         }
         put(path.value(), null);
         put(parentPath, parent.withChildDeleted(zxid));

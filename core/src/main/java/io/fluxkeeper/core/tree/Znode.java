@@ -144,7 +144,7 @@ public final class Znode {
     }
 
     /**
-     * Returns a copy with new data. The version wraps to 0, because a conditional write cannot name a negative version.
+     * Returns a copy with new data. The version wraps to 0, because clients cannot pass a negative expected version.
      */
     Znode withData(byte @Nullable [] newData, Zxid zxid, long timeMillis) {
         int next = version == Integer.MAX_VALUE ? 0 : version + 1;
@@ -226,7 +226,7 @@ public final class Znode {
      */
     public byte @Nullable [] data() {
         if (data instanceof BlobRef name) {
-            throw new Invariant.Broken(name + " must be read from the journal, not from the heap");
+            throw new Invariant.Broken("znode data (" + name + ") must be read from the journal, not from the heap");
         }
         return (byte[]) data;
     }

@@ -4,8 +4,8 @@ package io.fluxkeeper.core.value;
 public enum BlobCondition {
     /** Readable, or no longer needed. */
     INTACT,
-    /** Unreadable. Other peers are being asked for it, and reads wait. */
+    /** Unreadable. The blob is being fetched from other peers, and reads wait for it. */
     DAMAGED,
-    /** No reachable peer has it. Reads fail, until a peer with a copy turns up. */
+    /** No reachable peer has a copy. Reads fail until a peer with a copy becomes reachable. */
     LOST
 }

@@ -49,7 +49,7 @@ public final class BlobCheck {
 
     /** Describes the damage, as a clause without a full stop. */
     public String describe() {
-        return "Data files are damaged or incomplete: they lack " + ZnodeDataSource.describe(tree, unreadable);
+        return "Data files are damaged or incomplete: cannot read " + ZnodeDataSource.describe(tree, unreadable);
     }
 
     /** Queues the unreadable blobs to be fetched from other peers. */

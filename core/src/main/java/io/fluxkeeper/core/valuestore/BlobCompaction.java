@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * One round of blob compaction, in short steps: marks the blobs that a checkpoint references, copies the live blobs out
  * of sparse files, and deletes those files.
  *
- * <p>Later states are safe: they need only marked blobs and newer blobs, and the round deletes only files that had left
- * the journal before it began. Earlier states are read in two cases only: by readers that protect their blobs with a
- * hold, and by a startup that finds the latest checkpoint damaged.
+ * <p>Later states are safe: they need only marked blobs and newer blobs, and the round deletes only files that were
+ * trimmed from the journal before the round began. Earlier states are read in two cases only: by readers that protect
+ * their blobs with a hold, and by a startup that finds the latest checkpoint damaged.
  */
 final class BlobCompaction implements Closeable {
     /** Blobs are copied only while the free disk space is at least this multiple of their size. */

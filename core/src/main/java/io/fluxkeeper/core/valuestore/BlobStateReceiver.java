@@ -36,18 +36,19 @@ final class BlobStateReceiver implements StateStores.StateReceiver {
             rows.accept(chunk);
             chunk.forEachRow(named);
         } else {
-            throw new DamagedStateException("the state has rows after its large values");
+            throw new DamagedStateException("invalid snapshot: table rows must come before large values");
         }
     }
 
     private void acceptValues(StateChunk chunk) throws IOException {
         if (!chunk.isIntact()) {
-            throw new DamagedStateException("a received chunk of large values is damaged");
+            throw new DamagedStateException("a received snapshot chunk of large values failed its checksum");
         }
         for (byte[] value : chunk.values()) {
             BlobRef name = expected().hasNext() ? expected().next() : null;
             if (name == null || value.length > 0 && !name.matches(value)) {
-                throw new DamagedStateException("a received large value does not match the state's next reference");
+                throw new DamagedStateException(
+                        "invalid snapshot: a large value is unreferenced or has the wrong length or checksum");
             }
             writer.add(name, value);
         }
@@ -64,7 +65,7 @@ final class BlobStateReceiver implements StateStores.StateReceiver {
     public String finish(StateMeta meta) throws IOException {
         if (expected().hasNext()) {
             throw new DamagedStateException(
-                    "the received state is missing " + expected().next());
+                    "the received snapshot is missing a large value: " + expected().next());
         }
         writer.publish();
         writer.close();

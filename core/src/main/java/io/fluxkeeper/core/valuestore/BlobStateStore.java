@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The current state store together with its blobs. Decides when to run blob compaction. */
 final class BlobStateStore implements StateStore {
-    /** Compaction is due only after this many files' worth of data has been retired since the last round. */
+    /** Compaction is due only after this many full files have been trimmed from the journal since the last round. */
     private static final int NEW_FILES_MIN = 4;
 
     /**
-     * The data retired since the last round must also be this many times the size of the rows that the round scanned,
+     * The data trimmed since the last round must also be this many times the size of the rows that the round scanned,
      * so that marking is cheap relative to writing.
      */
     private static final int NEW_BYTES_PER_ROW_BYTE = 8;

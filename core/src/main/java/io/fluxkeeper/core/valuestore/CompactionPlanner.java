@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 
 /** Chooses the files to compact: all files without live blobs, then the sparsest while too much space is wasted. */
 final class CompactionPlanner {
-    /** The space of this many files may be wasted, however little live data there is. */
+    /** This many files' worth of wasted space is always tolerated, even if there is little live data. */
     private static final int SLACK_FILES = 8;
 
     /**
@@ -36,7 +36,7 @@ final class CompactionPlanner {
     private static final int SCARCE_FREE_SHARE = 16;
     private static final double SCARCE_FULL_MAX = 0.9375;
 
-    /** A file counts as at least a full file's size divided by this number, so that small files do not pile up. */
+    /** A file's size counts as at least the target file size divided by this number, so small files get merged. */
     private static final int SMALL_SHARE = 16;
 
     /**

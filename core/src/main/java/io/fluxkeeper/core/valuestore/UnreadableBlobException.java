@@ -8,6 +8,6 @@ public final class UnreadableBlobException extends IOException {
     private static final long serialVersionUID = 1L;
 
     public UnreadableBlobException(BlobRef name) {
-        super(name + " are damaged on this peer's disk and are being repaired; try again in a moment");
+        super("a large value (" + name + ") is damaged on this peer's disk and is being repaired; retry shortly");
     }
 }
