@@ -34,10 +34,11 @@ public record Zxid(@JsonValue long value) implements Comparable<Zxid> {
     /** Returns the zxid with this epoch and counter. Counter 0 comes before the epoch's first transaction. */
     public static Zxid of(long epoch, long counter) {
         if (epoch < 0 || epoch > EPOCH_MAX) {
-            throw new IllegalArgumentException("epoch " + epoch + " is outside 0.." + EPOCH_MAX);
+            throw new IllegalArgumentException("a zxid's epoch must be between 0 and " + EPOCH_MAX + ", not " + epoch);
         }
         if (counter < 0 || counter > COUNTER_MAX) {
-            throw new IllegalArgumentException("counter " + counter + " is outside 0.." + COUNTER_MAX);
+            throw new IllegalArgumentException(
+                    "a zxid's counter must be between 0 and " + COUNTER_MAX + ", not " + counter);
         }
         return new Zxid(epoch << COUNTER_BITS | counter);
     }

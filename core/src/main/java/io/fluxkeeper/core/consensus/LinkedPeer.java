@@ -190,9 +190,9 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     }
 
     /**
-     * Whether this peer must not lead, because it lacks the backup that its ensemble was bootstrapped from. Founders
-     * that start empty may vote immediately, so even a majority may lack the backup. The check ends with the first
-     * membership change: by then a majority has the backup, or the operator has accepted its loss.
+     * Whether this peer must not lead, because it lacks the backup that its ensemble was bootstrapped from. Peers that
+     * bootstrap with an empty data directory may vote immediately, so even a majority may lack the backup. The check
+     * ends with the first membership change: by then a majority has the backup, or the operator has accepted its loss.
      */
     protected final boolean lacksInitialState() {
         InitialState initial = InitialState.ofEnsemble(bootstrap.ensembleId());
@@ -339,7 +339,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     public final void onForcedConfigOverruled(PeerId to) {
         bootstrap.loseVote(this);
         startElection(
-                "peer " + to + " overruled the configuration forced by an unsafe recovery. Rejoining without a vote");
+                "peer " + to + " overruled the membership forced by an unsafe recovery. Rejoining without a vote");
     }
 
     @Override
@@ -372,7 +372,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
 
     @Override
     public final void recordMembership(MembershipMark mark) {
-        // Check wasLearner too: a learner may know no configuration, because early releases do not send one.
+        // Check wasLearner too: a learner may have no voting configuration, because early releases do not send one.
         boolean regained = mark.membership() == Membership.FOUNDED && (wasLearner || voterTracker.members() != null);
         wasLearner = mark.membership() == Membership.LEARNER;
         write(mark);
@@ -394,12 +394,13 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     private static final class NoEffects implements Effects {
         @Override
         public void emit(Effect effect) {
-            throw new IllegalStateException("effect emitted outside a step: " + effect);
+            throw new IllegalStateException(
+                    "a consensus effect was emitted while no input was being handled: " + effect);
         }
 
         @Override
         public long openBatch() {
-            throw new IllegalStateException("no batch is open outside of a step");
+            throw new IllegalStateException("a journal batch was requested while no consensus input was being handled");
         }
     }
 }

@@ -66,8 +66,8 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
 
     /**
      * Whether a configuration proposed in this epoch or ballot proves that this peer has missed no unsafe recovery. An
-     * unsafe recovery skips far ahead, so a low number is such proof. A high number is proof only if this peer has
-     * accepted entries from a leader with at least that number.
+     * unsafe recovery raises the epoch (or ballot round) by at least 1,000, so a lower one rules it out. A higher one
+     * does so only if this peer has accepted entries from a leader whose epoch or ballot is at least as high.
      */
     protected abstract boolean precedesAnyLoss(long leadership);
 
@@ -93,7 +93,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     protected final R current() {
         R present = role;
         if (present == null) {
-            throw new IllegalStateException("the initial role must be set before the first step");
+            throw new IllegalStateException("the consensus role is not set: call beginAs() before handling any input");
         }
         return present;
     }

@@ -25,7 +25,8 @@ public final class BinaryReader {
     /** Reads {@code length} bytes from {@code offset}. The array is not copied and must not change while it is read. */
     public BinaryReader(byte[] bytes, int offset, int length) {
         if (offset < 0 || length < 0 || offset > bytes.length - length) {
-            throw new IndexOutOfBoundsException(offset + "+" + length + " of " + bytes.length);
+            throw new IndexOutOfBoundsException(
+                    "cannot read " + length + " bytes at offset " + offset + " of an array of length " + bytes.length);
         }
         this.bytes = bytes;
         this.position = offset;
@@ -57,7 +58,7 @@ public final class BinaryReader {
     public boolean readBoolean() {
         int value = readByte();
         if (value > 1) {
-            throw new MalformedBytesException("a boolean must be 0 or 1, not " + value);
+            throw new MalformedBytesException("an encoded boolean must be 0 or 1, not " + value);
         }
         return value == 1;
     }
@@ -136,7 +137,8 @@ public final class BinaryReader {
         int count = readInt();
         if (count < 0 || (long) count * bytesEach > remaining()) {
             throw new MalformedBytesException(
-                    "count " + count + " is invalid for the " + remaining() + " remaining bytes");
+                    "invalid element count " + count + ": it is negative or too large for the " + remaining()
+                            + " bytes left in the input");
         }
         return count;
     }
@@ -166,7 +168,7 @@ public final class BinaryReader {
     /** Throws if any bytes remain. */
     public void requireEnd() {
         if (remaining() != 0) {
-            throw new MalformedBytesException(remaining() + " bytes too many");
+            throw new MalformedBytesException(remaining() + " unexpected bytes after the end of the encoded data");
         }
     }
 
@@ -184,7 +186,7 @@ public final class BinaryReader {
     private void requireUtf8(String value, int length) {
         byte[] again = value.getBytes(StandardCharsets.UTF_8);
         if (!Arrays.equals(again, 0, again.length, bytes, position, position + length)) {
-            throw new MalformedBytesException("a string is not valid UTF-8");
+            throw new MalformedBytesException("an encoded string is not valid UTF-8");
         }
     }
 

@@ -98,7 +98,8 @@ public final class BinaryWriter {
     /** Overwrites an int written before, for lengths known only at the end. */
     public void setInt(int position, int value) {
         if (position < 0 || position + 4 > size) {
-            throw new IndexOutOfBoundsException("no int at " + position + " of " + size + " bytes");
+            throw new IndexOutOfBoundsException(
+                    "cannot overwrite an int at offset " + position + ": only " + size + " bytes have been written");
         }
         BigEndian.INT.set(bytes, position, value);
     }

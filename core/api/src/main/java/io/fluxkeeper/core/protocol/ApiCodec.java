@@ -135,7 +135,7 @@ public final class ApiCodec implements MessageCodec {
             Object request =
                     length == 0 ? read(type, emptyObject, 0, emptyObject.length) : read(type, bytes, offset, length);
             if (request == null) {
-                throw new MalformedRequestException(ErrorCode.MALFORMED, "the data is null, not an object");
+                throw new MalformedRequestException(ErrorCode.MALFORMED, "the data must be an object, but is null");
             }
             return type.cast(request);
         } catch (IOException notReadable) {
@@ -148,7 +148,7 @@ public final class ApiCodec implements MessageCodec {
         try {
             Object instructions = read(TransactionScript.class, bytes, 0, bytes.length);
             if (instructions == null) {
-                throw new MalformedRequestException(ErrorCode.MALFORMED, "the data is null, not an object");
+                throw new MalformedRequestException(ErrorCode.MALFORMED, "the data must be an object, but is null");
             }
             return (TransactionScript) instructions;
         } catch (IOException notReadable) {
@@ -188,13 +188,14 @@ public final class ApiCodec implements MessageCodec {
             reply = read(type, bytes, offset, length);
         } catch (IOException notReadable) {
             throw new IllegalArgumentException(
-                    "not a " + type.getSimpleName() + ": "
+                    "cannot decode the reply as " + type.getSimpleName() + ": "
                             + JacksonErrorMessages.translate(notReadable, format)
                                     .getMessage(),
                     notReadable);
         }
         if (reply == null) {
-            throw new IllegalArgumentException("not a " + type.getSimpleName() + ": null");
+            throw new IllegalArgumentException(
+                    "cannot decode the reply as " + type.getSimpleName() + ": the reply is null");
         }
         return type.cast(reply);
     }
@@ -227,7 +228,8 @@ public final class ApiCodec implements MessageCodec {
     private @Nullable Object read(Class<?> type, byte[] bytes, int offset, int length) throws IOException {
         ObjectReader reader = readers.get(type);
         if (reader == null) {
-            throw new IllegalArgumentException(type.getSimpleName() + " is not a message of the API");
+            throw new IllegalArgumentException(
+                    type.getSimpleName() + " is not a request or reply type of the client API");
         }
         try (JsonParser parser = reader.createParser(bytes, offset, length)) {
             Object value = reader.readValue(parser);

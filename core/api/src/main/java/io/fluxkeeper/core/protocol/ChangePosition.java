@@ -23,11 +23,11 @@ public record ChangePosition(
 
     public ChangePosition {
         if (zxid == null) {
-            throw new IllegalArgumentException("zxid is missing");
+            throw new IllegalArgumentException("required field 'zxid' is missing");
         }
         ordinal = ordinal == null ? ALL : ordinal; // absent in JSON
         if (ordinal < 0) {
-            throw new IllegalArgumentException("ordinal must not be negative: " + ordinal);
+            throw new IllegalArgumentException("change position field 'ordinal' must be at least 0, but is " + ordinal);
         }
     }
 

@@ -85,10 +85,13 @@ public sealed interface ClientRequest {
 
         public OpenSession {
             if (timeoutMillis < 1) {
-                throw new IllegalArgumentException("timeoutMillis must be at least 1, not " + timeoutMillis);
+                throw new IllegalArgumentException(
+                        "the session timeout (field 'timeoutMillis') must be at least 1, not " + timeoutMillis);
             }
             if ((session == null) != (password == null)) {
-                throw new IllegalArgumentException("session and password must be given together");
+                throw new IllegalArgumentException(
+                        "fields 'session' and 'password' must both be set to reattach a session, "
+                                + "or both be omitted to open a new one");
             }
         }
 
@@ -169,7 +172,8 @@ public sealed interface ClientRequest {
             mode = mode == null ? CreateMode.PERSISTENT : mode; // absent in JSON
             options = new Operation.Create(path, data, mode, acl, ttl, options).options();
             if (stamp == null && mode.isEphemeral()) {
-                throw new IllegalArgumentException("an ephemeral znode needs a session: stamp is missing");
+                throw new IllegalArgumentException(
+                        "an ephemeral znode needs a session, but the request has no 'stamp' field to identify one");
             }
         }
 
@@ -280,7 +284,7 @@ public sealed interface ClientRequest {
             operations = List.copyOf(operations);
             if (operations.isEmpty() || operations.size() > MULTI_OPERATIONS_MAX) {
                 throw new IllegalArgumentException(
-                        "a multi must have 1.." + MULTI_OPERATIONS_MAX + " operations, not " + operations.size());
+                        "a multi must have 1 to " + MULTI_OPERATIONS_MAX + " operations, not " + operations.size());
             }
             requireSession(operations, stamp);
         }
@@ -306,7 +310,8 @@ public sealed interface ClientRequest {
             then = then == null ? List.of() : List.copyOf(then);
             otherwise = otherwise == null ? List.of() : List.copyOf(otherwise);
             if (when.isEmpty()) {
-                throw new IllegalArgumentException("when must have 1.." + MULTI_OPERATIONS_MAX + " conditions, not 0");
+                throw new IllegalArgumentException(
+                        "field 'when' must have 1 to " + MULTI_OPERATIONS_MAX + " conditions, not 0");
             }
             requireFew(when, "when");
             requireFew(then, "then");
@@ -318,7 +323,8 @@ public sealed interface ClientRequest {
         private static void requireFew(List<?> list, String field) {
             if (list.size() > MULTI_OPERATIONS_MAX) {
                 throw new IllegalArgumentException(
-                        field + " must have at most " + MULTI_OPERATIONS_MAX + " entries, not " + list.size());
+                        "field '" + field + "' must have at most " + MULTI_OPERATIONS_MAX + " entries, not "
+                                + list.size());
             }
         }
 
@@ -395,10 +401,12 @@ public sealed interface ClientRequest {
             require(path, "path");
             stamp = stamp == null ? ReadStamp.NONE : stamp; // absent in JSON
             if (offset == null ? length != null || mzxid != null : offset < 0) {
-                throw new IllegalArgumentException("offset must not be negative, and is required with length or mzxid");
+                throw new IllegalArgumentException(
+                        "field 'offset' must be at least 0, and is required if 'length' or 'mzxid' is set");
             }
             if (length != null && length < 1) {
-                throw new IllegalArgumentException("length must be at least 1, not " + length);
+                throw new IllegalArgumentException(
+                        "field 'length' (the number of bytes to read) must be at least 1, not " + length);
             }
         }
 
@@ -457,7 +465,8 @@ public sealed interface ClientRequest {
             require(path, "path");
             stamp = stamp == null ? ReadStamp.NONE : stamp; // absent in JSON
             if (limit != null && (limit < 1 || limit > CHILDREN_LIMIT_MAX)) {
-                throw new IllegalArgumentException("limit must be in 1.." + CHILDREN_LIMIT_MAX + ", not " + limit);
+                throw new IllegalArgumentException(
+                        "field 'limit' (the page size) must be between 1 and " + CHILDREN_LIMIT_MAX + ", not " + limit);
             }
         }
 
@@ -502,7 +511,7 @@ public sealed interface ClientRequest {
             reads = List.copyOf(reads);
             if (reads.isEmpty() || reads.size() > MULTI_READS_MAX) {
                 throw new IllegalArgumentException(
-                        "the number of reads must be in 1.." + MULTI_READS_MAX + ", not " + reads.size());
+                        "a multi-read must have 1 to " + MULTI_READS_MAX + " reads, not " + reads.size());
             }
             reads.forEach(read -> require(read.path(), "path"));
             stamp = stamp == null ? ReadStamp.NONE : stamp; // absent in JSON
@@ -556,7 +565,7 @@ public sealed interface ClientRequest {
      */
     record ListOwned(@Nullable ZnodePath after, ReadStamp stamp) implements ReadRequest {
         public ListOwned {
-            require(stamp == null ? null : stamp.session(), "session in stamp");
+            require(stamp == null ? null : stamp.session(), "stamp.session");
         }
 
         /** No ACL applies: a session may always list its own ephemeral znodes. */
@@ -658,11 +667,12 @@ public sealed interface ClientRequest {
             scope = scope == null ? WatchScope.ZNODE : scope; // absent in JSON
             stat = stat == null || stat; // absent in JSON
             if (types != null && types.isEmpty()) {
-                throw new IllegalArgumentException("types must not be empty; omit it to watch all types");
+                throw new IllegalArgumentException(
+                        "watch field 'types' must not be empty; omit it to watch all event types");
             }
             types = types == null ? null : Collections.unmodifiableSortedSet(new TreeSet<>(types));
             if (depth != null && scope != WatchScope.SUBTREE) {
-                throw new IllegalArgumentException("depth requires the scope SUBTREE, not " + scope);
+                throw new IllegalArgumentException("watch field 'depth' requires the scope SUBTREE, not " + scope);
             }
             requireDepth(depth);
             requireShownFits(path, from, shown);
@@ -759,7 +769,7 @@ public sealed interface ClientRequest {
             require(changes, "changes");
             if (changes.isEmpty() || changes.size() > CHANGES_MAX) {
                 throw new IllegalArgumentException(
-                        "the number of changes must be in 1.." + CHANGES_MAX + ", not " + changes.size());
+                        "a request must change 1 to " + CHANGES_MAX + " settings, not " + changes.size());
             }
             changes = Map.copyOf(changes);
         }
@@ -794,7 +804,8 @@ public sealed interface ClientRequest {
 
         public ListClients {
             if (limit != null && (limit < 1 || limit > LIMIT_MAX)) {
-                throw new IllegalArgumentException("limit must be in 1.." + LIMIT_MAX + ", not " + limit);
+                throw new IllegalArgumentException(
+                        "field 'limit' (the page size) must be between 1 and " + LIMIT_MAX + ", not " + limit);
             }
         }
     }
@@ -819,30 +830,32 @@ public sealed interface ClientRequest {
             if (stamp == null
                     && operation instanceof Operation.Create create
                     && create.mode().isEphemeral()) {
-                throw new IllegalArgumentException("an ephemeral znode needs a session: stamp is missing");
+                throw new IllegalArgumentException(
+                        "an ephemeral znode needs a session, but the request has no 'stamp' field to identify one");
             }
         }
     }
 
     private static void requireShownFits(ZnodePath path, @Nullable ChangePosition from, @Nullable ZnodePath shown) {
         if (shown != null && from == null) {
-            throw new IllegalArgumentException("shown requires from");
+            throw new IllegalArgumentException(
+                    "to resume a stream, field 'shown' (the last znode received) also requires field 'from'");
         }
         if (shown != null && !path.contains(shown)) {
             throw new IllegalArgumentException(
-                    "the field 'shown' must be " + path + " or a path below it, not " + shown);
+                    "field 'shown' (the last znode received) must be " + path + " or a path below it, not " + shown);
         }
     }
 
     private static void requireDepth(@Nullable Integer depth) {
         if (depth != null && depth < 0) {
-            throw new IllegalArgumentException("depth must not be negative: " + depth);
+            throw new IllegalArgumentException("watch field 'depth' must be at least 0, but is " + depth);
         }
     }
 
     private static void require(@Nullable Object value, String field) {
         if (value == null) {
-            throw new IllegalArgumentException(field + " is missing");
+            throw new IllegalArgumentException("required field '" + field + "' is missing");
         }
     }
 }

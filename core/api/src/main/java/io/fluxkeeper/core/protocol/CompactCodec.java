@@ -52,7 +52,8 @@ public final class CompactCodec implements MessageCodec {
 
     private static final ApiCodec JSON = ApiCodec.of(ApiCodec.Format.JSON);
 
-    private static final String NO_FORM = "streams have no compact encoding; use the connection's format";
+    private static final String NO_FORM =
+            "streams have no compact encoding; use the connection's format (JSON or CBOR)";
 
     /** The initial buffer size, which fits most messages apart from their data. */
     private static final int BYTES_TYPICAL = 256;
@@ -93,7 +94,7 @@ public final class CompactCodec implements MessageCodec {
         } else if (message instanceof ServerReply reply) {
             CompactReads.writeReply(bytes, reply, out);
         } else {
-            throw new IllegalStateException("no fixed layout for " + message.getClass());
+            throw new IllegalStateException("the compact codec has no binary encoding for " + message.getClass());
         }
         out.write(bytes.array(), 0, bytes.size());
     }
@@ -159,14 +160,14 @@ public final class CompactCodec implements MessageCodec {
         Operation operation = OperationCodec.readOperation(in);
         ClientRequest request = operation.handledBy(new StandaloneRequest(stamp), operation);
         if (request == null || !type.isInstance(request)) {
-            throw new MalformedBytesException("the operation does not match the route");
+            throw new MalformedBytesException("the operation type in the request does not match the request's route");
         }
         return request;
     }
 
     private static ClientRequest closeSessionRequest(@Nullable WriteStamp stamp) {
         if (stamp == null) {
-            throw new IllegalArgumentException("stamp is missing");
+            throw new IllegalArgumentException("required field 'stamp' is missing");
         }
         return new ClientRequest.CloseSession(stamp);
     }
@@ -196,7 +197,8 @@ public final class CompactCodec implements MessageCodec {
             in.requireEnd();
             return type.cast(reply);
         } catch (MalformedBytesException | ClassCastException notThat) {
-            throw new IllegalArgumentException("not a " + type.getSimpleName() + ": " + notThat.getMessage(), notThat);
+            throw new IllegalArgumentException(
+                    "cannot decode the reply as " + type.getSimpleName() + ": " + notThat.getMessage(), notThat);
         }
     }
 

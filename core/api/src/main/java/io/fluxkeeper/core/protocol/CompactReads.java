@@ -110,7 +110,7 @@ final class CompactReads {
         int flags = in.readByte();
         boolean part = (flags & PART) != 0;
         if (flags > (LINEARIZABLE | PART) || part && type != ClientRequest.GetData.class) {
-            throw new MalformedBytesException("flags " + flags + " are unknown");
+            throw new MalformedBytesException("invalid flags " + flags + " in a read request");
         }
         ReadStamp stamp = new ReadStamp(
                 session == 0 ? null : new SessionId(session),
@@ -161,7 +161,8 @@ final class CompactReads {
                         case EXISTS -> new ReadOperation.Exists(path);
                         case CHILDREN -> new ReadOperation.Children(path);
                         case GET_ACL -> new ReadOperation.GetAcl(path);
-                        default -> throw new UnknownFormatException("read kind " + kind + " is unknown");
+                        default -> throw new UnknownFormatException(
+                                "unknown operation type " + kind + " in a multi-read request");
                     });
         }
         return reads;
@@ -293,7 +294,7 @@ final class CompactReads {
             }
             case GET_ACL -> new ReadResult.Access(AclCodec.readAcl(in), StatCodec.read(in));
             case REFUSED -> new ReadResult.Refused(readCode(in), in.readString());
-            default -> throw new UnknownFormatException("result kind " + kind + " is unknown");
+            default -> throw new UnknownFormatException("unknown result type " + kind + " in a multi-read reply");
         };
     }
 

@@ -98,7 +98,8 @@ public sealed interface Condition {
             require(path, "path");
             require(version, "version");
             if (version < 0) {
-                throw new IllegalArgumentException("a version must be 0 or more, not " + version);
+                throw new IllegalArgumentException(
+                        "the znode version in a condition must be 0 or more, not " + version);
             }
         }
 
@@ -121,7 +122,7 @@ public sealed interface Condition {
     }
 
     record Data(ZnodePath path, byte @Nullable [] data) implements Condition {
-        /** The largest data that a condition can compare. A peer may not have larger data in memory. */
+        /** The largest data that a condition can compare. Larger data may be stored only on disk, not in memory. */
         public static final int BYTES_MAX = 511;
 
         public Data {
@@ -140,7 +141,7 @@ public sealed interface Condition {
 
     private static void require(@Nullable Object value, String field) {
         if (value == null) {
-            throw new IllegalArgumentException(field + " is missing");
+            throw new IllegalArgumentException("required field '" + field + "' is missing");
         }
     }
 }

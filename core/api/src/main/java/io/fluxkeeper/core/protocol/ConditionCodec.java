@@ -71,7 +71,8 @@ public final class ConditionCodec {
                         case VERSION -> new Condition.Version(path, in.readInt());
                         case CZXID -> new Condition.Czxid(path, new Zxid(in.readLong()));
                         case DATA -> new Condition.Data(path, in.readNullableBytes());
-                        default -> throw new UnknownFormatException("condition kind " + kind + " is unknown");
+                        default -> throw new UnknownFormatException(
+                                "unknown condition type " + kind + " in a conditional transaction");
                     });
         }
         return conditions;

@@ -53,7 +53,7 @@ final class CreateOptions {
 
     static Set<CreateOption> ofByte(int options) {
         if (options > ALL) {
-            throw new UnknownFormatException("create options " + options + " are unknown");
+            throw new UnknownFormatException("unknown option flags " + options + " in a create operation");
         }
         Set<CreateOption> set = EnumSet.noneOf(CreateOption.class);
         if ((options & PARENTS) != 0) {

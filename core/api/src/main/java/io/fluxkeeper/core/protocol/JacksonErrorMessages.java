@@ -39,9 +39,10 @@ final class JacksonErrorMessages {
     static MalformedRequestException translate(IOException notReadable, ApiCodec.Format format) {
         if (notReadable instanceof StreamConstraintsException
                 || notReadable.getCause() instanceof StreamConstraintsException) {
-            return malformed("the data exceeds a limit: nesting " + ApiCodec.NESTING_DEPTH_MAX + ", field names of "
+            return malformed(
+                    "the data exceeds a parser limit: nesting depth " + ApiCodec.NESTING_DEPTH_MAX + ", field names of "
                     + ApiCodec.NAME_LENGTH_MAX + " characters, numbers of " + ApiCodec.NUMBER_LENGTH_MAX
-                    + " digits, " + ApiCodec.MESSAGE_BYTES_MAX + " bytes in all");
+                    + " digits, " + ApiCodec.MESSAGE_BYTES_MAX + " bytes in total");
         }
         if (notReadable instanceof JsonMappingException mapping) {
             return mapping(mapping, format);
@@ -52,7 +53,7 @@ final class JacksonErrorMessages {
         return malformed(
                 notReadable instanceof TrailingDataException
                         ? "unexpected data after the end of the object"
-                        : "the data is not " + format);
+                        : "the data is not valid " + format);
     }
 
     private static MalformedRequestException syntax(StreamReadException syntax, ApiCodec.Format format) {
@@ -67,7 +68,7 @@ final class JacksonErrorMessages {
                 : format == ApiCodec.Format.JSON
                         ? " at line " + at.getLineNr() + ", column " + at.getColumnNr()
                         : " at byte " + at.getByteOffset();
-        return malformed("the data is not " + format + where);
+        return malformed("the data is not valid " + format + where);
     }
 
     private static MalformedRequestException mapping(JsonMappingException mapping, ApiCodec.Format format) {
@@ -88,13 +89,13 @@ final class JacksonErrorMessages {
             return malformed(unknownTypeId(field, unknown));
         }
         if (mapping instanceof InvalidNullException) {
-            return malformed(field + " is null, which is not allowed there");
+            return malformed("field '" + field + "' must not be null");
         }
         if (mapping instanceof MismatchedInputException mismatched) {
-            String subject = field.isEmpty() ? "the data" : field;
-            return malformed(subject + " is not " + allowed(mismatched.getTargetType(), format));
+            String subject = field.isEmpty() ? "the data" : "field '" + field + "'";
+            return malformed(subject + " must be " + allowed(mismatched.getTargetType(), format));
         }
-        return malformed(field.isEmpty() ? "the data is not " + format : field + " cannot be read");
+        return malformed(field.isEmpty() ? "the data is not valid " + format : "cannot parse field '" + field + "'");
     }
 
     /** Builds the message from the type's Jackson annotations, which name the discriminator, such as {@code op}. */
@@ -106,13 +107,14 @@ final class JacksonErrorMessages {
                 .collect(Collectors.joining(", "));
         String subject = field.isEmpty() ? property : field + "." + property;
         String id = unknown.getTypeId();
-        return subject + (id == null ? " is missing" : " " + quoted(id) + " is unknown") + "; valid values: " + known;
+        return "field '" + subject + (id == null ? "' is missing" : "' has the unknown value " + quoted(id))
+                + "; valid values: " + known;
     }
 
     /** Throws for a value of the wrong type. The message for the client is built later, from the expected type. */
     @SuppressWarnings("TypeParameterUnusedInFormals") // never returns
     static <T> T mismatch(Class<?> type, JsonParser parser, DeserializationContext context) throws IOException {
-        throw MismatchedInputException.from(parser, type, "another form");
+        throw MismatchedInputException.from(parser, type, "the value has the wrong type");
     }
 
     private static String allowed(@Nullable Class<?> type, ApiCodec.Format format) {

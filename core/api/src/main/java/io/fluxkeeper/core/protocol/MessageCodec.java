@@ -45,7 +45,8 @@ public interface MessageCodec {
         try {
             write(message, out);
         } catch (IOException impossible) {
-            throw new UncheckedIOException("writing " + message.getClass().getSimpleName() + " to memory", impossible);
+            throw new UncheckedIOException(
+                    "failed to encode a " + message.getClass().getSimpleName() + " message", impossible);
         }
         return out.toByteArray();
     }

@@ -43,7 +43,7 @@ public sealed interface Operation {
 
     /** Returns a copy with another ACL. Only supported by operations that set an ACL. */
     default Operation withAcl(List<Acl> other) {
-        throw new IllegalStateException(this + " has no ACL");
+        throw new IllegalStateException("only create and setAcl operations have an ACL, not " + this);
     }
 
     /** Whether the result includes the previous data and stat. */
@@ -107,10 +107,11 @@ public sealed interface Operation {
 
         public Create {
             if (ttl != null && (ttl < 1 || ttl > TTL_MILLIS_MAX)) {
-                throw new IllegalArgumentException("ttl must be 1 to " + TTL_MILLIS_MAX + " milliseconds, not " + ttl);
+                throw new IllegalArgumentException(
+                        "a znode's ttl must be 1 to " + TTL_MILLIS_MAX + " milliseconds, not " + ttl);
             }
             if (ttl != null && (mode == CreateMode.CONTAINER || mode != null && mode.isEphemeral())) {
-                throw new IllegalArgumentException("ttl requires a persistent mode, not " + mode);
+                throw new IllegalArgumentException("a znode with a ttl requires a persistent mode, not " + mode);
             }
             require(path, "path");
             mode = mode == null ? CreateMode.PERSISTENT : mode; // absent in JSON
@@ -355,7 +356,7 @@ public sealed interface Operation {
 
     private static void require(@Nullable Object value, String field) {
         if (value == null) {
-            throw new IllegalArgumentException(field + " is missing");
+            throw new IllegalArgumentException("required field '" + field + "' is missing");
         }
     }
 
@@ -363,7 +364,7 @@ public sealed interface Operation {
     private static void requireValid(String path, CreateMode mode) {
         ZnodePath created = new ZnodePath(mode.isSequential() ? path + "1" : path);
         if (created.isRoot()) {
-            throw new IllegalArgumentException("the root exists and cannot be created");
+            throw new IllegalArgumentException("cannot create the root znode /: it always exists");
         }
     }
 }

@@ -69,7 +69,7 @@ public final class OperationCodec {
     public static List<Operation> readOperations(BinaryReader in) {
         int count = in.readCount(OPERATION_BYTES_MIN);
         if (count == 0) {
-            throw new MalformedBytesException("a write without an operation");
+            throw new MalformedBytesException("a write must contain at least one operation");
         }
         if (count == 1) {
             return List.of(readOperation(in));

@@ -19,16 +19,17 @@ public record ReadStamp(
         @Nullable SessionId session,
         long after,
         @Nullable Zxid atLeast,
-        // Omitted when false, so that ordinary reads do not pay for it.
+        // Omitted from the encoding when false, to keep ordinary read requests small.
         @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean linearizable) {
     public static final ReadStamp NONE = new ReadStamp(null, 0, null);
 
     public ReadStamp {
         if (after < 0) {
-            throw new IllegalArgumentException("after must not be negative: " + after);
+            throw new IllegalArgumentException("read stamp field 'after' must be at least 0, but is " + after);
         }
         if (session == null && after != 0) {
-            throw new IllegalArgumentException("after requires a session");
+            throw new IllegalArgumentException(
+                    "read stamp field 'after' must be 0 if field 'session' is not set, but is " + after);
         }
     }
 

@@ -18,10 +18,12 @@ public record TransactionScript(
         @Nullable List<Operation> otherwise) {
     public TransactionScript {
         if ((operations == null) == (when == null)) {
-            throw new IllegalArgumentException("exactly one of the fields operations and when must be given");
+            throw new IllegalArgumentException(
+                    "a transaction must have exactly one of the fields 'operations' and 'when'");
         }
         if (when == null && (then != null || otherwise != null)) {
-            throw new IllegalArgumentException("the fields then and otherwise require the field when");
+            throw new IllegalArgumentException(
+                    "a transaction with the field 'then' or 'otherwise' must also have the field 'when'");
         }
     }
 }

@@ -123,7 +123,7 @@ public final class WriteReplyCodec {
             case MULTI_DONE -> new MultiDone(zxid, readResults(in));
             case CHOSEN -> new Chosen(zxid, in.readBoolean(), readResults(in));
             case REFUSED -> readRefusal(in, zxid);
-            default -> throw new MalformedBytesException("reply kind " + kind + " is unknown");
+            default -> throw new MalformedBytesException("unknown type " + kind + " in an encoded write reply");
         };
     }
 
@@ -183,7 +183,8 @@ public final class WriteReplyCodec {
                         case ACL_SET -> new OperationResult.AclSet(StatCodec.read(in));
                         case SUBTREE_DELETED -> new OperationResult.SubtreeDeleted(in.readInt(), in.readBoolean());
                         case CHECKED -> new OperationResult.Checked();
-                        default -> throw new MalformedBytesException("result kind " + kind + " is unknown");
+                        default -> throw new MalformedBytesException(
+                                "unknown operation result type " + kind + " in an encoded write reply");
                     });
         }
         return results;
@@ -212,7 +213,7 @@ public final class WriteReplyCodec {
         String message = in.readString();
         int fields = in.readByte();
         if (fields > ALL_FIELDS) {
-            throw new MalformedBytesException("refusal fields " + fields + " are unknown");
+            throw new MalformedBytesException("unknown field flags " + fields + " in an encoded error reply");
         }
         @Nullable Integer failedOperation = (fields & HAS_FAILED_OPERATION) == 0 ? null : Integer.valueOf(in.readInt());
         @Nullable Long expected = (fields & HAS_EXPECTED) == 0 ? null : Long.valueOf(in.readLong());

@@ -12,14 +12,14 @@ import io.fluxkeeper.core.SessionId;
 public record WriteStamp(SessionId session, long cxid, long acked) {
     public WriteStamp {
         if (session == null) {
-            throw new IllegalArgumentException("session is missing");
+            throw new IllegalArgumentException("required field 'session' is missing");
         }
         if (cxid < 1) {
-            throw new IllegalArgumentException("cxid must be at least 1, not " + cxid);
+            throw new IllegalArgumentException("write stamp field 'cxid' must be at least 1, not " + cxid);
         }
         if (acked < 0 || acked >= cxid) {
             throw new IllegalArgumentException(
-                    "acked (" + acked + ") must be at least 0 and less than cxid (" + cxid + ")");
+                    "write stamp field 'acked' (" + acked + ") must be at least 0 and less than 'cxid' (" + cxid + ")");
         }
     }
 }

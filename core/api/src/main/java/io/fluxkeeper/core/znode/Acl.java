@@ -25,10 +25,10 @@ public record Acl(int permissions, Identity identity) {
 
     public Acl {
         if (identity == null) {
-            throw new IllegalArgumentException("identity is missing");
+            throw new IllegalArgumentException("required field 'identity' is missing");
         }
         if (permissions < 0 || permissions > ALL) {
-            throw new IllegalArgumentException("permissions must be a bit mask from 0 to 31, not " + permissions);
+            throw new IllegalArgumentException("ACL permissions must be a bit mask from 0 to 31, not " + permissions);
         }
     }
 
@@ -66,7 +66,7 @@ public record Acl(int permissions, Identity identity) {
             case CREATE -> "CREATE";
             case DELETE -> "DELETE";
             case ADMIN -> "ADMIN";
-            default -> throw new IllegalArgumentException("unknown permission: " + permission);
+            default -> throw new IllegalArgumentException("unknown ACL permission bit: " + permission);
         };
     }
 }

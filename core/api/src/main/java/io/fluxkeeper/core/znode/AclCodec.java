@@ -28,7 +28,7 @@ public final class AclCodec {
         return switch (kind) {
             case ANYONE -> Identity.ANYONE;
             case NAMED -> new Identity(in.readString(), in.readString());
-            default -> throw new MalformedBytesException("identity kind " + kind + " is unknown");
+            default -> throw new MalformedBytesException("unknown type " + kind + " in an encoded client identity");
         };
     }
 

@@ -91,7 +91,7 @@ public final class AclFormat {
             int permission = Acl.permissionOf(letters.charAt(i));
             if (permission == 0) {
                 throw new IllegalArgumentException(
-                        "permissions must use only the letters cdrwa (create, delete, read, write, admin), not '"
+                        "ACL permissions must use only the letters cdrwa (create, delete, read, write, admin), not '"
                                 + letters + "'");
             }
             permissions |= permission;

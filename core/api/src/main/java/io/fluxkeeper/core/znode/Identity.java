@@ -15,10 +15,12 @@ public record Identity(String scheme, String id) {
 
     public Identity {
         if (scheme == null || id == null) {
-            throw new IllegalArgumentException((scheme == null ? "scheme" : "id") + " is missing");
+            throw new IllegalArgumentException(
+                    "required identity field '" + (scheme == null ? "scheme" : "id") + "' is missing");
         }
         if (!isText(scheme) || !isText(id)) {
-            throw new IllegalArgumentException("scheme and id must not contain unpaired surrogates");
+            throw new IllegalArgumentException(
+                    "an identity's scheme and id must not contain unpaired surrogates (invalid Unicode)");
         }
     }
 

@@ -60,7 +60,7 @@ public final class IdentityFormat {
         String plain = text.startsWith("\"") ? unquote(text) : text;
         int colon = plain.indexOf(':');
         if (colon < 1) {
-            throw new IllegalArgumentException("'" + text + "' is not SCHEME:ID");
+            throw new IllegalArgumentException("identity '" + text + "' is not SCHEME:ID, as in user:alice");
         }
         return new Identity(plain.substring(0, colon), plain.substring(colon + 1));
     }

@@ -60,13 +60,14 @@ public record MemberList(SortedMap<PeerId, Member> peers) {
     public MemberList {
         peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
         if (peers.values().stream().noneMatch(Member::votes)) {
-            throw new IllegalArgumentException("no voter would be left");
+            throw new IllegalArgumentException("the ensemble must keep at least one voting member");
         }
         Map<String, PeerId> places = new HashMap<>();
         for (Entry<PeerId, Member> peer : peers.entrySet()) {
             PeerId other = places.put(peer.getValue().forPeers(), peer.getKey());
             if (other != null) {
-                throw new IllegalArgumentException("peers " + other + " and " + peer.getKey() + " cannot both be at "
+                throw new IllegalArgumentException(
+                        "peers " + other + " and " + peer.getKey() + " cannot both have the address "
                         + peer.getValue().forPeers());
             }
         }
@@ -108,7 +109,7 @@ public record MemberList(SortedMap<PeerId, Member> peers) {
                 throw new IllegalArgumentException(FORM + ", not " + shortened(line));
             }
             if (peers.put(peer, member(peer, line.substring(equals + 1))) != null) {
-                throw new IllegalArgumentException("peer " + peer + " is listed twice");
+                throw new IllegalArgumentException("peer " + peer + " is listed twice in the member list");
             }
         }
         return new MemberList(peers);

@@ -18,10 +18,12 @@ public record PasswordHash(int iterations, byte[] salt, byte[] hash) {
 
     public PasswordHash {
         if (iterations < 1 || iterations > ITERATIONS_MAX) {
-            throw new IllegalArgumentException("iterations must be 1 to " + ITERATIONS_MAX + ", not " + iterations);
+            throw new IllegalArgumentException(
+                    "a password hash must use 1 to " + ITERATIONS_MAX + " iterations, not " + iterations);
         }
         if (salt.length == 0 || hash.length != HASH_BYTES) {
-            throw new IllegalArgumentException("the salt is missing, or the hash is not " + HASH_BYTES + " bytes long");
+            throw new IllegalArgumentException(
+                    "a password hash must have a non-empty salt and be " + HASH_BYTES + " bytes long");
         }
     }
 

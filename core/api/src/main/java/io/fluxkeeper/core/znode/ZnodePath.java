@@ -100,7 +100,7 @@ public record ZnodePath(@JsonValue String value) implements Comparable<ZnodePath
                 }
                 segmentStart = i + 1;
             } else if (isForbidden(c)) {
-                return String.format("character U+%04X at %d is not allowed in a path", (int) c, i);
+                return String.format("character U+%04X at index %d is not allowed in a path", (int) c, i);
             }
         }
         return null;
@@ -111,10 +111,11 @@ public record ZnodePath(@JsonValue String value) implements Comparable<ZnodePath
         if (length == 0) {
             return end == path.length()
                     ? "a path must not end with /: " + quoted(path)
-                    : "empty segment at " + start + " in " + quoted(path);
+                    : "a path must not have an empty segment (//): found at index " + start + " in " + quoted(path);
         }
         boolean dots = path.charAt(start) == '.' && (length == 1 || length == 2 && path.charAt(start + 1) == '.');
-        return dots ? "relative segment at " + start + " in " + quoted(path) : null;
+        return dots ? "a path must not have a relative segment (. or ..): found at index " + start + " in "
+                + quoted(path) : null;
     }
 
     private static boolean isForbidden(char c) {

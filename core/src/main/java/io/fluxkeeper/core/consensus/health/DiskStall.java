@@ -11,7 +11,7 @@ final class DiskStall {
     private static final String ADVICE = " for longer than timing.diskStallTicks allows. Check the disk; this peer"
             + " serves again when the disk responds";
     private static final String JOURNAL = "Disk stalled: a journal write has been pending" + ADVICE;
-    private static final String STORE = "Disk stalled: the state store has been behind" + ADVICE;
+    private static final String STORE = "Disk stalled: the state store has lagged behind the log" + ADVICE;
 
     private final int timeoutTicks;
     private boolean storeBehind;

@@ -172,7 +172,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         }
         drop(
                 follower,
-                "follower " + follower.id() + " acknowledged " + acked + ", but was only sent up to "
+                "follower " + follower.id() + " acknowledged zxid " + acked + ", but was only sent entries up to "
                         + follower.sent());
         return true;
     }
@@ -322,7 +322,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     public final void tick() {
         long stalled = peer.log().stalledTicks();
         if (stalled > timing.diskStallTicks()) {
-            stepDown("the disk has been stalled for " + stalled + " ticks");
+            stepDown("the disk has been stalled for " + stalled + " ticks (limit: timing.diskStallTicks)");
             return;
         }
         for (F follower : List.copyOf(followers.values())) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderTransfer<F extends Follower> {
     /**
-     * The leader waits for the preferred successor for the timeout divided by this. It then accepts any follower,
+     * The leader waits for the preferred successor for half of the transfer timeout. It then accepts any follower,
      * because writes are blocked during the transfer.
      */
     private static final int PREFERRED_TIMEOUT_DIVISOR = 2;

@@ -13,7 +13,7 @@ final class SlowDiskDetector {
     /** A sample is slow if the leader took this many times as long as the followers. */
     private static final int SLOWDOWN_MIN = 4;
 
-    /** A slow sample must also take at least the disk timeout divided by this: 250 ms by default. */
+    /** A sample counts as slow only if it also exceeds this fraction (1/12) of the disk timeout: 250 ms by default. */
     private static final int TIMEOUT_DIVISOR = 12;
 
     /** The disk counts as slow once consecutive slow samples add up to this many disk timeouts: 6 s by default. */

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks whether a follower could be the target of a leader transfer without blocking writes for long. */
 final class SuccessorCheck {
-    /** The maximum lag of a successor, in transactions. A follower makes up this lag in a moment. */
+    /** The maximum lag of a successor, in transactions. A follower can catch up on this many quickly. */
     static final int BEHIND_MAX = 10_000;
 
     private SuccessorCheck() {}
@@ -38,16 +38,16 @@ final class SuccessorCheck {
             return "peer " + to + " leads already";
         }
         if (!leader.ensemble.others().contains(to)) {
-            return "there is no peer " + to + "; the others are " + leader.ensemble.others();
+            return "there is no peer " + to + " in the ensemble; the other peers are " + leader.ensemble.others();
         }
         if (!leader.voterTracker.isVoter(to)) {
-            return "peer " + to + " has no vote, so it cannot lead";
+            return "peer " + to + " is not a voter, so it cannot become the leader";
         }
         if (follower == null) {
             return "peer " + to + " is not connected to the leader, or is not following it";
         }
         if (!follower.isVoter() || !follower.isServing()) {
-            return "peer " + to + " is still catching up";
+            return "peer " + to + " is still catching up with the leader";
         }
         if (follower.isDiskLow()) {
             return "the disk of peer " + to + " is almost full";
@@ -55,6 +55,6 @@ final class SuccessorCheck {
         Zxid last = leader.log().last();
         Zxid acked = follower.acked();
         long behind = acked.epoch() == last.epoch() ? last.counter() - acked.counter() : last.counter();
-        return behind > BEHIND_MAX ? "peer " + to + " is " + behind + " transactions behind" : null;
+        return behind > BEHIND_MAX ? "peer " + to + " is " + behind + " transactions behind the leader" : null;
     }
 }

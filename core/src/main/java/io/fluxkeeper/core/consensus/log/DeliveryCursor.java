@@ -36,7 +36,7 @@ public final class DeliveryCursor {
         InMemoryLog history = retention.history();
         Invariant.check(
                 history.chainAt(applied).isPresent(),
-                "the state has applied %s, but that entry is missing from the journal",
+                "the recovered state is at zxid %s, but that log entry is missing from the journal",
                 applied);
         this.retention = retention;
         this.position = applied;
@@ -54,7 +54,9 @@ public final class DeliveryCursor {
     }
 
     public void deliver(ReplicatedEntry entry, Effects effects) {
-        Invariant.check(entry.isChainedTo(position, chain), "%s does not continue %s", entry, position);
+        Invariant.check(
+                entry.isChainedTo(position,
+                chain), "log entry %s does not follow the last delivered entry %s", entry, position);
         batchEntries++;
         batchBytes += entry.size();
         position = entry.zxid();

@@ -21,12 +21,12 @@ public final class InMemoryLog {
     /** The maximum size of a packed block, not counting its last entry. */
     private static final long BLOCK_BYTES_MAX = 64 << 10;
 
-    /** The retention limits cover at least this many blocks, so that dropping one block never empties a small log. */
+    /** A block holds at most a quarter of the retention limits, so that dropping one never empties a small log. */
     private static final int BLOCKS_MIN = 4;
 
     /**
-     * For the retention limits, a payload that is only in the journal counts as its size divided by this. Such a
-     * payload takes no heap, but counting a fraction bounds the disk space that the log retains.
+     * A payload that is stored only in the journal counts toward the retention limits with one eighth of its size. Such
+     * a payload takes no heap, but counting a fraction bounds the disk space that the log retains.
      */
     private static final int BLOB_SIZE_DIVISOR = 8;
 
@@ -86,7 +86,7 @@ public final class InMemoryLog {
     public void append(ReplicatedEntry entry) {
         Invariant.check(
                 entry.zxid().follows(last()) && entry.isChainedTo(last(), lastChain()),
-                "gap in history: %s (after %s) does not continue %s",
+                "gap in the log: entry %s (predecessor %s) does not follow the last entry %s",
                 entry.zxid(),
                 entry.previous(),
                 last());
@@ -95,7 +95,8 @@ public final class InMemoryLog {
 
     /** Creates and appends an entry. */
     public ReplicatedEntry append(Zxid zxid, byte[] payload) {
-        Invariant.check(zxid.follows(last()), "gap in history: %s does not follow %s", zxid, last());
+        Invariant.check(
+                zxid.follows(last()), "gap in the log: entry %s does not follow the last entry %s", zxid, last());
         ReplicatedEntry entry = ReplicatedEntry.after(last(), lastChain(), zxid, payload);
         add(entry);
         return entry;
@@ -184,7 +185,8 @@ public final class InMemoryLog {
 
     /** Removes all entries after {@code position}, which must be in this log. */
     public void truncateAfter(Zxid position) {
-        Invariant.check(chainAt(position).isPresent(), "cannot truncate to %s, which is not in the log", position);
+        Invariant.check(
+                chainAt(position).isPresent(), "cannot truncate the log to zxid %s: there is no such entry", position);
         entries.subList(indexAfter(position), entries.size()).clear();
         packed.cutAfter(position).forEach(this::add);
     }

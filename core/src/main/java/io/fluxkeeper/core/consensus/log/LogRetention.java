@@ -99,8 +99,8 @@ public final class LogRetention {
     }
 
     /**
-     * Packs the delivered entries right away, because objects that live for a second or two cost the garbage collector
-     * the most.
+     * Packs delivered entries into byte arrays right away. As separate objects they would survive a few young
+     * collections, which is the most expensive case for the garbage collector.
      */
     public void delivered(Zxid delivered) {
         history.pack(delivered, entriesKept, bytesKept);

@@ -163,9 +163,10 @@ final class PackedEntries {
         int from = blockAfter(position);
         List<ReplicatedEntry> kept = new ArrayList<>();
         if (from < blocks.size()) {
+            // No blob has to be loaded, because truncation never reaches delivered entries.
             blocks.get(from).entries().stream()
                     .filter(entry -> !entry.zxid().isAfter(position))
-                    .forEach(entry -> kept.add(entry.unpacked(BlobSource.NONE))); // delivered entries are never cut
+                    .forEach(entry -> kept.add(entry.unpacked(BlobSource.NONE)));
         }
         while (blocks.size() > from) {
             count -= blocks.remove(blocks.size() - 1).count;

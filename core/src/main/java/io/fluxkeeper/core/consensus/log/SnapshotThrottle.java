@@ -25,7 +25,8 @@ final class SnapshotThrottle {
     private int counted;
 
     /**
-     * The tick at which {@link #counted} last rose. Concurrent transfers are aborted in the same tick and count once.
+     * The tick at which {@link #counted} was last incremented. Concurrent transfers that are aborted in the same tick
+     * count as one.
      */
     private long countedAt;
 

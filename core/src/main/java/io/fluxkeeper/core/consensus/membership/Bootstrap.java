@@ -73,7 +73,7 @@ public final class Bootstrap {
             long freshEnsembleId) {
         Invariant.check(
                 ensemble.quorum().isReachedBy(founders) && ensemble.peers().containsAll(founders),
-                "founders %s must be a quorum of %s",
+                "the bootstrapping peers %s (--found) must be a quorum of the ensemble %s",
                 founders,
                 ensemble.peers());
         Invariant.check(freshEnsembleId > 0, "an ensemble id must be positive, not %d", freshEnsembleId);
@@ -316,8 +316,8 @@ public final class Bootstrap {
                 .map(Map.Entry::getKey)
                 .toList();
         if (!elsewhere.isEmpty()) {
-            return "this peer was restored from a backup, but peers " + elsewhere + " belong to an ensemble already. To"
-                    + " go back to the backup, stop all of them, empty their data directories and start them again. To"
+            return "this peer was restored from a backup, but peers " + elsewhere + " already belong to an ensemble. To"
+                    + " restore the backup, stop those peers, empty their data directories and start them again. To"
                     + " keep their data, empty this peer's data directory";
         }
         SortedMap<PeerId, InitialState> backups = backups();

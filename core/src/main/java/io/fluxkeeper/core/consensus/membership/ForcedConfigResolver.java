@@ -27,7 +27,8 @@ record ForcedConfigResolver(PeerId self, JointConfig ours, boolean serves, long 
                 || !other.isForced() && !ours.committed().isForced()) {
             return ours.merge(theirs);
         }
-        // Never merge across a forced configuration: one side's pending changes mean nothing to the other.
+        // Never merge with a forced configuration: the pending membership changes of one side do not apply to the
+        // other.
         boolean counts = !other.isForced() || isCredible(from, peerState, theirs);
         return counts && other.isNewerThan(ours.committed()) ? theirs : ours;
     }

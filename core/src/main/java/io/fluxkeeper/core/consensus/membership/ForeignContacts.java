@@ -58,15 +58,16 @@ public final class ForeignContacts {
     /** Why {@link #allowsBootstrap} is false. */
     String whyNoBootstrap() {
         return isClaimed()
-                ? claim() + ", so it does not start a new one. To rejoin them, restart it with all members in"
-                        + " --ensemble. To start a new ensemble, stop them first"
+                ? claim() + ", so this peer does not start a new one. To rejoin, restart this peer with all members in"
+                        + " --ensemble. To start a new ensemble, stop those peers first"
                 : "waiting briefly for connections from an existing ensemble before starting a new one";
     }
 
     /** Explains why the only voter of an ensemble stops serving while another ensemble claims it. */
     public String whySuspended() {
-        return claim() + ", but its data belongs to another one, so it has stopped serving. To rejoin them, move its"
-                + " data directory away and restart it with all members in --ensemble. To keep its data, stop them";
+        return claim() + ", but its data belongs to another ensemble, so it has stopped serving. To rejoin, move its"
+                + " data directory away and restart it with all members in --ensemble. To keep its data, stop those"
+                + " peers";
     }
 
     private String claim() {

@@ -111,7 +111,8 @@ public record MembershipState(
         VoterSet committed = readSet(in);
         int count = in.readCount(1);
         if (count > PROPOSED_MAX) {
-            throw new MalformedBytesException(count + " pending configurations exceed the limit of " + PROPOSED_MAX);
+            throw new MalformedBytesException(
+                    count + " uncommitted membership changes in a peer's message exceed the limit of " + PROPOSED_MAX);
         }
         List<VoterSet> proposed = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
@@ -129,12 +130,12 @@ public record MembershipState(
         for (int count = in.readByte(); count > 0; count--) {
             int id = in.readByte();
             if (id < 1 || id > PeerId.MAX) {
-                throw new MalformedBytesException("invalid peer id " + id);
+                throw new MalformedBytesException("invalid peer id " + id + " in a membership message");
             }
             peers.add(new PeerId(id));
         }
         if (peers.isEmpty()) {
-            throw new MalformedBytesException("a configuration must have at least one voter");
+            throw new MalformedBytesException("a voting configuration must have at least one voter");
         }
         return peers;
     }

@@ -1,6 +1,6 @@
 /**
- * Who belongs to the ensemble and whose votes count: bootstrap, joint consensus, detection of copied or rolled-back
- * data directories, and unsafe recovery. The same for both algorithms.
+ * Ensemble membership and voting rights: bootstrap, joint consensus, detection of copied or rolled-back data
+ * directories, and unsafe recovery. Shared by Zab and Multi-Paxos.
  */
 @NullMarked
 package io.fluxkeeper.core.consensus.membership;

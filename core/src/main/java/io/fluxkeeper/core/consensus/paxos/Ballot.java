@@ -16,7 +16,7 @@ public record Ballot(long number) implements Comparable<Ballot> {
 
     public Ballot {
         if (number < 0) {
-            throw new IllegalArgumentException("a ballot must not be negative: " + number);
+            throw new IllegalArgumentException("a Paxos ballot must not be negative: " + number);
         }
     }
 

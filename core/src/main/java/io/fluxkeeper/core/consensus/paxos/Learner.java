@@ -28,7 +28,8 @@ final class Learner {
     /** Handles the leader's notice that the values accepted from it are chosen up to {@code last}. */
     @Nullable String decided(Ballot ballot, Zxid last, long chain) {
         if (last.isAfter(peer.log.runEnd())) {
-            return "gap: decided up to " + last + ", but accepted up to " + peer.log.runEnd();
+            return "gap in the log: the leader decided slots up to " + last + ", but this peer has accepted only up to "
+                    + peer.log.runEnd();
         }
         peer.log.decide(last, ballot);
         OptionalLong ours = peer.log.history().chainAt(last);
@@ -50,7 +51,7 @@ final class Learner {
             List<ReplicatedEntry> entries = peer.log.history().after(fetch.after(), peer.limits.messageBytesMax());
             if (entries.isEmpty() || entries.get(entries.size() - 1).zxid().equals(peer.log.decided())) {
                 peer.snapshots.release(to);
-            } // otherwise keep retaining the remaining entries for the candidate
+            } // otherwise keep the log retained, because the candidate will fetch more
             peer.send(to, new PaxosMessage.Learn(fetch.ballot(), entries));
         } else {
             peer.snapshots.release(to);
@@ -63,7 +64,7 @@ final class Learner {
         long chain = peer.log.history().lastChain();
         for (ReplicatedEntry entry : entries) {
             if (!entry.zxid().follows(end) || !entry.isChainedTo(end, chain)) {
-                return "gap: " + entry + " does not continue " + end;
+                return "gap in the log: received entry " + entry + " does not follow the last entry " + end;
             }
             end = entry.zxid();
             chain = entry.chain();
@@ -98,7 +99,7 @@ final class Learner {
                 || !fetched.zxid().equals(snap.zxid())
                 || fetched.chain() != snap.chain()
                 || fetched.digest() != snap.digest()) {
-            return "the downloaded snapshot, at " + fetched.zxid() + ", is not the one announced";
+            return "the downloaded snapshot (zxid " + fetched.zxid() + ") is not the one that the sender announced";
         }
         fetching = null;
         peer.log.install(fetched);

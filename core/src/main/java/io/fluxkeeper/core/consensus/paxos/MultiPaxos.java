@@ -91,7 +91,7 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
         }
         if (isNew) {
             peer.snapshots.release(from); // any transfer was for the candidate's previous ballot
-            peer.startElection("peer " + from + " proposes with ballot " + prepare.ballot());
+            peer.startElection("peer " + from + " started an election with ballot " + prepare.ballot());
             if (current() instanceof PaxosLooking looking) {
                 looking.await(from);
             }

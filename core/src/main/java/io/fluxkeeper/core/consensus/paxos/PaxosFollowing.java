@@ -181,7 +181,9 @@ final class PaxosFollowing implements PaxosRole {
         }
         progressAt = peer.now();
         if (!accept.after().equals(peer.log.runEnd())) {
-            giveUp("gap: values after " + accept.after() + ", but accepted up to " + peer.log.runEnd());
+            giveUp(
+                    "gap in the log: the leader sent the slots after " + accept.after()
+                            + ", but this peer's last accepted slot is " + peer.log.runEnd());
             return;
         }
         for (byte[] payload : accept.payloads()) {
@@ -227,8 +229,9 @@ final class PaxosFollowing implements PaxosRole {
         } else if (++peer.olderSnapshots > OLDER_SNAPSHOTS_MAX) {
             stopAsDiverged(snap.zxid());
         } else {
-            backOff("the snapshot that leader " + leader + " offers, at " + snap.zxid()
-                    + ", is no newer than this peer's state");
+            backOff(
+                    "the snapshot offered by leader " + leader + " (zxid " + snap.zxid()
+                            + ") is no newer than this peer's state");
         }
     }
 
@@ -298,7 +301,7 @@ final class PaxosFollowing implements PaxosRole {
                 giveUp(backoffReason);
             }
         } else if (phase != Phase.SERVING && peer.now() - progressAt > timeoutTicks()) {
-            giveUp("no progress with leader " + leader + " in phase " + phase);
+            giveUp("timed out synchronizing with leader " + leader + " in phase " + phase);
         }
     }
 

@@ -39,7 +39,9 @@ final class PaxosLog implements BroadcastLog {
 
     /** The highest ballot promised, which is persisted. Values with a lower ballot are rejected. */
     private Ballot promised;
-    /** The last decided slot recorded in the journal. It may lag, because decisions are written with a later batch. */
+    /**
+     * The last decided slot recorded in the journal. It may lag behind {@link #decided}; see {@link #piggybackDecided}.
+     */
     private Zxid decidedWritten;
 
     /** The ballot under which this peer is currently accepting consecutive slots. */
@@ -65,7 +67,7 @@ final class PaxosLog implements BroadcastLog {
         for (DurableRecord.Accepted vote : recovered.accepted()) {
             Invariant.check(
                     vote.slot().isAfter(history.last()) && vote.ballot() <= promised.number(),
-                    "recovered vote %s is inconsistent with log end %s and promised ballot %s",
+                    "recovered proposal %s (slot@ballot) must be after the log end %s and not above promised ballot %s",
                     vote,
                     history.last(),
                     promised);
@@ -218,8 +220,8 @@ final class PaxosLog implements BroadcastLog {
     void accept(Zxid slot, SlotAcceptor<byte[]> accepted) {
         SlotAcceptor.Vote<byte[]> vote = accepted.vote();
         if (vote == null || !vote.ballot().equals(run) || !run.equals(promised)) {
-            throw new Invariant.Broken(vote + " is accepted for " + slot + " under ballot " + run
-                    + ", but the promised ballot is " + promised);
+            throw new Invariant.Broken("cannot accept " + vote + " for slot " + slot + ": the leader's ballot is " + run
+                    + " and the promised ballot is " + promised);
         }
         Invariant.check(
                 slot.equals(AcceptedTail.next(runEnd)),
@@ -250,14 +252,14 @@ final class PaxosLog implements BroadcastLog {
         for (DurableRecord.Accepted vote : tail.upTo(last)) {
             Invariant.check(
                     vote.ballot() == ballot.number(),
-                    "slot %s is decided by ballot %s, but this peer accepted %s",
+                    "slot %s was decided in ballot %s, but this peer accepted a proposal of another ballot: %s",
                     vote.slot(),
                     ballot,
                     vote);
         }
         List<ReplicatedEntry> entries = Invariant.present(
                 tail.chained(decided(), history.lastChain(), last),
-                "decided up to %s, but not every slot has a value here",
+                "slots up to %s are decided, but this peer has no accepted value for some of them",
                 last);
         entries.forEach(history::append);
         undelivered.addAll(entries);
@@ -305,7 +307,9 @@ final class PaxosLog implements BroadcastLog {
         run = Ballot.NONE;
         runEnd = decided();
         Invariant.check(
-                openBatch() == batch, "a snapshot installation was split over batches %d and %d", batch, openBatch());
+                openBatch() == batch,
+                "a snapshot installation must be atomic, but was split over journal batches %d and %d",
+                batch, openBatch());
     }
 
     /** The decided or accepted values after {@code position}, up to {@link #runEnd}; null if they have been trimmed. */
@@ -322,7 +326,8 @@ final class PaxosLog implements BroadcastLog {
         long bytes = 0;
         for (Zxid slot = AcceptedTail.next(position); !slot.isAfter(runEnd); slot = AcceptedTail.next(slot)) {
             DurableRecord.Accepted vote =
-                    Invariant.present(tail.at(slot), "slot %s of the run up to %s has no value", slot, runEnd);
+                    Invariant.present(tail.at(slot),
+                    "slot %s has no value, although all slots up to %s were accepted", slot, runEnd);
             bytes += vote.size();
             if (bytes > bytesMax && !values.isEmpty()) {
                 break;
@@ -340,8 +345,9 @@ final class PaxosLog implements BroadcastLog {
     record Value(Zxid slot, byte[] payload, int size) {}
 
     /**
-     * Adds the decided position to the open journal batch if that batch is written anyway. A restart can then apply
-     * more entries without waiting for a leader.
+     * Records the last decided slot in the open journal batch, but only if that batch already contains other records,
+     * so that it costs no extra fsync. After a restart, this peer can apply entries up to the recorded slot without
+     * waiting for a leader.
      */
     void piggybackDecided() {
         if (durability.lastWritten() == openBatch()) {
@@ -362,7 +368,7 @@ final class PaxosLog implements BroadcastLog {
 
     private void persist(DurableRecord record) {
         long batch = openBatch();
-        Invariant.check(!isDurable(batch), "batch %d was reported durable while still open", batch);
+        Invariant.check(!isDurable(batch), "journal batch %d was reported durable while still open", batch);
         effects.emit(new Effect.Persist(record));
         durability.written(batch);
     }

@@ -59,7 +59,7 @@ final class PaxosSnapshotTransfers {
         PeerId to = found.getKey();
         OutgoingSnapshot snapshot = found.getValue();
         if (!peer.log.history().contains(pinned.zxid(), pinned.chain())) {
-            drop(to, "the snapshot pinned at " + pinned.zxid() + " does not match the log");
+            drop(to, "the snapshot to send (zxid " + pinned.zxid() + ") does not match this peer's log");
             return;
         }
         peer.log.retention().pin(pinned.transfer(), pinned.zxid(), peer.isOrWillBeVoter(to));
@@ -79,7 +79,7 @@ final class PaxosSnapshotTransfers {
     void released(long transfer) {
         Map.Entry<PeerId, OutgoingSnapshot> found = of(transfer);
         if (found != null && found.getValue().pinned() == null) {
-            drop(found.getKey(), "could not pin a snapshot to send");
+            drop(found.getKey(), "snapshot transfer aborted: could not open a snapshot to send");
         }
     }
 
@@ -140,7 +140,7 @@ final class PaxosSnapshotTransfers {
             if (peer.now() - snapshot.since() > peer.timing.stateTransferTicksMax()) {
                 drop(to, "snapshot transfer timed out");
             } else if (peer.log.retention().isOutrun()) {
-                drop(to, "snapshot transfer aborted: the log retained for it grew too large");
+                drop(to, "snapshot transfer aborted: the log written during the transfer grew too large to retain");
             }
         });
     }

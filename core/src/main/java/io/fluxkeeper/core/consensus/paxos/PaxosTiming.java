@@ -29,7 +29,9 @@ public record PaxosTiming(
     public PaxosTiming {
         Require.that(pingTicks >= 1, "pingTicks (%d) must be at least 1", pingTicks);
         Require.that(electionTicks >= 1, "electionTicks (%d) must be at least 1", electionTicks);
-        Require.that(syncTicks > 2 * pingTicks, "syncTicks (%d) must exceed two pingTicks (%d)", syncTicks, pingTicks);
+        Require.that(
+                syncTicks > 2 * pingTicks,
+                "syncTicks (%d) must be more than twice pingTicks (%d)", syncTicks, pingTicks);
         Require.that(initTicks >= syncTicks, "initTicks (%d) must be at least syncTicks (%d)", initTicks, syncTicks);
         Require.that(diskStallTicks >= 1, "diskStallTicks (%d) must be at least 1", diskStallTicks);
         Require.that(

@@ -190,7 +190,7 @@ final class Proposer implements PaxosRole {
             return;
         }
         String error = learn.entries().isEmpty()
-                ? "the peer sent none of the decided entries that it reported"
+                ? "peer " + sender + " reported decided log entries, but sent none when they were requested"
                 : learner.learn(learn.entries());
         if (error != null) {
             giveUp(error);
@@ -215,8 +215,9 @@ final class Proposer implements PaxosRole {
             if (snap.zxid().isAfter(peer.log.decided())) {
                 learner.fetch(sender, snap);
             } else {
-                giveUp("the snapshot that peer " + sender + " offers, at " + snap.zxid()
-                        + ", is no newer than this peer's state");
+                giveUp(
+                        "the snapshot offered by peer " + sender + " (zxid " + snap.zxid()
+                                + ") is no newer than this peer's state");
             }
         }
     }
@@ -278,7 +279,9 @@ final class Proposer implements PaxosRole {
         Zxid end = found.isEmpty() ? decided : found.lastKey();
         for (Zxid slot = AcceptedTail.next(decided); !slot.isAfter(end); slot = AcceptedTail.next(slot)) {
             byte[] value = SlotAcceptor.valueToPropose(found.getOrDefault(slot, List.of()), NO_OP);
-            Invariant.check(acceptor.accept(ballot, slot, value), "%s rejected its own ballot", peer.self());
+            Invariant.check(
+                    acceptor.accept(ballot,
+                    slot, value), "candidate %s rejected a proposal under its own ballot", peer.self());
         }
         peer.lead(ballot);
     }
@@ -307,7 +310,7 @@ final class Proposer implements PaxosRole {
     public void tick() {
         int timeoutTicks = learner.isFetching() ? peer.timing.stateTransferTicksMax() : peer.timing.initTicks();
         if (peer.now() - progressAt > timeoutTicks) {
-            giveUp("no quorum of promises for ballot " + ballot);
+            giveUp("election timed out: no quorum of promises for ballot " + ballot);
         } else if (peer.now() - preparedAt >= peer.timing.electionTicks()) {
             sendPrepares();
         }

@@ -46,7 +46,9 @@ final class Replication {
             Zxid after = follower.sent();
             List<PaxosLog.Value> values = peer.log.valuesAfter(after, Math.min(room, peer.limits.messageBytesMax()));
             if (values == null) {
-                leading.drop(follower, "follower " + follower.id() + " fell behind the retained log, at " + after);
+                leading.drop(
+                        follower, "follower " + follower.id()
+                                + " fell behind: the leader no longer retains the log after zxid " + after);
                 return false;
             }
             // A value may exceed the window only if nothing else is in flight.

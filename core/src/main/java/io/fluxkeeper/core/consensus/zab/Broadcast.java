@@ -81,7 +81,7 @@ final class Broadcast {
     @Nullable Zxid propose(byte[] payload) {
         Invariant.check(established, "cannot propose before epoch %d is established", epoch);
         if (counter >= peer.limits.counterMax()) {
-            peer.startElection("epoch " + epoch + " ran out of zxids at counter " + counter);
+            peer.startElection("epoch " + epoch + " ran out of zxids at counter " + counter + "; starting a new epoch");
             return null;
         }
         counter++;

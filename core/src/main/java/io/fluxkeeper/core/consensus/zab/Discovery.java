@@ -39,8 +39,9 @@ final class Discovery {
             proposeEpochWhenQuorum();
         } else if (follower.acceptedEpoch > epoch) {
             // This follower could never join the epoch. Restart the election to pick a higher one.
-            peer.startElection("peer " + follower.id() + " has promised epoch " + follower.acceptedEpoch
-                    + ", which is higher than " + epoch);
+            peer.startElection(
+                    "peer " + follower.id() + " has promised epoch " + follower.acceptedEpoch
+                            + ", which is higher than this leader's epoch " + epoch);
         } else {
             sendLeaderInfo(follower);
             restartIfStuck();
@@ -94,7 +95,9 @@ final class Discovery {
         }
         int byEpoch = Long.compare(follower.currentEpoch, peer.log.currentEpoch());
         if (byEpoch > 0 || (byEpoch == 0 && follower.last.isAfter(peer.log.last()))) {
-            peer.startElection("follower " + follower.id() + " is ahead of the leader: " + follower.last + " of epoch "
+            peer.startElection(
+                    "follower " + follower.id() + " is ahead of the leader: its last zxid is " + follower.last
+                            + " and its current epoch is "
                     + follower.currentEpoch);
             return;
         }

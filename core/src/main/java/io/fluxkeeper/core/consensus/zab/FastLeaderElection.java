@@ -97,7 +97,8 @@ final class FastLeaderElection implements ZabRole {
     private Candidate candidate(PeerId id) {
         Zxid last = peer.log.last();
         if (yields && id.equals(peer.self()) && last.counter() > 0) {
-            // Understate the log by one entry to lose ties, even against older releases. Discovery uses the real log.
+            // A slow peer advertises one entry less than it has, so that an equally up-to-date peer wins, even one
+            // running an older release. Discovery still uses the real last zxid.
             last = new Zxid(last.value() - 1);
         }
         return new Candidate(peer.log.currentEpoch(), last, id);

@@ -90,16 +90,17 @@ final class FollowerSynchronization {
     @Nullable String stageEntry(ReplicatedEntry entry) {
         StagedSync staging = stage;
         if (staging == null) {
-            return "PROPOSAL before DIFF, TRUNC or SNAP";
+            return "protocol error: the leader sent a PROPOSAL before DIFF, TRUNC or SNAP";
         }
         if (staging.holds(entry)) {
             return null;
         }
         if (!staging.add(entry)) {
-            return "gap: " + entry + " does not continue " + staging.end();
+            return "gap in the log: received entry " + entry + " does not follow the last entry " + staging.end();
         }
         return staging.bytes() > peer.limits.stageBytesMax()
-                ? "synchronization exceeds " + peer.limits.stageBytesMax() + " bytes"
+                ? "synchronization exceeds the buffer limit of " + peer.limits.stageBytesMax()
+                        + " bytes (stageBytesMax)"
                 : null;
     }
 
@@ -139,7 +140,7 @@ final class FollowerSynchronization {
     @Nullable String fetched(Input.SnapshotFetched fetched) {
         return stage != null && stage.fetched(fetched)
                 ? null
-                : "the downloaded snapshot, at " + fetched.zxid() + ", is not the one announced";
+                : "the downloaded snapshot (zxid " + fetched.zxid() + ") is not the one that the leader announced";
     }
 
     /**

@@ -115,7 +115,7 @@ final class Synchronization {
             return;
         }
         if (!history().contains(pinned.zxid(), pinned.chain())) {
-            leading.drop(follower, "the snapshot pinned at " + pinned.zxid() + " does not match the log");
+            leading.drop(follower, "the snapshot to send (zxid " + pinned.zxid() + ") does not match this peer's log");
             return;
         }
         peer.log.retention().pin(follower.transfer, pinned.zxid(), peer.isOrWillBeVoter(follower.id()));
@@ -137,7 +137,7 @@ final class Synchronization {
     void snapshotReleased(long transfer) {
         ZabFollower follower = byTransfer(transfer);
         if (follower != null && follower.phase == Phase.STATE_ORDERED) {
-            leading.drop(follower, "could not pin a snapshot to send");
+            leading.drop(follower, "snapshot transfer aborted: could not open a snapshot to send");
         }
     }
 
@@ -194,7 +194,9 @@ final class Synchronization {
         if (peer.now() - follower.transferSince > peer.timing.stateTransferTicksMax()) {
             leading.drop(follower, "snapshot transfer timed out");
         } else if (peer.log.retention().isOutrun()) {
-            leading.drop(follower, "snapshot transfer aborted: the log retained for it grew too large");
+            leading.drop(
+                    follower,
+                    "snapshot transfer aborted: the log written during the transfer grew too large to retain");
         }
     }
 
@@ -207,7 +209,8 @@ final class Synchronization {
         }
         if (history().base().isAfter(follower.sent())) {
             leading.drop(
-                    follower, "follower " + follower.id() + " fell behind the retained log, at " + follower.sent());
+                    follower, "follower " + follower.id()
+                            + " fell behind: the leader no longer retains the log after zxid " + follower.sent());
             return;
         }
         sendEntries(follower);
@@ -232,7 +235,9 @@ final class Synchronization {
             if (entries.get(0).size() > room && follower.inFlightBytes() > 0) {
                 return;
             }
-            Invariant.check(entries.get(0).previous().equals(follower.sent()), "gap after %s", follower.sent());
+            Invariant.check(
+                    entries.get(0).previous().equals(follower.sent()),
+                    "gap in the log after zxid %s, the last entry sent to a follower", follower.sent());
             peer.sendNow(follower.id(), new ZabMessage.Proposals(leading.sessionOf(follower), entries));
             entries.forEach(follower::sent);
         }

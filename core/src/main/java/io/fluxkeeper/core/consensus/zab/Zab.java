@@ -104,8 +104,8 @@ public final class Zab extends RolePeer<ZabRole> {
         @Override
         public void startElection(String reason, @Nullable PeerId favour) {
             note(reason);
-            // A slow peer lets others win only the first election after it stops serving. If that election fails, the
-            // next one may need this peer's log.
+            // A slow peer yields to others only in the first election after it stops serving. If that election fails,
+            // this peer may be the only one whose log is new enough to lead.
             boolean yields = health().isSlow() && current().isServing();
             become(new FastLeaderElection(peer, favour, yields));
         }

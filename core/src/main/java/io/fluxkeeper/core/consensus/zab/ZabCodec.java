@@ -105,7 +105,7 @@ public final class ZabCodec implements PeerMessageCodec {
     private static ZabMessage.Vote readVote(BinaryReader in) {
         int role = in.readByte();
         if (role >= Role.values().length) {
-            throw new MalformedBytesException("unknown role " + role);
+            throw new MalformedBytesException("unknown role " + role + " in an election vote");
         }
         long round = in.readLong();
         return new ZabMessage.Vote(Role.values()[role], round, in.readBoolean() ? readCandidate(in) : null);
@@ -116,7 +116,7 @@ public final class ZabCodec implements PeerMessageCodec {
         Zxid last = readZxid(in);
         int id = in.readByte();
         if (id < 1 || id > PeerId.MAX) {
-            throw new MalformedBytesException("invalid peer id " + id);
+            throw new MalformedBytesException("invalid peer id " + id + " in an election vote");
         }
         return new Candidate(epoch, last, new PeerId(id));
     }
@@ -128,7 +128,8 @@ public final class ZabCodec implements PeerMessageCodec {
     private static long readEpoch(BinaryReader in) {
         long epoch = in.readLong();
         if (epoch < 0 || epoch > Zxid.EPOCH_MAX) {
-            throw new MalformedBytesException("epoch " + epoch + " is outside 0.." + Zxid.EPOCH_MAX);
+            throw new MalformedBytesException(
+                    "the epoch in a Zab message must be between 0 and " + Zxid.EPOCH_MAX + ", not " + epoch);
         }
         return epoch;
     }

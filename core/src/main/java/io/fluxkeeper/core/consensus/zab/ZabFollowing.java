@@ -207,8 +207,9 @@ final class ZabFollowing implements ZabRole {
         if (++peer.olderSnapshots > OLDER_SNAPSHOTS_MAX) {
             stopAsDiverged(offered);
         } else {
-            backOff("the snapshot that leader " + leader + " offers, at " + offered
-                    + ", is older than this peer's state");
+            backOff(
+                    "the snapshot offered by leader " + leader + " (zxid " + offered
+                            + ") is older than this peer's state");
         }
     }
 
@@ -223,7 +224,7 @@ final class ZabFollowing implements ZabRole {
     /** Ends the session and returns false if the message is not valid in the current phase. */
     private boolean expects(Phase expected, String name) {
         if (phase != expected) {
-            giveUp(name + " in phase " + phase);
+            giveUp("protocol error: the leader sent an unexpected " + name + " in phase " + phase);
             return false;
         }
         return true;
@@ -297,7 +298,7 @@ final class ZabFollowing implements ZabRole {
             return null;
         }
         if (!entry.zxid().follows(history.last()) || !entry.isChainedTo(history.last(), history.lastChain())) {
-            return "gap: " + entry + " does not continue " + history.last();
+            return "gap in the log: received entry " + entry + " does not follow the last entry " + history.last();
         }
         peer.log.append(entry);
         return null;
@@ -373,7 +374,9 @@ final class ZabFollowing implements ZabRole {
         }
         // A COMMIT cannot overtake its entries, because both use the same ordered channel.
         if (commit.last().isAfter(peer.log.last())) {
-            giveUp("gap: COMMIT of " + commit.last() + " after " + peer.log.last());
+            giveUp(
+                    "gap in the log: received a COMMIT for zxid " + commit.last() + ", but this peer's log ends at "
+                            + peer.log.last());
             return;
         }
         commit(commit.last());
@@ -453,7 +456,7 @@ final class ZabFollowing implements ZabRole {
         } else if (isSynced() && peer.now() - heardAt > peer.timing.syncTicks()) {
             peer.startElection("heartbeat timeout: no message from leader " + leader);
         } else if (!isSynced() && peer.now() - progressAt > progressTicks()) {
-            giveUp("no progress with leader " + leader + " in phase " + phase);
+            giveUp("timed out synchronizing with leader " + leader + " in phase " + phase);
         }
     }
 

@@ -241,7 +241,8 @@ final class ZabLeading extends LeaderRole<ZabFollower> implements ZabRole {
                     ? "heartbeat timeout: lost contact with a quorum of followers"
                     : null;
         }
-        return peer.now() - progressAt > establishingTicks() ? "no quorum of followers for epoch " + epoch() : null;
+        return peer.now() - progressAt > establishingTicks() ? "timed out waiting for a quorum of followers for epoch "
+                + epoch() : null;
     }
 
     private int establishingTicks() {

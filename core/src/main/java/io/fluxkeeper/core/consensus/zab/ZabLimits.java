@@ -35,7 +35,7 @@ public record ZabLimits(
         Require.that(messageBytesMax >= 1, "messageBytesMax (%d) must be at least 1", messageBytesMax);
         Require.that(
                 stageBytesMax > 2L * windowBytes,
-                "stageBytesMax (%d) must exceed two windows (%d): entries sent after NEWLEADER are staged too",
+                "stageBytesMax (%d) must be more than twice windowBytes (%d)",
                 stageBytesMax,
                 windowBytes);
         Require.that(historyEntriesKept >= 0, "historyEntriesKept (%d) must not be negative", historyEntriesKept);

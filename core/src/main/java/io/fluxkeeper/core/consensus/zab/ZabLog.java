@@ -63,7 +63,7 @@ final class ZabLog implements BroadcastLog {
         currentEpoch = recovered.currentEpoch();
         Invariant.check(
                 currentEpoch <= acceptedEpoch && history.last().epoch() <= currentEpoch,
-                "recovered epochs are not in order: last %s, current %d, accepted %d",
+                "recovered epochs must not decrease in this order: last zxid %s, currentEpoch %d, acceptedEpoch %d",
                 history.last(),
                 currentEpoch,
                 acceptedEpoch);
@@ -193,7 +193,7 @@ final class ZabLog implements BroadcastLog {
                 epoch == acceptedEpoch, "cannot follow epoch %d: the promised epoch is %d", epoch, acceptedEpoch);
         Invariant.check(
                 !committed.isAfter(stage.end()),
-                "the leader of epoch %d has history up to %s, but %s is committed",
+                "the log of the leader of epoch %d ends at %s, but this peer has committed up to %s",
                 epoch,
                 stage.end(),
                 committed);
@@ -207,13 +207,16 @@ final class ZabLog implements BroadcastLog {
         stage.entries().forEach(this::append);
         currentEpoch = epoch;
         persist(new DurableRecord.Epochs(acceptedEpoch, currentEpoch));
-        Invariant.check(openBatch() == batch, "a synchronization was split over batches %d and %d", batch, openBatch());
+        Invariant.check(
+                openBatch() == batch,
+                "synchronization with the leader must be atomic, but was split over journal batches %d and %d",
+                batch, openBatch());
     }
 
     private void installSnapshot(long batch, Input.SnapshotFetched state) {
         Invariant.check(
                 !delivered().isAfter(state.zxid()),
-                "a snapshot at %s would undo delivered entry %s",
+                "cannot install a snapshot at zxid %s: this peer has already applied zxid %s",
                 state.zxid(),
                 delivered());
         history.restartAt(state.zxid(), state.chain());
@@ -226,7 +229,7 @@ final class ZabLog implements BroadcastLog {
     private void truncateAfter(Zxid position) {
         Invariant.check(
                 !committed.isAfter(position),
-                "truncation to %s would remove entries committed up to %s",
+                "truncating the log to %s would remove entries committed up to %s",
                 position,
                 committed);
         history.truncateAfter(position);
@@ -254,7 +257,7 @@ final class ZabLog implements BroadcastLog {
 
     private void persist(DurableRecord record) {
         long batch = openBatch();
-        Invariant.check(batch > durableBatch, "batch %d was reported durable while still open", batch);
+        Invariant.check(batch > durableBatch, "journal batch %d was reported durable while still open", batch);
         effects.emit(new Effect.Persist(record));
         long since = tick;
         if (!marks.isEmpty() && marks.getLast().batch() == batch) {
@@ -278,7 +281,7 @@ final class ZabLog implements BroadcastLog {
 
     /** Commits all entries up to {@code zxid}, which must be in this log. */
     void commit(Zxid zxid) {
-        Invariant.check(!zxid.isAfter(last()), "%s is committed but history ends at %s", zxid, last());
+        Invariant.check(!zxid.isAfter(last()), "cannot commit zxid %s: the log ends at %s", zxid, last());
         committed = Zxid.max(committed, zxid);
         deliver();
     }

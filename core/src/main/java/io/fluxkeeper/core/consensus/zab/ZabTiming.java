@@ -33,7 +33,9 @@ public record ZabTiming(
         Require.that(pingTicks >= 1, "pingTicks (%d) must be at least 1", pingTicks);
         Require.that(resendTicks >= 1, "resendTicks (%d) must be at least 1", resendTicks);
         Require.that(finalizeTicks >= 1, "finalizeTicks (%d) must be at least 1", finalizeTicks);
-        Require.that(syncTicks > 2 * pingTicks, "syncTicks (%d) must exceed two pingTicks (%d)", syncTicks, pingTicks);
+        Require.that(
+                syncTicks > 2 * pingTicks,
+                "syncTicks (%d) must be more than twice pingTicks (%d)", syncTicks, pingTicks);
         Require.that(initTicks >= syncTicks, "initTicks (%d) must be at least syncTicks (%d)", initTicks, syncTicks);
         Require.that(initTicks > resendTicks, "initTicks (%d) must exceed resendTicks (%d)", initTicks, resendTicks);
         Require.that(
