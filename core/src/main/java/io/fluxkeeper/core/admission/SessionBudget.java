@@ -15,8 +15,8 @@ final class SessionBudget {
     static final int SESSION_BYTES = 1_536;
 
     /**
-     * A client address that holds half of the session capacity may not use the last sixteenth. A limit per connection
-     * is not enough, because sessions outlive their connections.
+     * Reserves 1/16 of the session capacity: a client address that already holds half of the capacity may not use it. A
+     * limit per connection is not enough, because sessions outlive their connections.
      */
     private static final int ADDRESS_RESERVE_DIVISOR = 16;
 
@@ -50,16 +50,16 @@ final class SessionBudget {
         String limit = " of " + capacity + " sessions are open (limited by "
                 + (capacity < sessionsMax ? "this peer's heap" : "sessionsMax") + ")";
         if (used >= capacity) {
-            return capacity == sessionsMax ? null : capacity + limit + ". Close some, or give every peer a larger heap";
+            return capacity == sessionsMax ? null : capacity + limit + ". Close unused sessions, or give every peer a larger heap";
         }
         long held = (long) attachedOn.apply(writer.connection()).size()
                 + openingByConnection.getOrDefault(writer.connection(), 0);
         if (!FairShare.admits(capacity, used, held, 1)) {
-            return used + limit + ", and the rest is reserved for connections with few sessions";
+            return used + limit + ", and the remaining slots are reserved for connections with few sessions";
         }
         boolean greedyAddress = countByAddress.getOrDefault(writer.address(), 0) >= capacity / 2;
         return greedyAddress && used >= capacity - capacity / ADDRESS_RESERVE_DIVISOR
-                ? used + limit + ", and the rest is reserved for addresses other than " + writer.address()
+                ? used + limit + ", and the remaining slots are reserved for client addresses other than " + writer.address()
                 : null;
     }
 

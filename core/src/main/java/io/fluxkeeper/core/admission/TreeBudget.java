@@ -18,7 +18,7 @@ final class TreeBudget {
     enum Decision {
         ADMIT,
         ADMIT_FROM_RESERVE,
-        /** There may be room once the pending writes have been executed. */
+        /** The write may fit once the pending writes have been applied. */
         RETRY,
         FULL
     }
@@ -41,7 +41,7 @@ final class TreeBudget {
     /** The bytes that each connection has taken from the reserve, excluding ephemeral znodes. */
     private final Map<Long, Long> drawn = new HashMap<>();
 
-    /** The same per client address, since a client can open one connection after another. */
+    /** The bytes taken from the reserve per client address, since a client can open one connection after another. */
     private final Map<String, Long> drawnByAddress = new HashMap<>();
 
     /**

@@ -33,9 +33,8 @@ public final class WatchBudget {
 
     /** The error message for a watch that exceeds the budget. */
     public String exhaustedMessage() {
-        return "No memory for another watch: watches on this peer are limited to " + max
-                + " bytes (limits.watchBytesMax), of which 12.5% is reserved for connections with few watches."
-                + " Cancel some watches, or try another peer";
+        return "No memory for another watch: watches on this peer are at or near their limit of " + max
+                + " bytes (limits.watchBytesMax). Cancel some watches, raise the limit, or try another peer";
     }
 
     /** The heap that the characters of a string take. */
@@ -58,7 +57,7 @@ public final class WatchBudget {
 
         private Account() {}
 
-        /** Charges the bytes to this connection. Returns false, and charges nothing, if they exceed the budget. */
+        /** Charges the bytes to this connection. Returns false, and charges nothing, if the budget has no room. */
         public boolean tryCharge(long bytes) {
             long before = addAndGet.applyAsLong(bytes) - bytes;
             if (!FairShare.admits(max, before, held, bytes)) {

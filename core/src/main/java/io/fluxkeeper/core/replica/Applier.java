@@ -154,7 +154,7 @@ final class Applier {
     private void execute(ReplicatedEntry entry, List<ReplicaEffect> effects) {
         Invariant.check(
                 entry.zxid().isAfter(context.state.applied()),
-                "%s is executed after %s was applied",
+                "cannot apply transaction %s: the state is already at zxid %s",
                 entry.zxid(),
                 context.state.applied());
         Applied applied = context.state.apply(entry.zxid(), entry.payload());

@@ -75,7 +75,9 @@ public final class DurabilityGate {
         releaseAll();
     }
 
-    /** Handles a failed blob read by closing each link whose queued messages may contain the unfilled array. */
+    /**
+     * Handles a failed blob read by closing each link whose queued messages may contain the blob that was not loaded.
+     */
     void failed(long read, List<ReplicaEffect> effects) {
         new TreeMap<>(links).forEach((peer, queues) -> {
             if (queues.lanes.values().stream()
@@ -83,7 +85,7 @@ public final class DurabilityGate {
                     .anyMatch(waiting -> waiting.read() >= read)) {
                 links.remove(peer);
                 effects.add(new ReplicaEffect.Disconnect(
-                        peer, queues.link, "a log entry that the peer needs is damaged on this disk"));
+                        peer, queues.link, "a log entry that the remote peer needs is corrupt on the local disk"));
             }
         });
     }
@@ -130,7 +132,7 @@ public final class DurabilityGate {
         }
         LaneQueue lane = queues.lanes.get(message.lane());
         if (lane == null) {
-            throw new IllegalStateException("no lane " + message.lane());
+            throw new IllegalStateException("the peer link has no send queue for message class " + message.lane());
         }
         lane.waiting.add(new Waiting(message, when == Effect.When.NOW ? 0 : lastEmitted(), read));
         release(lane);

@@ -83,7 +83,7 @@ final class PeerAdminProcessor {
         PeerId leader = context.status.leader();
         String whyNot = context.isLeading()
                 ? context.broadcast.whyNoLeaderTransfer(to)
-                : leader == null ? "there is no leader" : "peer " + leader + " is the leader, not this peer";
+                : leader == null ? "cannot transfer leadership: the ensemble has no leader" : "this peer is not the leader; send the request to peer " + leader;
         if (whyNot != null) {
             context.output.reply(
                     handle, ServerReply.Refused.of(context.state.applied(), ErrorCode.BAD_ARGUMENTS, whyNot));

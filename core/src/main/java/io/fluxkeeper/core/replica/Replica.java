@@ -430,7 +430,7 @@ public final class Replica {
                 && before.epoch() == next.epoch()
                 && before.link() == next.link();
         if (!sameTerm) {
-            applier.executeSlice(effects); // or committed writes would fail with "leader lost"
+            applier.executeSlice(effects); // otherwise, committed writes would fail with "leader lost"
         }
         context.status = next;
         effects.add(new ReplicaEffect.StatusChanged(next));

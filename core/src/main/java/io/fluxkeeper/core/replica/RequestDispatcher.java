@@ -320,7 +320,8 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
             reject(
                     handle,
                     ErrorCode.TOO_BUSY,
-                    "too many large replies are being resent; this write may have been applied, so send it again with the same cxid");
+                    "this peer is throttling retried writes with large replies; this write may have been applied,"
+                            + " so send it again with the same cxid");
             return true;
         }
         if (context.shuttingDown) {

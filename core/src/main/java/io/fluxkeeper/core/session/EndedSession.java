@@ -58,7 +58,7 @@ public record EndedSession(Zxid ended, SessionId id, long firstCxid, List<byte[]
         BinaryReader in = new BinaryReader(encoded);
         int format = in.readByte();
         if (format != FORMAT) {
-            throw new UnknownFormatException("ended session format " + format + " is unknown");
+            throw new UnknownFormatException("unknown format version " + format + " in the record of a closed session");
         }
         long id = in.readLong();
         if (id <= 0) {

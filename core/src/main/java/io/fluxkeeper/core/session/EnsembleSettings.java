@@ -134,7 +134,7 @@ public record EnsembleSettings(
         TreeSet<String> names = new TreeSet<>();
         SettingDefinition.of(version).forEach(setting -> names.add(setting.name()));
         if (!names.equals(rows.keySet())) {
-            throw new IllegalArgumentException("settings are " + names + ", not " + new TreeSet<>(rows.keySet()));
+            throw new IllegalArgumentException("expected the ensemble settings " + names + ", but found " + new TreeSet<>(rows.keySet()));
         }
         return settings;
     }
@@ -190,11 +190,11 @@ public record EnsembleSettings(
             return null;
         }
         if (version > known) {
-            return "has semantics version " + version + "; this version knows up to " + known;
+            return "has semantics version " + version + ", but this release supports only up to " + known;
         }
         TreeSet<String> unknown = new TreeSet<>(rows.keySet());
         SettingDefinition.of(version.intValue()).forEach(setting -> unknown.remove(setting.name()));
-        return unknown.isEmpty() ? null : "has settings that this version does not know: " + unknown;
+        return unknown.isEmpty() ? null : "has settings that this release does not support: " + unknown;
     }
 
     private static EnsembleSettings founding() {

@@ -19,7 +19,9 @@ import java.util.zip.Inflater;
  * ("packed"), so that the data still loads without a larger heap. Stored rows and the digest use the uncompressed form.
  */
 public final class RecordedReplies {
-    /** Affects which replies are evicted, as does the next constant: changing either needs a new semantics version. */
+    /**
+     * This constant and the next determine which replies are evicted: changing either needs a new semantics version.
+     */
     private static final int BYTES_PER_REPLY = 32;
 
     private static final int UNCHARGED_BYTES_MAX = 512;
@@ -105,9 +107,9 @@ public final class RecordedReplies {
         Inflater inflater = new Inflater();
         try {
             inflater.setInput(reply, DEFLATED_AT, reply.length - DEFLATED_AT);
-            Invariant.check(inflater.inflate(unpacked) == unpacked.length, "a packed reply is too short");
+            Invariant.check(inflater.inflate(unpacked) == unpacked.length, "a compressed write reply is shorter than its declared length");
         } catch (DataFormatException e) {
-            throw new IllegalStateException("a packed reply is corrupt", e);
+            throw new IllegalStateException("a compressed write reply in the reply table is corrupt", e);
         } finally {
             inflater.end();
         }

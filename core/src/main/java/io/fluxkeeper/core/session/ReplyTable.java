@@ -94,7 +94,7 @@ final class ReplyTable {
     }
 
     void add(long cxid, byte[] reply, long hash) {
-        Invariant.check(cxid == last + 1, "reply %d is out of order: the last one was %d", cxid, last);
+        Invariant.check(cxid == last + 1, "cannot record the reply to cxid %d: the last recorded cxid is %d", cxid, last);
         int size = (int) (last - first + 1);
         if (size == ring.length) {
             resize(Math.multiplyExact(ring.length, 2));
@@ -128,7 +128,7 @@ final class ReplyTable {
 
     /** Replaces the only kept reply, and flushes the row change at once. */
     void replaceOnly(SessionId id, byte[] reply, SessionTable.Sink sink) {
-        Invariant.check(count() == 1, "session %s has more than one reply", id);
+        Invariant.check(count() == 1, "the reply table of session %s must hold exactly one reply", id);
         long cxid = last;
         sink.replyRemoved(firstHash());
         removeFirst();
@@ -177,7 +177,7 @@ final class ReplyTable {
     private byte[] at(long cxid) {
         byte[] reply = ring[slot(cxid)];
         if (reply == null) {
-            throw new Invariant.Broken("reply " + cxid + " is missing between " + first + " and " + last);
+            throw new Invariant.Broken("the reply table for cxids " + first + " to " + last + " lacks cxid " + cxid);
         }
         return reply;
     }

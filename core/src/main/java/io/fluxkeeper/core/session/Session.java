@@ -50,7 +50,7 @@ public record Session(
         BinaryReader in = new BinaryReader(encoded);
         int format = in.readByte();
         if (format != FORMAT) {
-            throw new UnknownFormatException("session format " + format + " is unknown");
+            throw new UnknownFormatException("unknown format version " + format + " in a session record");
         }
         Session session = new Session(id, in.readLong(), in.readInt(), in.readBytes(), in.readInt(), in.readInt());
         in.requireEnd();

@@ -188,7 +188,8 @@ public final class SessionTable {
                 : Refused.of(
                         zxid,
                         ErrorCode.LIMIT_REACHED,
-                        "there are " + live.size() + " sessions, and " + settings.sessionsMax() + " is the limit");
+                        "too many sessions: " + live.size() + " are open, and the limit (sessionsMax) is "
+                                + settings.sessionsMax());
     }
 
     /** Creates a session without adding it to the table. */
@@ -241,7 +242,7 @@ public final class SessionTable {
         replies.add(stamp.cxid(), encoded, sink.replyAdded(id, stamp.cxid(), encoded));
         replyBytes += replies.charge();
         Invariant.check(
-                replies.count() <= session.session().windowMax(), "session %s has more replies than its window", id);
+                replies.count() <= session.session().windowMax(), "session %s has more unacknowledged replies than windowWritesMax allows", id);
     }
 
     /**
@@ -295,19 +296,19 @@ public final class SessionTable {
                         .mapToLong(each -> each.replies.charge())
                         .sum()
                 + ended.values().stream().mapToLong(EndedSession::charge).sum();
-        Invariant.check(charged == replyBytes, "recorded replies take %s bytes, not %s", charged, replyBytes);
+        Invariant.check(charged == replyBytes, "the reply tables hold %s bytes, but their size counter says %s", charged, replyBytes);
         for (LiveSession each : live.values()) {
             Session session = each.session();
             long generation = session.generation();
             Invariant.check(
                     generation >= session.id().value() && generation <= applied.value(),
-                    "session %s has generation %s at %s",
+                    "session %s has generation %s, which is not between its id and the applied zxid %s",
                     session.id(),
                     generation,
                     applied);
             Invariant.check(
                     each.replies.count() <= session.windowMax() && each.replies.bytesAfter(each.lastCxid()) == 0,
-                    "the replies of session %s are not what was recorded",
+                    "the reply table of session %s has too many replies or a wrong byte count",
                     session.id());
         }
     }
@@ -375,13 +376,14 @@ public final class SessionTable {
     public @Nullable String restoreReply(SessionId id, long cxid, byte[] encoded, long hash) {
         LiveSession found = live.get(id);
         if (found == null) {
-            return "a reply belongs to session " + id + ", which does not exist";
+            return "a stored write reply belongs to session " + id + ", which does not exist";
         }
         ReplyTable replies = found.replies;
         if (replies.last() == 0 && cxid > 0) {
             replies.restoreFrom(cxid);
         } else if (cxid != replies.last() + 1) {
-            return "reply " + cxid + " of session " + id + " is out of order: the previous one was " + replies.last();
+            return "the stored reply to cxid " + cxid + " of session " + id + " is out of order: the previous cxid was "
+                    + replies.last();
         }
         replyBytes -= replies.charge();
         replies.restore(cxid, encoded, hash);
@@ -410,22 +412,23 @@ public final class SessionTable {
 
     /** Also used for a wrong password, so that guessing does not reveal whether the session exists. */
     private static Refused sessionExpired(Zxid zxid, SessionId id) {
-        return Refused.of(zxid, ErrorCode.SESSION_EXPIRED, "session " + id + " is over, or this is not its password");
+        return Refused.of(zxid, ErrorCode.SESSION_EXPIRED, "session " + id + " has expired or was closed, or the session password is wrong");
     }
 
     private static Refused moved(Zxid zxid, Session session) {
         return Refused.of(
                 zxid,
                 ErrorCode.SESSION_MOVED,
-                "session " + session.id() + " was attached again at " + new Zxid(session.generation()));
+                "session " + session.id() + " has moved: it was reattached at zxid " + new Zxid(session.generation()));
     }
 
     private static Refused acknowledged(Zxid zxid, long acked, WriteStamp stamp) {
         return Refused.of(
                 zxid,
                 ErrorCode.BAD_ARGUMENTS,
-                "write " + stamp.cxid() + " of session " + stamp.session()
-                        + " was executed and its reply is gone, since replies up to " + acked + " were acknowledged");
+                "the write with cxid " + stamp.cxid() + " of session " + stamp.session()
+                        + " was already applied, and its reply was discarded because the client acknowledged replies"
+                        + " up to cxid " + acked);
     }
 
     private static Refused gap(Zxid zxid, long next, WriteStamp stamp) {
@@ -433,7 +436,8 @@ public final class SessionTable {
                 zxid,
                 ErrorCode.GAP,
                 null,
-                "write " + stamp.cxid() + " of session " + stamp.session() + " came before write " + next,
+                "out-of-order write in session " + stamp.session() + ": expected cxid " + next + ", got "
+                        + stamp.cxid(),
                 null,
                 next,
                 stamp.cxid(),
@@ -444,7 +448,8 @@ public final class SessionTable {
         return Refused.of(
                 zxid,
                 ErrorCode.WINDOW_FULL,
-                "session " + session.id() + " has " + unacknowledged + " replies not acknowledged, of "
-                        + session.windowMax() + " writes or " + session.replyBytesMax() + " bytes allowed");
+                "session " + session.id() + " has " + unacknowledged + " unacknowledged replies (the limit is "
+                        + session.windowMax() + " replies or " + session.replyBytesMax()
+                        + " bytes); acknowledge replies before sending more writes");
     }
 }

@@ -129,7 +129,8 @@ final class BlockReader {
         }
         if (count == 0 || count > in.remaining()) {
             throw new MalformedBytesException(
-                    "change count " + count + " is invalid for the " + in.remaining() + " remaining bytes");
+                    "a change log transaction has an invalid change count of " + count + " (" + in.remaining()
+                            + " bytes remain)");
         }
         return count;
     }
@@ -146,7 +147,7 @@ final class BlockReader {
             in.skip(StatCodec.BYTES);
         }
         if (in.position() > end) {
-            throw new MalformedBytesException("a change exceeds its declared length");
+            throw new MalformedBytesException("a change log record exceeds its declared length");
         }
         in.skip(end - in.position());
     }

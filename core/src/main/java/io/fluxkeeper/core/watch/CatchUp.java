@@ -177,7 +177,7 @@ final class CatchUp {
                 actual = new BlockReader(content, block.length()).historyUpTo(from, block.historyBefore());
             }
             if (actual == HistoryHash.UNKNOWN) {
-                subscription.resetDue = true; // the log does not reach back far enough to tell
+                subscription.resetDue = true; // the change log does not reach back far enough to verify the position
             } else if (actual != claimed) {
                 return End.HISTORY_MISMATCH;
             }
@@ -341,7 +341,7 @@ final class CatchUp {
     /**
      * Sends the next znode of the state, or the end marker.
      *
-     * @return false if there is no room for the item
+     * @return false if the subscriber has no demand left or the send budget is exhausted
      */
     private boolean sendNextZnode() {
         visits++;

@@ -191,7 +191,7 @@ public final class ChangeBlock {
     int append(Zxid zxid, int history, List<Change> changes) {
         BinaryWriter out = writer;
         if (out == null) {
-            throw new IllegalStateException("block " + key + " is sealed");
+            throw new IllegalStateException("cannot append to change log block " + key + ": it is sealed");
         }
         int from = count == 0 ? 0 : length;
         int start = out.size();

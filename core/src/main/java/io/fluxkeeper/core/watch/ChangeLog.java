@@ -145,7 +145,7 @@ public final class ChangeLog {
      *     {@link io.fluxkeeper.core.SemanticsVersion#HISTORY_IN_CHANGES}
      */
     public void append(Zxid zxid, byte @Nullable [] entry, List<Change> changes, Hash hash, Sink sink) {
-        Invariant.check(zxid.isAfter(last), "cannot append %s: the change log is already at %s", zxid, last);
+        Invariant.check(zxid.isAfter(last), "cannot append zxid %s: the change log is already at %s", zxid, last);
         // Hash from the newest block alone: every peer has that block, but not necessarily the older ones.
         int storedHistory = entry == null ? HistoryHash.UNKNOWN : HistoryHash.after(historyOfBlock, zxid, entry);
         ChangeBlock block = newest;
@@ -161,7 +161,7 @@ public final class ChangeLog {
         }
         byte[] written = block.bytes();
         if (written == null) {
-            throw new IllegalStateException("an open block must have its bytes in memory");
+            throw new IllegalStateException("the change log block being appended to is not in memory");
         }
         long ofTransaction = hash.of(block.key(), written, from, block.length() - from);
         block.addHash(ofTransaction);
@@ -229,7 +229,8 @@ public final class ChangeLog {
         Zxid previous = new Zxid(in.readLong());
         if (!blocks.isEmpty() && !previous.equals(last)) {
             throw new MalformedBytesException(
-                    "the block follows " + previous + ", but the previous block ends at " + last);
+                    "gap in the change log: a block starts after zxid " + previous + ", but the previous block ends at "
+                            + last);
         }
         ChangeBlock block = null;
         while (in.remaining() > 0) {
@@ -238,10 +239,10 @@ public final class ChangeLog {
             Zxid zxid = new Zxid(in.readLong());
             int changes = checkedChanges(in, end);
             if (block != null && block.isSealed()) {
-                throw new MalformedBytesException("the block continues after it is full");
+                throw new MalformedBytesException("a change log block has transactions beyond its size limit");
             }
             if (!zxid.isAfter(block == null ? previous : block.last())) {
-                throw new MalformedBytesException("transaction " + zxid + " is out of order");
+                throw new MalformedBytesException("change log transaction " + zxid + " is out of order");
             }
             if (block == null) {
                 from = 0;
@@ -251,7 +252,7 @@ public final class ChangeLog {
             restored(block, value, zxid, changes, end);
         }
         if (block == null) {
-            throw new MalformedBytesException("the block is empty");
+            throw new MalformedBytesException("a change log block has no transactions");
         }
         BlockReader reader = new BlockReader(value, value.length);
         while (reader.nextTransaction()) {
@@ -274,7 +275,7 @@ public final class ChangeLog {
                 }
             }
         } catch (IllegalArgumentException invalid) {
-            throw new MalformedBytesException("a change has an invalid path or ACL: " + invalid.getMessage());
+            throw new MalformedBytesException("a change log record has an invalid path or ACL: " + invalid.getMessage());
         }
     }
 
@@ -292,10 +293,10 @@ public final class ChangeLog {
 
     private ChangeBlock begin(String key, Zxid first, Zxid previous, byte[] value) {
         if (!key.equals(ChangeBlock.keyOf(first))) {
-            throw new MalformedBytesException("the block key does not match its first zxid " + first);
+            throw new MalformedBytesException("the key of a change log block does not match its first zxid " + first);
         }
         if (newest != null && !newest.isSealed()) {
-            throw new MalformedBytesException("the previous block is not full");
+            throw new MalformedBytesException("a change log block other than the last one is incomplete");
         }
         ChangeBlock block =
                 new ChangeBlock(first, previous, historyBeforeNext(previous), new byte[ChangeBlock.HEAD_BYTES]);
@@ -330,7 +331,7 @@ public final class ChangeLog {
             BlockReader.check(in, length);
         }
         if (in.position() != end) {
-            throw new MalformedBytesException("a transaction does not match its declared length");
+            throw new MalformedBytesException("a change log transaction does not match its declared length");
         }
         return changes;
     }

@@ -149,10 +149,9 @@ public final class Watches {
                     Refused.of(
                             applied,
                             ErrorCode.LIMIT_REACHED,
-                            "Too many watches: this peer has " + byId.size() + " of at most "
-                                    + bounds.subscriptionsMax()
-                                    + " (replica.subscriptionsMax), and the last eighth is reserved for connections with"
-                                    + " few watches. Cancel some watches, or try another peer"));
+                            "Too many watches: this peer has " + byId.size() + ", at or near its limit of "
+                                    + bounds.subscriptionsMax() + " (replica.subscriptionsMax)."
+                                    + " Cancel some watches, raise the limit, or try another peer"));
             return;
         }
         Zxid seen = request.atLeast() == null ? Zxid.ZERO : request.atLeast();
@@ -342,7 +341,7 @@ public final class Watches {
         for (SendBudget.Account account : sendBudget.tick(tick)) {
             output.closeConnection(
                     account.connection,
-                    "The client does not read its watch events, and other clients are waiting for the memory");
+                    "The client is not reading its watch events, which hold memory that other clients need");
         }
         List<Subscription> stalled = new ArrayList<>();
         for (Subscription subscription : buckets.get((int) (tick % bounds.bookmarkTicks()))) {
@@ -453,8 +452,8 @@ public final class Watches {
                         applied,
                         ErrorCode.SUBSCRIBER_STALLED,
                         last,
-                        "The subscriber of " + subscription.interest.path() + " left events pending for "
-                                + bounds.stallTicks() + " ticks without requesting or reading any",
+                        "The watch on " + subscription.interest.path() + " was cancelled: its subscriber did not"
+                                + " request or read pending events within replica.subscriberStallTime",
                         null,
                         null,
                         null,
@@ -659,8 +658,8 @@ public final class Watches {
                         applied,
                         ErrorCode.REPLY_TOO_LARGE,
                         tooLong.value(),
-                        tooLong + " exceeds the data limit for streams of " + ApiCodec.DATA_BYTES_MAX
-                                + " bytes: watch without data, and read the data separately"));
+                        "The data of " + tooLong + " exceeds the limit of " + ApiCodec.DATA_BYTES_MAX
+                                + " bytes for a watch event: watch without data, and read the data separately"));
     }
 
     private void onTurnEnded(Subscription subscription, CatchUp.End end) {
@@ -713,7 +712,7 @@ public final class Watches {
     private void send(Subscription subscription, List<WatchItem> items) {
         Invariant.check(
                 items.size() <= subscription.demand,
-                "%s items exceed the subscriber's demand of %s",
+                "cannot send %s watch items: the subscriber has requested only %s",
                 items.size(),
                 subscription.demand);
         subscription.demand -= items.size();

@@ -19,7 +19,7 @@ final class ClientOwner implements DisposableBean {
     private final Duration shutdownTimeout;
 
     ClientOwner(FluxkeeperClientBuilder builder, FluxkeeperProperties properties) {
-        LOG.info("Connecting to {}; the application starts without waiting for it", properties);
+        LOG.info("Connecting to {}; the application starts without waiting for the connection", properties);
         client = builder.start();
         shutdownTimeout = properties.shutdownTimeout();
     }
@@ -31,7 +31,7 @@ final class ClientOwner implements DisposableBean {
     @Override
     public void destroy() {
         Mono<Void> unconfirmed = Mono.fromRunnable(
-                () -> LOG.warn("Fluxkeeper did not confirm closing the session; it will expire after its timeout"));
+                () -> LOG.warn("Fluxkeeper did not confirm the session close; the session will expire after its timeout"));
         client.close().timeout(shutdownTimeout, unconfirmed).block();
     }
 }

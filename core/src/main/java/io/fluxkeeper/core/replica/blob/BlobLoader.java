@@ -32,7 +32,7 @@ public final class BlobLoader implements ReplicaProcessor {
     /** A pseudo-connection for replies that need no ordering. No real connection has this number. */
     private static final long UNORDERED = -1;
 
-    private static final String READ_FAILED = "A value is damaged, and no reachable peer has a copy; try again";
+    private static final String READ_FAILED = "A znode's data is corrupt on this peer's disk, and no reachable peer has a copy; try again";
 
     private final ReplicaContext context;
     private final Consumer<ReplicaEffect> out;
@@ -133,7 +133,7 @@ public final class BlobLoader implements ReplicaProcessor {
     }
 
     /**
-     * Handles a failed blob read. Responses that contain the unfilled array cannot be withdrawn individually, so their
+     * Handles a failed blob read. Responses that are waiting for that blob cannot be withdrawn individually, so their
      * connections are closed. A client that retries gets an error that explains the damage.
      *
      * @param cancel receives the subscriptions that were ended

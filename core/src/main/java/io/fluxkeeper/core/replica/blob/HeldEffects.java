@@ -43,7 +43,7 @@ final class HeldEffects {
     }
 
     /**
-     * Handles a failed blob read: drops the whole queue of each receiver that may hold the unfilled array.
+     * Handles a failed blob read: drops the whole queue of each receiver that may be waiting for that blob.
      *
      * @return the first dropped effect of each such receiver
      */

@@ -20,7 +20,7 @@ public final class PeerFrameCodec {
         for (int tag = 0; tag <= 0xff; tag++) {
             int owned = tag;
             if (families.stream().filter(family -> family.owns(owned)).count() > 1) {
-                throw new IllegalArgumentException("tag " + tag + " belongs to two families of peer messages");
+                throw new IllegalArgumentException("peer message tag " + tag + " is claimed by two codecs");
             }
         }
         this.families = List.copyOf(families);

@@ -98,7 +98,7 @@ public final class FifoQueue {
     /** Removes the first request and returns its reply. */
     ServerReply removeHead() {
         QueuedRequest head = requests.remove();
-        ServerReply answer = Invariant.present(head.answer, "the first request has no reply yet");
+        ServerReply answer = Invariant.present(head.answer, "cannot dequeue a client request that has no reply yet");
         retries = 0;
         if (answer instanceof ServerReply.SessionOpened opened) {
             session = opened.session();
@@ -107,7 +107,7 @@ public final class FifoQueue {
         }
         if (head.cxid != 0) {
             Invariant.check(
-                    head.cxid == acked + 1, "reply %s is out of order: the previous one was %s", head.cxid, acked);
+                    head.cxid == acked + 1, "the reply to cxid %s is out of order: the previous reply was to cxid %s", head.cxid, acked);
             acked = head.cxid;
         }
         closed |= answer instanceof ServerReply.SessionClosed;

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class FeatureVersionGate {
     private static final String HOW_TO_RAISE = "`fluxkeeper settings " + SemanticsVersion.SETTING + "="
             + SemanticsVersion.CHANGEABLE_SETTINGS
-            + "` raises it irreversibly: older releases can then no longer read the data";
+            + "` raises the version irreversibly: older releases can then no longer read the data";
 
     private record Linked(long link, int supportedVersion) {}
 
@@ -153,7 +153,7 @@ public final class FeatureVersionGate {
         return !encoded.isNew() || of != null && of.supportedVersion >= SemanticsVersion.CHANGEABLE_SETTINGS
                 ? null
                 : "the leader, peer " + leader
-                        + ", runs a version that cannot change settings: start a newer one there";
+                        + ", runs a release that cannot change settings: upgrade that peer";
     }
 
     /** On the leader: returns why the transaction must not be proposed; null if it may be. */
@@ -169,10 +169,10 @@ public final class FeatureVersionGate {
             }
             why = body instanceof Transaction.ChangeSettings change
                     ? checkSettingsChange(change)
-                    : "this kind of transaction cannot be submitted to the leader";
+                    : "the leader does not accept this transaction type from clients";
         } catch (MalformedBytesException unknown) {
             why = "the leader, peer " + self() + ", cannot decode the request (" + unknown.getMessage()
-                    + "): start a newer version there";
+                    + "): upgrade that peer";
         }
         return why == null ? null : new LeaderSequencer.ProposalRejection(ErrorCode.UNIMPLEMENTED, 0, why);
     }
@@ -200,9 +200,9 @@ public final class FeatureVersionGate {
         String limited = context.state.tree().quotas().anyPath();
         return limited == null || inForce >= SemanticsVersion.QUOTAS || version < SemanticsVersion.QUOTAS
                 ? null
-                : QuotaPaths.limits(limited) + " is not enforced yet, but semantics version "
+                : "the quota " + QuotaPaths.limits(limited) + " is not enforced yet, but semantics version "
                         + SemanticsVersion.QUOTAS + " would enforce it on " + limited
-                        + ": delete it, raise the version, then set it again";
+                        + ": delete the quota, raise the version, then set the quota again";
     }
 
     private @Nullable String checkUpgrade(int version) {

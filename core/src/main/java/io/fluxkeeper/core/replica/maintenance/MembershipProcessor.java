@@ -161,7 +161,8 @@ public final class MembershipProcessor implements ReplicaProcessor {
             return; // the common case
         }
         boolean serves = context.status.serving();
-        // A peer without a membership ignores announced lists: they may come from an ensemble that it will never join.
+        // A peer that has not joined an ensemble ignores announced member lists: they may come from an ensemble that it
+        // will never join.
         boolean learns = learned != null && !serves && context.status.membership() != Membership.NONE;
         LinkInputs now = new LinkInputs(
                 learns ? learned : wanted,

@@ -34,10 +34,10 @@ import java.util.function.Predicate;
  * children, and its memory grows only with later changes.
  */
 public final class PinnedListings {
-    /** The most pins per connection; another one fails with {@code LIMIT_REACHED}. */
+    /** The most pinned listings per connection; another one fails with {@code LIMIT_REACHED}. */
     static final int PINS_MAX = 8;
 
-    /** The most pins on all connections together, shared by {@link FairShare}. */
+    /** The most pinned listings on all connections together, shared by {@link FairShare}. */
     static final int PEER_PINS_MAX = 128;
 
     /** The heap budget for the names recorded by all pins. When it is exceeded, the largest pin is dropped. */
@@ -113,7 +113,7 @@ public final class PinnedListings {
         }
     }
 
-    /** Drops all pins, because the changes that a snapshot skips are unknown. */
+    /** Drops all pinned listings, because the changes that an installed snapshot skips are unknown. */
     void stateReplaced() {
         byId.clear();
         byPath.clear();
@@ -128,7 +128,7 @@ public final class PinnedListings {
         endAll(pin -> pin.endTick <= context.tick);
     }
 
-    /** Releases a pin whose client does not want the remaining pages. */
+    /** Releases a pinned listing whose client does not want the remaining pages. */
     void unpin(long connection, long id) {
         endAll(pin -> pin.id == id && pin.connection == connection);
     }
@@ -145,8 +145,8 @@ public final class PinnedListings {
             return refused(
                     ErrorCode.LIMIT_REACHED,
                     request.path(),
-                    "too many pinned listings (at most " + PINS_MAX + " per connection and " + PEER_PINS_MAX
-                            + " per peer); try again later, or list without a pin");
+                    "too many snapshot listings of children are open (at most " + PINS_MAX + " per connection and "
+                            + PEER_PINS_MAX + " per peer); try again later, or list without a snapshot");
         }
         Pin pin = new Pin(
                 ++pinsMade << 8 | context.config.ensemble().self().value(), // unique across peers
@@ -218,9 +218,10 @@ public final class PinnedListings {
         return refused(
                 ErrorCode.PIN_ENDED,
                 request.path(),
-                "the pin has expired: it lasts for " + PIN_MILLIS_MAX / 1_000 + " s and " + PIN_CHANGES_MAX
-                        + " changes (fewer if memory is short), and only on its own connection; continue without a pin, or with a new one, "
-                        + (after == null ? "from the first name" : "after " + after));
+                "the snapshot for this paginated listing has expired: it is kept for at most "
+                        + PIN_MILLIS_MAX / 1_000 + " s or " + PIN_CHANGES_MAX
+                        + " child changes, and only for the connection that started the listing. Start a new listing "
+                        + (after == null ? "from the first child" : "after child '" + after + "'"));
     }
 
     private Refused refused(ErrorCode code, ZnodePath path, String message) {

@@ -333,7 +333,8 @@ public final class ReadProcessor implements ReplicaProcessor {
         refuse(
                 handle,
                 ErrorCode.READ_TIMEOUT,
-                "this peer did not catch up in time (it is at " + context.state.applied() + "); try another peer");
+                "the read timed out waiting for this peer to catch up (last applied zxid " + context.state.applied()
+                        + "); try another peer");
     }
 
     private void tooBusy(ReplyHandle handle) {

@@ -81,7 +81,9 @@ public final class ResponseBudget implements ReplicaProcessor {
         return account == null ? 0 : account.waiting.size();
     }
 
-    /** Whether this read must wait, given that {@link #hasRoomFor} is false. Small responses need not. */
+    /**
+     * Whether this read must wait, given that the budget for large responses is exhausted. Small responses do not wait.
+     */
     public boolean mustWait(long connection, ClientRequest.ReadRequest request) {
         if (!estimate.mayExceed(request, ResponseSize.UNCOUNTED_BYTES_MAX)) {
             return false;

@@ -77,7 +77,7 @@ public final class ZooKeeperQueries {
                         state,
                         ErrorCode.UNIMPLEMENTED,
                         path,
-                        "has a different ACL, and this semantics version cannot change ACLs");
+                        "cannot be given a new ACL: the ensemble's semantics version is too old to change ACLs");
     }
 
     private static Set<Acl> aclEntries(@Nullable List<Acl> acl) {

@@ -51,7 +51,7 @@ public final class Attachments {
         Attachment before = bySession.put(session, new Attachment(session, connection, generation));
         Invariant.check(
                 before == null || before.generation <= generation,
-                "session %s was attached in generation %s, which is older than its current one",
+                "cannot attach session %s with generation %s: it is already attached with a newer generation",
                 session,
                 generation);
         byConnection.computeIfAbsent(connection, c -> new LinkedHashSet<>()).add(session);

@@ -17,7 +17,7 @@ final class FeatureChecks implements Operation.Handler<Integer, String> {
         return operation.handledBy(INSTANCE, version);
     }
 
-    /** The same check for {@code znode.when}. */
+    /** Returns an error message if that semantics version does not support conditional writes; otherwise null. */
     static @Nullable String checkWhenSupported(int version) {
         return check("a conditional write", SemanticsVersion.CONDITIONS, version);
     }

@@ -54,8 +54,8 @@ public final class LeaderSequencer {
     private static final ProposalRejection RESERVE_USED_UP = new ProposalRejection(
             ErrorCode.DISK_FULL,
             0,
-            "Free disk space is below half of journal.freeBytesMin on the leader or on too many followers, which leaves no room"
-                    + " even for deletes. Free disk space or lower journal.freeBytesMin, and try again");
+            "Free disk space is below half of journal.freeBytesMin on the leader or on too many followers,"
+                    + " so even deletes are rejected. Free disk space or lower journal.freeBytesMin, and try again");
 
     private final AtomicBroadcast broadcast;
     private final TreeSizeLimit treeLimit;
@@ -146,7 +146,7 @@ public final class LeaderSequencer {
             long last = same == null ? applied : Math.max(applied, same.cxid);
             if (cxid > last + 1) {
                 return new ProposalRejection(
-                        ErrorCode.GAP, last + 1, "cxid " + cxid + " came before cxid " + (last + 1));
+                        ErrorCode.GAP, last + 1, "out-of-order write: expected cxid " + (last + 1) + ", got " + cxid);
             }
         }
         String treeFull = treeLimit.violation(encoded, state);

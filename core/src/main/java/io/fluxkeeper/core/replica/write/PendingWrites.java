@@ -35,7 +35,7 @@ final class PendingWrites {
 
     void add(PendingWrite write) {
         PendingWrite before = byNumber.put(write.number, write);
-        Invariant.check(before == null, "two requests have the number %s", write.number);
+        Invariant.check(before == null, "two pending writes have the same request number %s", write.number);
         admission.acquire(write.connection, write.cost);
         if (write.isSequenced()) {
             write.older = bySession

@@ -477,8 +477,8 @@ public final class WriteProcessor implements ReplicaProcessor {
             refuse(
                     pending.handle,
                     code,
-                    "the leader has no capacity now, and an earlier attempt may have been applied; retry, and for a write"
-                            + " use the same cxid");
+                    "the leader is overloaded or low on disk space, and an earlier attempt may have been applied;"
+                            + " retry the request (a write must keep its cxid)");
         }
     }
 

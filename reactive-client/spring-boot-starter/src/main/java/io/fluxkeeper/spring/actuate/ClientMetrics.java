@@ -20,7 +20,7 @@ record ClientMetrics(ConnectionMonitor connection, Leadership leadership, Proper
                 .register(registry);
         TimeGauge.builder(
                         "fluxkeeper.client.lease", () -> connection.leaseLeft().toMillis(), TimeUnit.MILLISECONDS)
-                .description("Remaining session lease")
+                .description("Time for which the session is still guaranteed to be alive without another heartbeat")
                 .register(registry);
         FunctionCounter.builder("fluxkeeper.client.disconnections", connection, ConnectionMonitor::disconnections)
                 .description("Disconnections from peers")
@@ -29,7 +29,7 @@ record ClientMetrics(ConnectionMonitor connection, Leadership leadership, Proper
                 .description("Sessions that have expired")
                 .register(registry);
         Gauge.builder("fluxkeeper.client.config.invalid", rebinder::invalidCount)
-                .description("Live properties that keep an older value because the current one is invalid")
+                .description("LiveProperties objects that keep their previous value because the new one is invalid")
                 .register(registry);
         leadership
                 .offices()

@@ -78,12 +78,12 @@ final class ImportFollower implements SmartLifecycle {
         if (keys.isEmpty()) {
             return;
         }
-        LOG.info("{} has changed: {}", next.getName(), keys);
+        LOG.info("Imported configuration {} has changed: {}", next.getName(), keys);
         try {
             rebinder.rebind();
             context.publishEvent(new ConfigurationChangedEvent(keys));
         } catch (RuntimeException failed) {
-            LOG.error("A listener failed to handle the change of {}", keys, failed);
+            LOG.error("A listener failed to handle a change of the configuration properties {}", keys, failed);
         }
     }
 

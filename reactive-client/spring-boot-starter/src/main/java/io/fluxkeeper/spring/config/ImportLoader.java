@@ -36,7 +36,7 @@ final class ImportLoader implements ConfigDataLoader<ImportedPath> {
         if (source.isMissing() && !imported.optional && !imported.ofProfile) {
             throw new SetupException(
                     imported.location + " cannot be imported: there is no such znode",
-                    "Create it, or import optional:" + imported.location + " to start without it.");
+                    "Create the znode, or import optional:" + imported.location + " to start without it.");
         }
         // Imports and active profiles are fixed at startup, so they must not depend on whether the ensemble was
         // reachable.
@@ -52,7 +52,8 @@ final class ImportLoader implements ConfigDataLoader<ImportedPath> {
             if (!imported.optional) {
                 throw new SetupException(
                         imported.location + " cannot be imported: " + failed.getMessage(),
-                        "Check the ensemble and the fluxkeeper.* properties, or put optional: before the import to start without it.",
+                        "Check the ensemble and the fluxkeeper.* properties, or prefix the import with 'optional:'"
+                                + " to start without it.",
                         failed);
             }
             unreachable = failed instanceof NotReachableException;

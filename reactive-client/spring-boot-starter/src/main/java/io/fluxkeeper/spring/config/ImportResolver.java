@@ -39,7 +39,7 @@ final class ImportResolver implements ConfigDataLocationResolver<ImportedPath> {
         } catch (IllegalArgumentException wrong) {
             throw new SetupException(
                     location + " cannot be imported: " + wrong.getMessage(),
-                    "Name a znode, as in fluxkeeper:/config/app. The peers belong in fluxkeeper.addresses.",
+                    "Import a znode path, such as fluxkeeper:/config/app. Set server addresses in fluxkeeper.addresses.",
                     wrong);
         }
     }

@@ -50,7 +50,7 @@ public final class LiveProperties<T> implements Supplier<T> {
         } catch (BeansException wrong) {
             valid = false;
             LOG.warn(
-                    "{} keeps its last valid value. {}: {}",
+                    "The new configuration is invalid, so {} keeps its last valid value. {}: {}",
                     value.getClass().getName(),
                     Objects.requireNonNullElse(wrong.getCause(), wrong).getMessage(),
                     wrong.getMostSpecificCause().getMessage());

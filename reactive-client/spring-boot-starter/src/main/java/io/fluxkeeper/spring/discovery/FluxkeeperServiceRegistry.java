@@ -60,7 +60,7 @@ public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registra
                 .flatMap(Entry::leave)
                 .timeout(
                         shutdownTimeout,
-                        Mono.fromRunnable(() -> LOG.warn("{} may stay registered until its session ends", path)));
+                        Mono.fromRunnable(() -> LOG.warn("Deregistration timed out; service instance {} may stay registered until its session ends", path)));
     }
 
     /**
@@ -70,7 +70,7 @@ public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registra
     public void setStatus(Registration registration, String status) {
         Entry entry = entries.get(pathOf(registration));
         if (entry == null) {
-            throw new IllegalStateException(pathOf(registration) + " is not registered");
+            throw new IllegalStateException("Service instance " + pathOf(registration) + " is not registered");
         }
         properties.inTime(entry.change(status)).block();
     }
@@ -106,7 +106,7 @@ public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registra
             joining = groups.join(Objects.requireNonNull(path.parent()).value(), path.name(), json())
                     .subscribe(
                             this::onJoined,
-                            failed -> LOG.error("{} cannot be registered: {}", path, failed.getMessage()));
+                            failed -> LOG.error("Service instance {} cannot be registered: {}", path, failed.getMessage()));
         }
 
         private void onJoined(Membership membership) {

@@ -61,7 +61,7 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
     }
 
     private void register(Method method) {
-        String what = "@LeaderOnly cannot guard " + ClassUtils.getQualifiedMethodName(method);
+        String what = "@LeaderOnly cannot be applied to " + ClassUtils.getQualifiedMethodName(method);
         if ((method.getModifiers() & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) != 0
                 || Modifier.isFinal(method.getDeclaringClass().getModifiers())) {
             throw new SetupException(

@@ -51,7 +51,7 @@ final class LeaderTask {
         } finally {
             if (over) {
                 LOG.warn(
-                        "{} was interrupted, as this instance no longer leads",
+                        "{} was interrupted because this instance is no longer the leader",
                         ClassUtils.getQualifiedMethodName(work.getMethod()));
             }
             leave();
@@ -80,7 +80,7 @@ final class LeaderTask {
                 .takeUntilOther(ended.asMono())
                 .concatWith(Mono.defer(() -> done.get()
                         ? Mono.empty()
-                        : Mono.error(new CancellationException("this instance no longer holds " + term.fence()))));
+                        : Mono.error(new CancellationException("@LeaderOnly method cancelled: this instance lost leadership (" + term.fence() + ")"))));
     }
 
     void end() {

@@ -65,7 +65,7 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
     private ZnodePath pathOf(String office) {
         if (path == null) {
             throw new SetupException(
-                    "An application without a name would share its leader with other applications",
+                    "Leader election needs an application name or a path, or unrelated applications would share one leader",
                     "Set spring.application.name or fluxkeeper.leader.path.");
         }
         try {
@@ -74,7 +74,7 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
         } catch (IllegalArgumentException wrong) {
             throw new SetupException(
                     "Invalid election name \"" + office + "\" below " + path + ": " + wrong.getMessage(),
-                    "Correct its name, or fluxkeeper.leader.path.",
+                    "Correct the election name or fluxkeeper.leader.path.",
                     wrong);
         }
     }
