@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <included>
   <statusListener class="io.fluxkeeper.server.LogTrouble"/>
-  <!-- Who did what, as the key audit says. Each line is whole as it comes, with its time. -->
+  <!-- The audit log, enabled by the configuration key "audit". Lines arrive formatted, including the timestamp. -->
   <appender name="audit" class="ch.qos.logback.core.rolling.RollingFileAppender">
     <file>${fluxkeeper.audit.file}</file>
     <rollingPolicy class="ch.qos.logback.core.rolling.SizeAndTimeBasedRollingPolicy">

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <included>
-  <!-- One object in each line, for what collects logs. -->
+  <!-- One JSON object per line, for log collectors. -->
   <appender name="stderr" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder class="ch.qos.logback.classic.encoder.JsonEncoder">

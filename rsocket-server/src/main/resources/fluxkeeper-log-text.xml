@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <included>
-  <!-- What went wrong and what caused it, each with the place it comes from, in the line of the message: whole stack traces
-       would bury the next line. -->
+  <!-- Append the exception and its causes to the message, each with its top stack frame only. Full stack traces
+       would bury the following log lines. -->
   <property name="first.frames" value="%replace(%ex){'([\r\n]+\s+at [^\r\n]+)([\r\n]+\s+(at |\.\.\. )[^\r\n]*)+', '$1'}"/>
   <property name="no.rest" value="%replace(${first.frames}){'[\r\n]+\s+\.\.\. [^\r\n]*|\s+$', ''}"/>
   <property name="causes" value="%replace(%replace(${no.rest}){'[\r\n]+\s+at ', ' at '}){'[\r\n]+(?=\S)|^(?=\S)', '; '}"/>

@@ -1,15 +1,15 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- How the executable logs, unless -Dlogback.configurationFile names another file. Not called logback.xml, so that a
-     program that embeds the server keeps its own. -->
+<!-- The server's logging, unless -Dlogback.configurationFile names another file. Not called logback.xml, so that a
+     program that embeds the server keeps its logging configuration. -->
 <configuration>
-  <!-- The appender "stderr", as the key log.format says. -->
+  <!-- Defines the appender "stderr", in the format that the configuration key log.format selects. -->
   <include resource="fluxkeeper-log-${fluxkeeper.log.format:-text}.xml"/>
   <logger name="io.fluxkeeper" level="${fluxkeeper.log:-INFO}"/>
-  <!-- Whoever sends the WebSocket port what is not even HTTP could fill the log: it is answered 400 and closed. -->
+  <!-- Off, because non-HTTP traffic to the WebSocket port could flood the log. It gets a 400 and is disconnected. -->
   <logger name="reactor.netty.http.server" level="OFF"/>
-  <!-- What a client does to its own connection is its own affair, and told to it; links between peers log their end. -->
+  <!-- Off, because a client's protocol errors are reported to that client, and peer links log why they close. -->
   <logger name="io.rsocket" level="OFF"/>
-  <!-- Likewise a warning for each failed TLS handshake, after its connection has ended. -->
+  <!-- Suppresses the warning that each failed TLS handshake causes after its connection has closed. -->
   <logger name="reactor.netty.channel.FluxReceive" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>

@@ -15,7 +15,7 @@ if /i "%~1"=="server" goto server
 exit /b %ERRORLEVEL%
 
 :server
-rem Everything behind the first word: "shift" leaves %* as it is, and for %2 an argument ends at "=" and ",".
+rem Strip the first argument by substitution: "shift" does not change %*, and %2 splits at "=" and ",".
 set ARGS=%*
 set ARGS=%ARGS:*server=%
 "%JAVA%" %QUIET% "@%LIB%\..\bin\server.options" %FLUXKEEPER_SERVER_OPTS% -jar "%LIB%\fluxkeeper-server.jar" %ARGS%

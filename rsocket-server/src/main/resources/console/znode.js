@@ -196,8 +196,8 @@ function layOut(text) {
 
 function stat({ stat, acl }) {
   describe($("stat"), {
-    "Created": `${time(stat.ctime)}, by ${stat.czxid}`,
-    "Changed": `${time(stat.mtime)}, by ${stat.mzxid}`,
+    "Created": `${time(stat.ctime)}, at zxid ${stat.czxid}`,
+    "Changed": `${time(stat.mtime)}, at zxid ${stat.mzxid}`,
     "Versions": `data ${stat.version}, children ${stat.cversion}, ACL ${stat.aversion}`,
     "Children": stat.numChildren,
     "Owner session": stat.ephemeralOwner ?? "none (persistent)",

@@ -91,7 +91,7 @@ public final class EmbeddedEnsemble {
     public Mono<Void> remove(PeerId peer) {
         return Mono.defer(() -> members.containsKey(peer)
                         ? change(peer, EnsembleMembers.NONE, false)
-                        : Mono.error(new IllegalArgumentException("there is no peer " + peer + ", only " + peers())))
+                        : Mono.error(new IllegalArgumentException("unknown peer " + peer + "; the ensemble has peers " + peers())))
                 .then(stop(peer))
                 .then(Mono.fromRunnable(() -> members.remove(peer)));
     }
@@ -177,7 +177,7 @@ public final class EmbeddedEnsemble {
         return Mono.defer(() -> {
             PeerAddress address = members.get(peer);
             if (address == null) {
-                return Mono.error(new IllegalArgumentException("no peer " + peer + " among " + members.keySet()));
+                return Mono.error(new IllegalArgumentException("unknown peer " + peer + "; the ensemble has peers " + members.keySet()));
             }
             if (running.containsKey(peer)) {
                 return Mono.error(new IllegalStateException("peer " + peer + " is already running"));

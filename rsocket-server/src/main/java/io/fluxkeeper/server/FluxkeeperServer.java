@@ -239,7 +239,7 @@ public final class FluxkeeperServer {
          * Wraps the error, because Reactor rethrows a LinkageError instead of signalling it, and the caller would hang.
          */
         private static StartException classPathMismatch(LinkageError misfit) {
-            return new StartException("the libraries on the class path do not match: " + misfit, misfit);
+            return new StartException("the class path has incompatible library versions: " + misfit, misfit);
         }
 
         private ConfigText withDefaults(@Nullable TemporaryDirectory temporary) {

@@ -176,7 +176,7 @@ public final class Main {
             return printError("cannot start: " + oneLine(unexpected), CANNOT_START);
         }
         if (server == null) {
-            throw new IllegalStateException("start() completed without a server");
+            throw new IllegalStateException("FluxkeeperServer.Builder.start() completed without returning a server");
         }
         CompletableFuture<Integer> code = new CompletableFuture<>();
         process.onStopRequest(server, config.shutdownTimeout().plus(CLOSING_TIME), code);

@@ -84,7 +84,7 @@ final class AdminConnections {
         candidates.forEach(client -> counts.merge(client.address, 1, Integer::sum));
         candidates.stream()
                 .min(Comparator.comparingInt(client -> -counts.getOrDefault(client.address, 0)))
-                .ifPresent(client -> client.close("the port has " + CONNECTIONS_MAX + " connections"));
+                .ifPresent(client -> client.close("the admin port has reached its limit of " + CONNECTIONS_MAX + " connections"));
     }
 
     /**
@@ -156,7 +156,7 @@ final class AdminConnections {
                 requests.add(bytes);
                 requestBytes += bytes;
                 if (requestBytes > PIPELINED_BYTES_MAX) {
-                    close("it sent too many requests or headers without waiting for a response");
+                    close("the client sent too many requests or headers without waiting for a response");
                 }
             }
             if (clients.contains(this)) {

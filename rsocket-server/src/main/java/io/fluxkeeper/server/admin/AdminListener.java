@@ -137,7 +137,7 @@ public final class AdminListener {
         if (!AdminConnections.of(channelOf(request)).beginOperatorRequest()) {
             return Mono.just(AdminResponse.error(
                     HttpResponseStatus.SERVICE_UNAVAILABLE,
-                    "this port already has " + AdminConnections.OPERATOR_REQUESTS_MAX
+                    "the admin port already has " + AdminConnections.OPERATOR_REQUESTS_MAX
                             + " operator requests and streams in progress; try again later"));
         }
         return isRead(request.method()) ? answer(page, query) : change(page, request, query, who);

@@ -56,7 +56,7 @@ public final class AdminRequest {
         for (String name : parameters.keySet()) {
             if (!names.contains(name)) {
                 throw new AdminEndpoint.AdminRequestException("unknown parameter " + name + "; "
-                        + (names.isEmpty() ? "none is" : names + " are") + " allowed");
+                        + (names.isEmpty() ? "this endpoint has no parameters" : "the allowed parameters are " + names));
             }
         }
     }
@@ -64,7 +64,8 @@ public final class AdminRequest {
     @Nullable String text(String name) {
         List<String> values = parameters.getOrDefault(name, List.of());
         if (values.size() > 1) {
-            throw new AdminEndpoint.AdminRequestException(name + " is given " + values.size() + " times; use it once");
+            throw new AdminEndpoint.AdminRequestException(
+                    "parameter " + name + " is given " + values.size() + " times; pass it only once");
         }
         return values.isEmpty() ? null : values.get(0);
     }

@@ -50,7 +50,7 @@ record AdminWrite(HttpMethod method, AdminRequest query, byte[] body, List<Ident
             if (length > BODY_BYTES_MAX) {
                 throw new AdminEndpoint.AdminRequestException(
                         HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
-                        "a value sent to this port must have at most " + BODY_BYTES_MAX + " bytes, not " + length);
+                        "the request body must be at most " + BODY_BYTES_MAX + " bytes, not " + length);
             }
             return kept.toByteArray();
         }

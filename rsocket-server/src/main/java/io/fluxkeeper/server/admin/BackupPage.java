@@ -160,7 +160,7 @@ public final class BackupPage implements AdminEndpoint {
             StateStore.Pin from = pin;
             Iterator<StateChunk> left = chunks;
             if (released || from == null || left == null || of != currentStore) {
-                sink.error(new UncheckedIOException(new IOException("the backup was aborted")));
+                sink.error(new UncheckedIOException(new IOException("the backup was aborted: it was cancelled, or the peer replaced its state file")));
             } else if (left.hasNext()) {
                 sink.next(writer.chunk(left.next()));
             } else {
@@ -177,7 +177,7 @@ public final class BackupPage implements AdminEndpoint {
                 }
                 released = true;
                 if (pin != null) {
-                    LOG.info("backup of {} with {} parts ended: {}", pin.meta().applied(), writer.chunks(), how);
+                    LOG.info("backup at zxid {} ended after {} chunks: {}", pin.meta().applied(), writer.chunks(), how);
                 }
                 if (pin != null && of == inUse) {
                     pin.close();

@@ -67,7 +67,7 @@ public record HoldersPage(AdminQuery adminQuery) implements AdminEndpoint {
         return list(path, after, false).flatMap(page -> {
             if (page.stat().numChildren() > CHILDREN_MAX) {
                 return Mono.error(new AdminRequestException(path + " has more than " + CHILDREN_MAX
-                        + " children; if it is a lock, use fluxkeeper holders"));
+                        + " children, too many to scan here; if it is a lock, run `fluxkeeper holders`"));
             }
             return page.children().stream().anyMatch(HoldersPage::isEphemeral)
                     ? list(path, after, true)

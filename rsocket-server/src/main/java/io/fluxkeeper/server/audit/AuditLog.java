@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Records who did what on this peer: a line for each write, session start or end, authentication and operator request.
- * Uses its own logger, {@value #LOGGER}. Thread-safe.
+ * Uses a dedicated logger, {@value #LOGGER}. Thread-safe.
  */
 public final class AuditLog {
     /** A disabled audit log. */

@@ -16,7 +16,7 @@ import java.util.List;
  */
 public abstract class ConnectionAudit<R> {
     private static final ServerReply UNKNOWN =
-            ServerReply.Refused.of(Zxid.ZERO, ErrorCode.OUTCOME_UNKNOWN, "the connection ended before the answer");
+            ServerReply.Refused.of(Zxid.ZERO, ErrorCode.OUTCOME_UNKNOWN, "the connection closed before the response was sent");
 
     protected final AuditTrail trail;
 

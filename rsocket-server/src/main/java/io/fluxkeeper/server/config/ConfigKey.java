@@ -30,32 +30,37 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     private static final List<ConfigKey<?>> ALL = new ArrayList<>();
 
     private static final String COUNT = "a whole number, 1 or more";
-    private static final String COUNT_OR_NONE = "a whole number; 0 for no limit";
+    private static final String COUNT_OR_NONE = "a positive whole number, or 0 for no limit";
     private static final String SIZE = "a size such as 512KiB, 8MiB or 1GiB";
-    private static final String TIME = "a time such as 50ms, 10s or 2m, 8760h at most";
+    private static final String TIME = "a duration with a unit, such as 50ms, 10s or 2m, up to 8760h";
+    private static final String ADDRESS = "HOST:PORT with a port from 0 to 65535";
+    private static final String PORT_OR_OFF = "a port from 0 to 65535, or off to disable the port";
+    private static final String SIZE_OR_AUTO = SIZE + ", or auto to derive it from the heap size";
+    private static final String TLS_MODES = "off (plaintext only), both (plaintext or TLS) or required (TLS only)";
 
     public static final ConfigKey<PeerId> ID = key("id", "", "a whole number from 1 to 255", ConfigValues::peerId);
     public static final ConfigKey<SortedMap<PeerId, PeerAddress>> ENSEMBLE = key(
             "ensemble",
             "",
-            "ID=HOST:PEERPORT:CLIENTPORT for each peer, ids from 1 to 255, ports from 0 to 65535, each id once",
+            "ID=HOST:PEERPORT:CLIENTPORT for each peer, with unique ids from 1 to 255 and ports from 0 to 65535",
             ConfigValues::ensemble);
     public static final ConfigKey<HostPort> CLIENT =
-            key("client", "", "HOST:PORT, the port from 0 to 65535", ConfigValues::hostPort);
+            key("client", "", ADDRESS, ConfigValues::hostPort);
     public static final ConfigKey<HostPort> PEER =
-            key("peer", "", "HOST:PORT, the port from 0 to 65535", ConfigValues::hostPort);
+            key("peer", "", ADDRESS, ConfigValues::hostPort);
     public static final ConfigKey<Integer> WEBSOCKET_PORT = key(
             "webSocketPort",
             "off",
-            "off or a port from 0 to 65535",
+            PORT_OR_OFF,
             text -> text.equalsIgnoreCase("off") ? -1 : port(text));
     public static final ConfigKey<Integer> ZOOKEEPER_PORT = key(
             "zookeeper.clientPort",
             "off",
-            "off or a port from 0 to 65535",
+            PORT_OR_OFF,
             text -> text.equalsIgnoreCase("off") ? -1 : port(text));
     public static final ConfigKey<Advertised> ZOOKEEPER_ADVERTISED =
-            key("zookeeper.advertised", "auto", "auto, off or HOST:PORT, the port from 1 to 65535", Advertised::parse);
+            key("zookeeper.advertised", "auto", "HOST:PORT with a port from 1 to 65535, auto for this peer's address,"
+                    + " or off to advertise no address", Advertised::parse);
     /** ZooKeeper's {@code jute.maxbuffer}, with its default. */
     public static final ConfigKey<Integer> ZOOKEEPER_REQUEST_BYTES_MAX =
             key("zookeeper.requestBytesMax", "1048575", "a size from 1KiB to 64MiB", text ->
@@ -64,18 +69,18 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     public static final ConfigKey<List<String>> ZOOKEEPER_WORDS = key(
             "zookeeper.words",
             String.join(",", ConfigValues.WORDS),
-            "off, or a comma-separated list of: " + String.join(", ", ConfigValues.WORDS),
+            "off to disable the four-letter commands, or a comma-separated list of: " + String.join(", ", ConfigValues.WORDS),
             ConfigValues::words);
 
     public static final ConfigKey<Optional<HostPort>> ADMIN = key(
             "admin",
             "off",
-            "off or HOST:PORT, the port from 0 to 65535",
+            ADDRESS + ", or off to disable the admin port",
             text -> text.equalsIgnoreCase("off") ? Optional.empty() : Optional.of(ConfigValues.hostPort(text)));
     public static final ConfigKey<SortedSet<String>> WEBSOCKET_ORIGINS = key(
             "webSocketOrigins",
             "",
-            "comma-separated web origins, such as https://app.example,http://localhost:3000; * for all",
+            "comma-separated web origins, such as https://app.example,http://localhost:3000, or * to allow any origin",
             ConfigValues::origins);
     public static final ConfigKey<Set<Identity>> SUPER = key(
             "access.super",
@@ -85,28 +90,28 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
             ConfigValues::identities);
     public static final ConfigKey<Boolean> PLAIN = key("access.plain", "false", "true or false", ConfigValues::yesOrNo);
     public static final ConfigKey<Set<String>> REQUIRED =
-            key("access.required", "", "one or more of user, sasl and x509, comma-separated", ConfigValues::requirable);
+            key("access.required", "", "a comma-separated list of the authentication schemes user, sasl and x509", ConfigValues::requirable);
     public static final ConfigKey<Path> JAAS =
-            key("access.jaas", "", "a JAAS file with a section Server", ConfigValues::path);
+            key("access.jaas", "", "the path of a JAAS file that has a Server section", ConfigValues::path);
     /** This key and {@link #REMOVE_REALM} have the same names as in ZooKeeper. */
     public static final ConfigKey<Boolean> REMOVE_HOST =
             key("kerberos.removeHostFromPrincipal", "false", "true or false", ConfigValues::yesOrNo);
 
     public static final ConfigKey<Boolean> REMOVE_REALM =
             key("kerberos.removeRealmFromPrincipal", "false", "true or false", ConfigValues::yesOrNo);
-    public static final ConfigKey<Path> TLS_CERTIFICATE = key("tls.certificate", "", "a PEM file", ConfigValues::path);
+    public static final ConfigKey<Path> TLS_CERTIFICATE = key("tls.certificate", "", "the path of a PEM file with this peer's certificate chain", ConfigValues::path);
 
-    public static final ConfigKey<Path> TLS_KEY = key("tls.key", "", "a PEM file", ConfigValues::path);
+    public static final ConfigKey<Path> TLS_KEY = key("tls.key", "", "the path of a PEM file with this peer's private key", ConfigValues::path);
 
-    public static final ConfigKey<Path> TLS_CA = key("tls.ca", "", "a PEM file", ConfigValues::path);
+    public static final ConfigKey<Path> TLS_CA = key("tls.ca", "", "the path of a PEM file with the trusted CA certificates", ConfigValues::path);
 
-    public static final ConfigKey<TlsUse> TLS_CLIENTS = key("tls.clients", "off", "off, both or required", TlsUse::of);
+    public static final ConfigKey<TlsUse> TLS_CLIENTS = key("tls.clients", "off", TLS_MODES, TlsUse::of);
 
-    public static final ConfigKey<TlsUse> TLS_PEERS = key("tls.peers", "off", "off, both or required", TlsUse::of);
+    public static final ConfigKey<TlsUse> TLS_PEERS = key("tls.peers", "off", TLS_MODES, TlsUse::of);
 
     public static final ConfigKey<Boolean> TLS_CLIENT_CERTIFICATES =
-            key("tls.clientCertificates", "optional", "optional or required", ConfigKey::required);
-    public static final ConfigKey<Path> DATA = key("data", "fluxkeeper-data", "a directory", ConfigValues::path);
+            key("tls.clientCertificates", "optional", "optional (TLS clients may present a certificate) or required (they must present one)", ConfigKey::required);
+    public static final ConfigKey<Path> DATA = key("data", "fluxkeeper-data", "the path of a directory", ConfigValues::path);
     public static final ConfigKey<Algorithm> CONSENSUS = key(
             "consensus",
             "zab",
@@ -128,13 +133,14 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     public static final ConfigKey<Duration> SLOW_AFTER = key("log.slowAfter", "1s", TIME, ConfigValues::duration);
 
     public static final ConfigKey<AuditTarget> AUDIT =
-            key("audit", "off", "off, on, or a file path that includes a directory and contains no %", AuditTarget::of);
+            key("audit", "off", "off (no audit log), on (audit.log in the data directory), or a file"
+                    + " path that includes a directory and contains no %", AuditTarget::of);
 
     public static final ConfigKey<Duration> SHUTDOWN_TIMEOUT =
             key("shutdownTimeout", "10s", TIME, ConfigValues::duration);
 
     public static final ConfigKey<Duration> TICK_TIME =
-            key("timing.tickTime", "50ms", "a time from 10ms to 10s", ConfigValues::duration);
+            key("timing.tickTime", "50ms", "a duration from 10ms to 10s", ConfigValues::duration);
     public static final ConfigKey<Integer> PING_TICKS = count("timing.pingTicks", "4");
     public static final ConfigKey<Integer> SYNC_TICKS = count("timing.syncTicks", "30");
     public static final ConfigKey<Integer> INIT_TICKS = count("timing.initTicks", "60");
@@ -146,7 +152,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     public static final ConfigKey<Integer> LANE_QUOTA = count("mailbox.laneQuota", "256");
 
     public static final ConfigKey<ReplicaThreading> REPLICA_THREAD =
-            key("replica.thread", "auto", "auto, own or shared", ReplicaThreading::of);
+            key("replica.thread", "auto", "own (a dedicated thread), shared (a network thread) or auto (chosen by the number of CPUs)", ReplicaThreading::of);
     public static final ConfigKey<Integer> PENDING_WRITES_MAX = count("replica.pendingWritesMax", "20000");
     public static final ConfigKey<Integer> WAITING_READS_MAX = count("replica.waitingReadsMax", "10000");
     public static final ConfigKey<Duration> READ_WAIT = key("replica.readWait", "5s", TIME, ConfigValues::duration);
@@ -154,7 +160,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     public static final ConfigKey<Long> CHANGE_LOG_MEMORY =
             key("replica.changeLogMemory", "8MiB", SIZE, ConfigValues::bytes);
     public static final ConfigKey<Long> VALUE_CACHE =
-            key("replica.valueCache", "auto", "auto or " + SIZE, ConfigKey::valueCache);
+            key("replica.valueCache", "auto", SIZE_OR_AUTO, ConfigKey::valueCache);
     public static final ConfigKey<Integer> SLICE_MAX = count("replica.sliceMax", "1000");
     public static final ConfigKey<Duration> BOOKMARK_INTERVAL =
             key("replica.bookmarkInterval", "1s", TIME, ConfigValues::duration);
@@ -164,7 +170,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
             key("replica.replyBytesMax", "1MiB", "a size from 64KiB to 2MiB", ConfigKey::replyBytes);
 
     public static final ConfigKey<Long> TREE_BYTES_MAX =
-            key("replica.treeBytesMax", "auto", "auto or " + SIZE, ConfigKey::treeBytes);
+            key("replica.treeBytesMax", "auto", SIZE_OR_AUTO, ConfigKey::treeBytes);
 
     public static final ConfigKey<Integer> REQUEST_BYTES_MAX =
             key("limits.requestBytesMax", "1536KiB", "a size from 1KiB to 11MiB", ConfigKey::requestBytes);
@@ -176,11 +182,11 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
             key("limits.connectionsPerAddressMax", "1000", COUNT_OR_NONE, text -> ConfigValues.count(text, 0));
 
     public static final ConfigKey<Long> WATCH_BYTES_MAX =
-            key("limits.watchBytesMax", "auto", "auto or " + SIZE, ConfigKey::watchBytes);
+            key("limits.watchBytesMax", "auto", SIZE_OR_AUTO, ConfigKey::watchBytes);
 
     /** Defaults to the data directory. */
     public static final ConfigKey<Path> JOURNAL_DIRECTORY =
-            key("journal.directory", "", "a directory", ConfigValues::path);
+            key("journal.directory", "", "the path of a directory", ConfigValues::path);
 
     public static final ConfigKey<Duration> IDLE_AFTER =
             key("journal.idleAfter", "100ms", TIME, ConfigValues::duration);
@@ -190,7 +196,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
             key("journal.freeBytesMin", "256MiB", SIZE, ConfigValues::bytes);
 
     public static final ConfigKey<Long> COMMIT_BYTES =
-            key("store.commitBytes", "auto", "auto or " + SIZE, ConfigKey::commitBytes);
+            key("store.commitBytes", "auto", SIZE_OR_AUTO, ConfigKey::commitBytes);
     public static final ConfigKey<Duration> COMMIT_INTERVAL =
             key("store.commitInterval", "10s", TIME, ConfigValues::duration);
     /** Has a lower bound because the replica submits several thousand changes to the store at once. */
@@ -199,7 +205,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
 
     public static final ConfigKey<Duration> SCRUB_INTERVAL = key("scrub.interval", "10m", TIME, ConfigValues::duration);
     public static final ConfigKey<Long> SCRUB_BYTES_PER_SECOND =
-            key("scrub.bytesPerSecond", "8MiB", SIZE + ", 1KiB or more", ConfigValues::rate);
+            key("scrub.bytesPerSecond", "8MiB", "a size of at least 1KiB, such as 512KiB or 8MiB", ConfigValues::rate);
 
     public static final ConfigKey<Integer> HISTORY_ENTRIES_KEPT =
             key("history.entriesKept", "100000", "a whole number, 0 or more", text -> ConfigValues.count(text, 0));

@@ -26,7 +26,7 @@ public final class ConfigText {
         try {
             return ofYaml(TextFileDecoder.decode(Files.readAllBytes(file)), file.toString(), System.getenv());
         } catch (NoSuchFileException missing) {
-            throw new ConfigException("config: there is no file " + file);
+            throw new ConfigException("config: the file " + file + " does not exist");
         } catch (CharacterCodingException binary) {
             throw new ConfigException("config: " + file + " is not UTF-8");
         } catch (IOException unreadable) {
@@ -149,7 +149,7 @@ public final class ConfigText {
 
         private String scalar(ConfigKey<?> key, LiteralYaml.Node node, boolean typed) {
             if (!(node instanceof LiteralYaml.Scalar scalar)) {
-                throw error(node, key.name() + ": one value is expected: " + key.allowed());
+                throw error(node, key.name() + ": expected a single value, not a list or a map; use " + key.allowed());
             }
             if (!typed) {
                 return scalar.asYaml();

@@ -85,7 +85,7 @@ final class ConfigValues {
             case "s" -> Duration.ofSeconds(1);
             case "m", "min" -> Duration.ofMinutes(1);
             case "h" -> Duration.ofHours(1);
-            default -> throw new IllegalArgumentException("no unit of time");
+            default -> throw new IllegalArgumentException("a duration must end with ms, s, m or h");
         };
         require(amount <= DURATION_MAX.dividedBy(unit));
         return unit.multipliedBy(amount);
@@ -108,7 +108,7 @@ final class ConfigValues {
             case "kib", "k" -> 10;
             case "mib", "m" -> 20;
             case "gib", "g" -> 30;
-            default -> throw new IllegalArgumentException("no unit of size");
+            default -> throw new IllegalArgumentException("the unit of a size must be B, KiB, MiB or GiB");
         };
         require(amount <= Long.MAX_VALUE >> shift);
         return amount << shift;

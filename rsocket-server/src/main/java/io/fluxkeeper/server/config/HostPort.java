@@ -11,7 +11,7 @@ import java.net.InetSocketAddress;
 public record HostPort(String host, int port) {
     public HostPort {
         if (host.isBlank()) {
-            throw new IllegalArgumentException("host is empty");
+            throw new IllegalArgumentException("the host of an address must not be empty");
         }
         if (port < 0 || port > 65_535) {
             throw new IllegalArgumentException("a port must be 0 to 65535, not " + port);

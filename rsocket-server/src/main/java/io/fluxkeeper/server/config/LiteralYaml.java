@@ -72,13 +72,13 @@ final class LiteralYaml {
             LiteralYaml reading = new LiteralYaml(source, parser);
             Node root = reading.node(first);
             if (parser.nextToken() != null) {
-                throw reading.refused("begins a second document; one is expected");
+                throw reading.refused("begins a second YAML document; the file must contain only one");
             }
             return root;
         } catch (JsonProcessingException malformed) {
             throw malformed(malformed, yaml, source);
         } catch (IOException impossible) {
-            throw new IllegalStateException("reading from a string failed", impossible);
+            throw new IllegalStateException("unexpected I/O error while parsing YAML from a string", impossible);
         }
     }
 
@@ -96,7 +96,7 @@ final class LiteralYaml {
 
     private Node string(int line) throws IOException {
         if (parser.isCurrentAlias()) {
-            throw refused("refers to another value (*" + parser.getText() + "); write the value itself");
+            throw refused("uses a YAML alias (*" + parser.getText() + "), which is not supported; write the value itself");
         }
         String text = parser.getText();
         return new Scalar(line, text == null ? "" : text, text == null ? "" : text);

@@ -15,6 +15,6 @@ public enum ReplicaThreading {
                 return threading;
             }
         }
-        throw new IllegalArgumentException("unknown threading mode");
+        throw new IllegalArgumentException("replica.thread must be auto, own or shared, not \"" + text + "\"");
     }
 }

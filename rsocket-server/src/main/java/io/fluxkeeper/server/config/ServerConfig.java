@@ -103,7 +103,7 @@ public record ServerConfig(
         webSocketOrigins = Collections.unmodifiableSortedSet(new TreeSet<>(webSocketOrigins));
         if (!ensemble.containsKey(id)) {
             throw new ConfigException(
-                    "id: \"" + id + "\" is not allowed; use an id of the ensemble, " + "one of " + ensemble.keySet());
+                    "id: \"" + id + "\" is not allowed; use one of the ensemble's peer ids, " + ensemble.keySet());
         }
         requireFounders(id, ensemble, found);
         requireDistinctAddresses(ensemble);
@@ -187,7 +187,7 @@ public record ServerConfig(
         SortedMap<PeerId, PeerAddress> ensemble = text.find(ConfigKey.ENSEMBLE).orElseGet(TreeMap::new);
         if (!ensemble.isEmpty() && !text.has(ConfigKey.ID)) {
             throw new ConfigException(
-                    "id: is missing; set it to this peer's id in the ensemble, one of " + ensemble.keySet());
+                    "id is not set; set it to this peer's id in the ensemble, one of " + ensemble.keySet());
         }
         PeerId id = text.find(ConfigKey.ID).orElseGet(() -> new PeerId(1));
         if (ensemble.isEmpty()) {
@@ -270,10 +270,10 @@ public record ServerConfig(
         }
         if (certificate == null) {
             throw new ConfigException(
-                    "tls.certificate: is required when tls.clients or tls.peers is enabled; set it to a PEM file");
+                    "tls.certificate is required when tls.clients or tls.peers is enabled; set it to a PEM file");
         }
         if (ca == null && (certificates || peers != TlsUse.OFF)) {
-            throw new ConfigException("tls.ca: is missing; set it to a PEM file with the trusted CA certificates");
+            throw new ConfigException("tls.ca is not set; set it to a PEM file with the trusted CA certificates");
         }
         return new TlsSettings(new TlsFiles(certificate, key, ca), clients, peers, certificates);
     }

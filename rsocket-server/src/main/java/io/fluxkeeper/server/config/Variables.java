@@ -42,7 +42,7 @@ final class Variables {
         String name = bare == null ? reference.group("braced") : bare;
         if (name == null) {
             throw new IllegalArgumentException(
-                    reference.group() + " is not a variable; write ${NAME} or ${NAME:default}");
+                    reference.group() + " is not a valid environment variable reference; write ${NAME} or ${NAME:default}");
         }
         String value = environment.get(name);
         @Nullable String otherwise = reference.group("otherwise");

@@ -59,7 +59,7 @@ public final class ImportZooKeeperCommand extends Tool {
     public void run(TerminalOutput console) throws IOException, InterruptedException {
         if (Files.isRegularFile(data)) {
             if (out != null) {
-                throw new IOException(data + " is a file: to write a backup, name the dataDir of ZooKeeper");
+                throw new IOException(data + " is a file; to write a backup, pass ZooKeeper's dataDir instead");
             }
             new ZooCfg(data).lines().forEach(console::println);
             return;

@@ -54,7 +54,7 @@ final class JuteFileReader {
             return null;
         }
         if (length > BYTES_MAX) {
-            throw new DamagedFileException("it has a value of " + length + " bytes");
+            throw new DamagedFileException("a field has an invalid length of " + length + " bytes");
         }
         byte[] bytes = in.readNBytes(length);
         if (bytes.length < length) {

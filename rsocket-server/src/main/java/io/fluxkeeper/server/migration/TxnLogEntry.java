@@ -35,7 +35,7 @@ final class TxnLogEntry {
      */
     static TxnLogEntry read(InputStream log, long sum, int length) throws IOException {
         if (length > JuteFileReader.BYTES_MAX) {
-            throw new DamagedFileException("it has a transaction of " + length + " bytes");
+            throw new DamagedFileException("a transaction has an invalid length of " + length + " bytes");
         }
         return new TxnLogEntry(sum, length, log.readNBytes(length + 1));
     }
@@ -54,7 +54,7 @@ final class TxnLogEntry {
      */
     void requireTorn() throws DamagedFileException {
         if (endsEarlier() || coversAnother()) {
-            throw new DamagedFileException("the length of a transaction is wrong");
+            throw new DamagedFileException("the length field of a transaction is corrupt");
         }
     }
 

@@ -42,28 +42,28 @@ final class ZooCfg {
     private static Map<String, String> instead() {
         Map<String, String> instead = new LinkedHashMap<>();
         instead.put("autopurge.", "not needed; old files are deleted automatically");
-        instead.put("snap", "the state is saved every ten seconds");
+        instead.put("snap", "not needed; the state is checkpointed every ten seconds");
         instead.put("preAllocSize", "not needed; the journal chooses the size");
-        instead.put("initLimit", "timing.initTicks has its own default");
-        instead.put("syncLimit", "timing.syncTicks has its own default");
-        instead.put("globalOutstandingLimit", "mailbox.clientInputsMax");
-        instead.put("4lw.commands.whitelist", "zookeeper.words; by default, all supported words are enabled");
-        instead.put("metricsProvider.", "/metrics of the admin port, for Prometheus");
-        instead.put("ssl.quorum.", "tls.peers, with PEM files");
-        instead.put("sslQuorum", "tls.peers");
-        instead.put("portUnification", "tls.clients: both");
-        instead.put("ssl.", "tls.certificate, tls.key and tls.ca, with PEM files: see rsocket-server/docs/tls.md");
-        instead.put("quorum.auth.", "tls.peers: peers authenticate with certificates");
-        instead.put("authProvider.", "access.jaas for SASL; digest, ip and x509 are always enabled");
-        instead.put("jaas", "access.jaas");
-        instead.put("kerberos.", "the same key");
-        instead.put("DigestAuthenticationProvider.superDigest", "access.super");
-        instead.put("reconfigEnabled", "fluxkeeper ensemble changes the members");
-        instead.put("standaloneEnabled", "fluxkeeper ensemble changes the members");
-        instead.put("extendedTypesEnabled", "znodes can always have a time to live");
-        instead.put("jute.maxbuffer", "zookeeper.requestBytesMax");
-        instead.put("electionAlg", "consensus");
-        instead.put("dataLogDir", "journal.directory; name the old one with --logs when you import the data");
+        instead.put("initLimit", "not converted; the equivalent is timing.initTicks, which has a suitable default");
+        instead.put("syncLimit", "not converted; the equivalent is timing.syncTicks, which has a suitable default");
+        instead.put("globalOutstandingLimit", "use mailbox.clientInputsMax");
+        instead.put("4lw.commands.whitelist", "use zookeeper.words; by default, all supported four-letter commands are enabled");
+        instead.put("metricsProvider.", "not needed; the admin port serves Prometheus metrics at /metrics");
+        instead.put("ssl.quorum.", "use tls.peers, with certificates in PEM files");
+        instead.put("sslQuorum", "use tls.peers");
+        instead.put("portUnification", "use `tls.clients: both` to accept plaintext and TLS on one port");
+        instead.put("ssl.", "use tls.certificate, tls.key and tls.ca, with PEM files: see rsocket-server/docs/tls.md");
+        instead.put("quorum.auth.", "use tls.peers; peers authenticate each other with certificates");
+        instead.put("authProvider.", "use access.jaas for SASL; digest, ip and x509 are always enabled");
+        instead.put("jaas", "use access.jaas");
+        instead.put("kerberos.", "use the Fluxkeeper key of the same name");
+        instead.put("DigestAuthenticationProvider.superDigest", "use access.super");
+        instead.put("reconfigEnabled", "not needed; run `fluxkeeper ensemble` to change the members");
+        instead.put("standaloneEnabled", "not needed; run `fluxkeeper ensemble` to change the members");
+        instead.put("extendedTypesEnabled", "not needed; TTL znodes are always enabled");
+        instead.put("jute.maxbuffer", "use zookeeper.requestBytesMax");
+        instead.put("electionAlg", "not needed; the consensus key selects the algorithm");
+        instead.put("dataLogDir", "use journal.directory; pass the old dataLogDir as --logs when you import the data");
         return instead;
     }
 
@@ -107,7 +107,7 @@ final class ZooCfg {
         clientPort = clientPort == null ? given.remove("clientPort") : clientPort;
         given.remove("clientPort");
         if (!ensemble.isEmpty()) {
-            lines.add("id: ${FLUXKEEPER_ID}   # as in myid, in the old dataDir");
+            lines.add("id: ${FLUXKEEPER_ID}   # the number in the myid file of the old dataDir");
             lines.add("ensemble:");
             lines.addAll(ensemble);
         }
@@ -120,7 +120,7 @@ final class ZooCfg {
                     + " set `client: 0.0.0.0:" + CLIENT_PORT + "` to accept remote clients");
         }
         String data = given.remove("dataDir");
-        lines.add("data: /var/lib/fluxkeeper   # empty; `fluxkeeper server import-zookeeper "
+        lines.add("data: /var/lib/fluxkeeper   # a new, empty directory; `fluxkeeper server import-zookeeper "
                 + (data == null ? "DIR" : data) + "` imports the old data");
         lines.add("zookeeper:");
         lines.add("  clientPort: " + (clientPort == null ? "off" : clientPort));
@@ -203,8 +203,8 @@ final class ZooCfg {
         String port = given.remove("secureClientPort");
         if (port != null) {
             lines.add("tls:");
-            lines.add("  clients: both   # on the port above; there is no separate TLS port");
-            lines.add("  certificate: /etc/fluxkeeper/peer.pem   # from the old key store, as PEM");
+            lines.add("  clients: both   # plaintext and TLS share the port above; there is no separate TLS port");
+            lines.add("  certificate: /etc/fluxkeeper/peer.pem   # export it from the old key store in PEM format");
             notes.add("secureClientPort " + port + ": TLS clients now use the regular client port");
         }
     }
@@ -215,6 +215,6 @@ final class ZooCfg {
                 return each.getValue();
             }
         }
-        return "has no counterpart";
+        return "has no equivalent in Fluxkeeper";
     }
 }

@@ -93,7 +93,7 @@ final class ZooKeeperConversion {
     private @Nullable String importProblem(String path, ZooKeeperZnode znode) {
         String parent = ZooKeeperTree.parentOf(path);
         if (parent != null && !kept.containsKey(StateTable.ZNODES.storedKey(parent))) {
-            return "its parent is not imported";
+            return "the parent znode is not imported";
         }
         if (path.equals(MemberList.PATH) || Users.isWithin(path)) {
             return "the path is reserved in Fluxkeeper";

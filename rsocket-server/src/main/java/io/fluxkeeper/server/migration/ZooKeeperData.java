@@ -50,7 +50,7 @@ final class ZooKeeperData {
         }
         if (logs == null && this.logs.isEmpty()) {
             throw new IOException("there is no transaction log in " + data + ", so the latest writes would be missing:"
-                    + " name the dataLogDir of zoo.cfg with --logs");
+                    + " pass the dataLogDir from zoo.cfg as --logs");
         }
     }
 
@@ -121,7 +121,7 @@ final class ZooKeeperData {
             }
             long computed = sum.getValue();
             if (reader.readLong() != computed) {
-                throw new DamagedFileException("its checksum does not match");
+                throw new DamagedFileException("the snapshot's checksum does not match");
             }
             return tree;
         }
@@ -230,7 +230,7 @@ final class ZooKeeperData {
 
     private static void requireHeader(JuteFileReader reader, int magic) throws IOException {
         if (reader.readInt() != magic || reader.readInt() != FORMAT) {
-            throw new DamagedFileException("its header is invalid");
+            throw new DamagedFileException("the file header is invalid");
         }
         reader.readLong();
     }

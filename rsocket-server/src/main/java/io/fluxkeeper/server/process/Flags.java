@@ -18,8 +18,8 @@ import picocli.CommandLine.Option;
         description = {
             "Runs one peer of a Fluxkeeper ensemble.",
             "Without options, runs a single peer for development: clients at 127.0.0.1:7400, data in ./fluxkeeper-data.",
-            "`restore FILE` before the options fills the data directory from a backup instead.",
-            "Other commands, each with its own --help: extract, import-zookeeper, inspect, verify.",
+            "`fluxkeeper server restore FILE [OPTIONS]` restores a backup into the data directory instead.",
+            "Other subcommands: extract, import-zookeeper, inspect, verify. Each accepts --help.",
             ""
         },
         footer = {
@@ -45,7 +45,8 @@ public final class Flags {
             names = "--client",
             paramLabel = "HOST:PORT",
             description =
-                    "Where to listen for clients; default: its address in the ensemble. Port 0 means any free one.")
+                    "Listen address for clients; defaults to this peer's entry in"
+                            + " --ensemble. Port 0 picks a free port.")
     @Nullable String client;
 
     @Option(names = "--websocket-port", paramLabel = "PORT", description = "Port for WebSocket clients; default off.")
@@ -57,7 +58,7 @@ public final class Flags {
     @Option(
             names = "--peer",
             paramLabel = "HOST:PORT",
-            description = "Where to listen for other peers; default its address in --ensemble.")
+            description = "Listen address for other peers; defaults to this peer's entry in --ensemble.")
     @Nullable String peer;
 
     @Option(
@@ -75,7 +76,8 @@ public final class Flags {
     @Option(
             names = "--consensus",
             paramLabel = "NAME",
-            description = "zab or multi-paxos, the same on all peers; cannot be changed later; default zab.")
+            description = "Consensus algorithm: zab (default) or multi-paxos. Must be the same on"
+                    + " all peers, and cannot be changed later.")
     @Nullable String consensus;
 
     @Option(names = "--config", paramLabel = "FILE", description = "Read settings from this YAML file.")

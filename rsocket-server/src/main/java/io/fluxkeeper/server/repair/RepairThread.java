@@ -128,7 +128,7 @@ public final class RepairThread implements WorkerThread.Work {
             }
         } catch (IOException | MalformedBytesException failed) {
             if (!stopping) {
-                warnOnce("A repair attempt failed and will be repeated: " + failed.getMessage());
+                warnOnce("A repair attempt failed and will be retried: " + failed.getMessage());
             }
         }
         return CHECK_INTERVAL.toNanos();
@@ -225,7 +225,7 @@ public final class RepairThread implements WorkerThread.Work {
             warnOnce("Cannot repair the state file and journal up to " + exact.acknowledgedUpTo()
                     + ": some rows or entries are also damaged or missing on peers " + linked + ". "
                     + (allLinked
-                            ? "Restore a backup, or restart this peer once with --accept-loss to keep all that is intact"
+                            ? "Restore a backup, or restart this peer once with --accept-loss to keep the intact data"
                             : "Start the other peers, and keep the damaged-* files"));
         }
     }

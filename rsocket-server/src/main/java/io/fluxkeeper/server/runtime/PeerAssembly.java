@@ -457,16 +457,16 @@ public final class PeerAssembly implements PeerComponents {
         HostPort webSocket = config.webSocket();
         List<Listening.Port> ports = new ArrayList<>(List.of(new Listening.Port("clients", config.clients())));
         if (webSocket != null) {
-            ports.add(new Listening.Port("clients by WebSocket", webSocket));
+            ports.add(new Listening.Port("WebSocket clients", webSocket));
         }
         ClientListener.Listening listening = Listening.listen(
                 ports,
                 listener.start(
                         Listening.address(config, config.clients(), "clients"),
-                        webSocket == null ? null : Listening.address(config, webSocket, "clients by WebSocket"),
+                        webSocket == null ? null : Listening.address(config, webSocket, "WebSocket clients"),
                         new AllowedOrigins(config.webSocketOrigins())));
         InetSocketAddress webSocketBound = listening.webSocketAddress();
-        Mono<Void> close = listening.stop("the server stops");
+        Mono<Void> close = listening.stop("the server is shutting down");
         HostPort zooKeeper = config.zooKeeper();
         HttpCommands commands = null;
         if (zooKeeper != null) {
@@ -513,8 +513,8 @@ public final class PeerAssembly implements PeerComponents {
                 meters,
                 loops);
         DisposableServer server = Listening.listen(
-                List.of(new Listening.Port("clients of ZooKeeper", address)),
-                listener.start(Listening.address(config, address, "clients of ZooKeeper")));
+                List.of(new Listening.Port("ZooKeeper clients", address)),
+                listener.start(Listening.address(config, address, "ZooKeeper clients")));
 
         if (member != null && (!alone || config.zooKeeperAdvertised().address() != null)) {
             listener.advertise(config.zooKeeperAdvertised().or(Listening.at(member.host(), server.address())), server);

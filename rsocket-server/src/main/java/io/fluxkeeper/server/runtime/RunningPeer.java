@@ -160,7 +160,7 @@ public final class RunningPeer implements ReplicaListener {
             LOG.warn("peer {}: {}", config.id(), opened.note());
         }
 
-        DistributionSummary drains = meters.summary("fluxkeeper.replica.drain", "Inputs handled in one batch");
+        DistributionSummary drains = meters.summary("fluxkeeper.replica.drain", "Inputs that the replica handled in one batch");
         ReplicaExecutor replicaThread = parts.replicaExecutor(config, this::failed);
         ReplicaLoop loop = new ReplicaLoop(
                 opened.replica(),
@@ -246,7 +246,7 @@ public final class RunningPeer implements ReplicaListener {
     private void registerMeters(ReplicaMailbox inputs, StateSize size) {
         meters.gauge(
                 "fluxkeeper.role",
-                "0 looking, 1 following, 2 leading",
+                "This peer's role: 0 = looking for a leader, 1 = following, 2 = leading",
                 () -> status.role().ordinal());
         meters.gauge("fluxkeeper.serving", "1 when the peer accepts requests", () -> status.serving() ? 1 : 0);
         meters.gauge("fluxkeeper.epoch", "The epoch that this peer follows or leads", () -> status.epoch());
@@ -281,10 +281,10 @@ public final class RunningPeer implements ReplicaListener {
         for (ReplicaMailbox.LaneName lane : ReplicaMailbox.LaneName.values()) {
             String name = lane.name().toLowerCase(Locale.ROOT);
             meters.gauge(
-                    "fluxkeeper.mailbox.waiting", "Inputs waiting in a lane", () -> inputs.waiting(lane), "lane", name);
+                    "fluxkeeper.mailbox.waiting", "Inputs waiting in one of the replica's input queues", () -> inputs.waiting(lane), "lane", name);
             meters.counter(
                     "fluxkeeper.mailbox.refused",
-                    "Inputs refused by a full lane",
+                    "Inputs rejected because one of the replica's input queues was full",
                     () -> inputs.refused(lane),
                     "lane",
                     name);
@@ -371,7 +371,7 @@ public final class RunningPeer implements ReplicaListener {
             closed = CompletableFuture.failedFuture(broken);
         }
         return closed.exceptionally(broken -> {
-            LOG.warn("peer {}: could not close everything: {}", config.id(), broken.toString());
+            LOG.warn("peer {}: a component failed to close during shutdown: {}", config.id(), broken.toString());
             return null;
         });
     }

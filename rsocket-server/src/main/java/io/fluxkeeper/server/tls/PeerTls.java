@@ -67,7 +67,7 @@ public final class PeerTls implements AutoCloseable {
      */
     public @Nullable String verifyHost(Channel channel, @Nullable String host) {
         if (PortTls.isMissing(channel)) {
-            return "this ensemble requires TLS between peers: set tls.peers on the calling peer too";
+            return "this ensemble requires TLS between peers: set tls.peers on the connecting peer too";
         }
         X509Certificate certificate = PortTls.certificate(channel);
         return certificate == null || host != null && HostnameMatcher.matches(certificate, host)

@@ -57,7 +57,8 @@ final class BackupCommand extends Tool {
             names = "--token-file",
             paramLabel = "FILE",
             description =
-                    "operator.token in the peer's data directory, or a file with NAME:TOKEN of a user who is an operator.")
+                    "The token file: operator.token in the peer's data directory, or a file"
+                            + " with an operator's NAME:TOKEN.")
     private @Nullable Path tokenFile;
 
     @Option(names = "--ca", paramLabel = "FILE", description = "Connect by TLS, trusting these CA certificates (PEM).")

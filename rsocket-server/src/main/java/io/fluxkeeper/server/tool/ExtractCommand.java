@@ -38,7 +38,7 @@ final class ExtractCommand extends Tool {
     private static final ZnodePath RESERVED = ZnodePath.of("/zookeeper");
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "The backup.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "The backup file to read.")
     private Path file = Path.of("");
 
     @Parameters(index = "1", paramLabel = "PATH", description = "The root of the subtree.")

@@ -47,10 +47,10 @@ public final class InspectCommand extends StoppedPeerTool {
     private static final int TEXT_MAX = 200;
     private static final int CHANGES_MAX = 10;
 
-    @Option(names = "--last", paramLabel = "N", description = "How many transactions. Default: ${DEFAULT-VALUE}")
+    @Option(names = "--last", paramLabel = "N", description = "Number of most recent transactions to print. Default: ${DEFAULT-VALUE}")
     private int last = 100;
 
-    @Option(names = "--path", paramLabel = "PATH", description = "Only transactions that write at or below this path.")
+    @Option(names = "--path", paramLabel = "PATH", description = "Print only transactions that write at or below this path.")
     private @Nullable String path;
 
     @Override
@@ -78,7 +78,7 @@ public final class InspectCommand extends StoppedPeerTool {
             if (!journal.base().isAfter(store.meta().applied())) {
                 return Outcomes.around(store, journal.base());
             }
-            out.println("state: older than the beginning of the journal");
+            out.println("state: older than the start of the journal, so transaction outcomes are unknown");
         } catch (IOException unusable) {
             out.println("state: cannot be read: " + unusable.getMessage());
         }

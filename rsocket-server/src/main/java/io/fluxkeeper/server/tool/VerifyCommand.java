@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
         usageHelpWidth = 120,
         description = {
             "Checks the journal, the state and the large values in the data directory of a stopped peer, or in a copy.",
-            "Changes nothing. Exits with 1 if something is damaged.",
+            "Does not modify any file. Exits with code 1 if it finds damage.",
             ""
         })
 final class VerifyCommand extends StoppedPeerTool {

@@ -125,7 +125,7 @@ final class InMemoryEnsemble {
             }
             tick();
         }
-        throw new IllegalStateException("no answer to " + request);
+        throw new IllegalStateException("no response to warm-up request " + request);
     }
 
     /** Starts a watch, and returns the items that are available immediately. */
@@ -154,7 +154,7 @@ final class InMemoryEnsemble {
                 return;
             }
         }
-        throw new IllegalStateException("the replicas did not become idle");
+        throw new IllegalStateException("the warm-up replicas did not become idle within " + ROUNDS_MAX + " rounds");
     }
 
     /** A replica with a minimal host that performs its effects. */

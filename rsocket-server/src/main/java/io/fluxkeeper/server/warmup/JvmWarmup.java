@@ -61,7 +61,7 @@ public final class JvmWarmup {
         write(second);
         sendOtherRequests(first);
         ensemble.kill(leader());
-        tickUntil("there is another leader", () -> ensemble.leader() != null);
+        tickUntil("a new leader is elected", () -> ensemble.leader() != null);
         reattach(second, ensemble.follower());
         reattach(first, leader());
         write(second);
@@ -86,7 +86,7 @@ public final class JvmWarmup {
     private PeerId leader() {
         PeerId leader = ensemble.leader();
         if (leader == null) {
-            throw new IllegalStateException("there is no leader");
+            throw new IllegalStateException("the warm-up ensemble has no leader");
         }
         return leader;
     }
@@ -98,7 +98,7 @@ public final class JvmWarmup {
             answered++;
             return new WarmupSession(peer, opened.session(), opened.password());
         }
-        throw new IllegalStateException("expected a new session, but got " + reply);
+        throw new IllegalStateException("the warm-up expected a new session, but got " + reply);
     }
 
     private void reattach(WarmupSession session, PeerId peer) {
@@ -135,7 +135,7 @@ public final class JvmWarmup {
     private void send(WarmupSession session, ClientRequest request) {
         ServerReply reply = ensemble.submit(session.peer, request);
         if (reply instanceof ServerReply.Refused refused) {
-            throw new IllegalStateException(request + " was refused: " + refused.message());
+            throw new IllegalStateException("warm-up request " + request + " was refused: " + refused.message());
         }
         answered++;
     }
