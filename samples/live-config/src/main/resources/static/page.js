@@ -17,7 +17,7 @@ function connect() {
   events.onopen = () => link("live", "live");
   events.onmessage = event => show(JSON.parse(event.data));
   events.onerror = () => {
-    link("broken", "application not reached, trying again");
+    link("broken", "application unreachable, retrying");
     if (events.readyState === EventSource.CLOSED) { // the browser does not retry after an HTTP error
       setTimeout(connect, RETRY_MILLIS);
     }
@@ -30,7 +30,7 @@ function link(state, words) {
 }
 
 function show(state) {
-  link(state.connected ? "live" : "broken", state.connected ? "live" : "no peer reached, trying again");
+  link(state.connected ? "live" : "broken", state.connected ? "live" : "no peer reachable, retrying");
   showApplied(state);
   showEntries(state);
   showList($("members"), state.members, member => ({ name: member.name, about: member.about, up: true }));
@@ -190,7 +190,7 @@ async function ask(method, url, body) {
     const answer = await fetch(url, { method, body, headers: { "Content-Type": "text/plain;charset=UTF-8" } });
     return { good: answer.ok, words: await answer.text() };
   } catch (unreachable) {
-    return { good: false, words: "The application is not reached." };
+    return { good: false, words: "The application is unreachable." };
   }
 }
 

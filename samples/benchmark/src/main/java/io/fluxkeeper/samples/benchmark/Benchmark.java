@@ -76,7 +76,7 @@ public final class Benchmark {
                 Runtime.getRuntime().availableProcessors(),
                 System.getProperty("java.version"));
         if (options.warmupSeconds < WARM_SECONDS_MIN) {
-            out.printf("Warm-up below %d s: these figures measure the compiler too.%n", WARM_SECONDS_MIN);
+            out.printf("Warm-up below %d s: these figures include JIT compilation.%n", WARM_SECONDS_MIN);
         }
         String against = options.against;
         if (against != null) {
@@ -103,7 +103,7 @@ public final class Benchmark {
     }
 
     private void ofOwnEnsemble() throws IOException, InterruptedException {
-        out.printf("Starting %d peers of %s with -Xmx%s each ...%n", PEERS, options.consensus, options.serverHeap);
+        out.printf("Starting %d peers (%s) with -Xmx%s each ...%n", PEERS, options.consensus, options.serverHeap);
         List<String> jvmOptions = Build.own().jvmOptions("-Xmx" + options.serverHeap);
         List<String> flags = List.of("--consensus", options.consensus);
         try (LocalEnsemble ensemble = LocalEnsemble.start("fluxkeeper-benchmark", PEERS, jvmOptions, flags)) {
@@ -155,7 +155,7 @@ public final class Benchmark {
         try (Echo echo = Echo.start(options)) {
             Trial echoTrial = echo.trial();
             echoTrial.warmUp(Math.min(options.warmupSeconds, ECHO_WARMUP_SECONDS_MAX));
-            out.println("Measuring, in turn with the echo ...");
+            out.println("Measuring, alternating with the echo baseline ...");
             for (int i = 0; i < options.seconds; i++) {
                 trial.round();
                 echoTrial.round();
@@ -170,10 +170,10 @@ public final class Benchmark {
         out.println(Table.ruler());
         rows.forEach(out::println);
         out.println();
-        out.println("Operations/s is the median of the rounds; the ratio is the median of each round's to that of the");
+        out.println("Operations/s is the median over all rounds. The ratio is the median of each round's throughput");
         out.println(
-                "echo's round next to it. The loop is closed: a request is sent when the one before is answered, so");
-        out.println("the percentiles tell how long answers took under this load, not how long requests of independent");
-        out.println("callers would have waited in a pause.");
+                "divided by that of the adjacent echo round. This is a closed-loop test: each request is sent when");
+        out.println("the previous one completes, so the percentiles understate the latency that independent");
+        out.println("callers would see during a pause (coordinated omission).");
     }
 }

@@ -23,7 +23,7 @@ record Build(Path directory) {
                     .getLocation()
                     .toURI());
         } catch (URISyntaxException impossible) {
-            throw new IOException("cannot tell where benchmark.jar is", impossible);
+            throw new IOException("cannot determine the location of benchmark.jar", impossible);
         }
     }
 

@@ -42,7 +42,7 @@ final class Certificate {
                 .start();
         String said = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (keytool.waitFor() != 0) {
-            throw new IOException("keytool made no certificate: " + said);
+            throw new IOException("keytool failed to create a certificate: " + said);
         }
         try (InputStream in = Files.newInputStream(store)) {
             KeyStore keys = KeyStore.getInstance("PKCS12");

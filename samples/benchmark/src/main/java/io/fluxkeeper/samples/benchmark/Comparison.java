@@ -45,7 +45,7 @@ final class Comparison {
         for (int i = 1; i <= options.launches; i++) {
             out.printf(
                     Locale.ROOT,
-                    "Launch %d of %d: %d ensembles of three ...%n",
+                    "Launch %d of %d: starting %d ensembles of three servers each ...%n",
                     i,
                     options.launches,
                     competitors.size());
@@ -94,7 +94,7 @@ final class Comparison {
                 .normalize();
         if (!Files.isDirectory(jars)) {
             throw new IOException("ZooKeeper's jars are not in " + jars
-                    + "; they come with: mvn -q -f samples/distributions -pl zookeeper package");
+                    + "; download them with: mvn -q -f samples/distributions -pl zookeeper package");
         }
         String own = Build.ownJar().toString();
         String zooKeeper = JavaProgram.jarsOf(jars);
@@ -137,7 +137,7 @@ final class Comparison {
             for (Path needed : List.of(other.server(), other.benchmark())) {
                 if (!Files.exists(needed)) {
                     throw new IOException(
-                            "--against is 'zookeeper', 'tls' or the directory of another build of Fluxkeeper; there is no "
+                            "--against must be 'zookeeper', 'tls' or the directory of another Fluxkeeper build; cannot find "
                                     + needed);
                 }
             }

@@ -59,7 +59,7 @@ final class Echo implements AutoCloseable {
                     .connect(TcpClientTransport.create("127.0.0.1", port))
                     .block(READY_TIME);
             if (connection == null) {
-                throw new IllegalStateException("no connection");
+                throw new IllegalStateException("could not connect to the echo server");
             }
             connections.add(connection);
             load.connection(Collections.nCopies(

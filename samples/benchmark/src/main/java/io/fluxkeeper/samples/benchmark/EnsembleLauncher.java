@@ -149,6 +149,6 @@ record EnsembleLauncher(
                 jvmOptions,
                 "org.apache.zookeeper.server.quorum.QuorumPeerMain",
                 List.of(configuration.toString()));
-        return group.start("server " + id + " of ZooKeeper", program, "ready");
+        return group.start("ZooKeeper server " + id, program, "ready");
     }
 }

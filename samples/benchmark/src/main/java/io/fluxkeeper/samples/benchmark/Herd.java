@@ -116,7 +116,7 @@ final class Herd implements AutoCloseable {
                 }
             }
         } catch (IOException | RuntimeException broken) {
-            fail("the clients cannot go on: " + broken);
+            fail("the client event loop failed: " + broken);
         }
     }
 

@@ -135,7 +135,7 @@ final class HerdClient {
         request.putInt(0, request.position() - Integer.BYTES).flip();
         connection.write(request);
         if (request.hasRemaining()) {
-            throw new IOException("no room for " + request.remaining() + " bytes");
+            throw new IOException("the socket's send buffer is full; " + request.remaining() + " bytes of the request were not sent");
         }
     }
 }

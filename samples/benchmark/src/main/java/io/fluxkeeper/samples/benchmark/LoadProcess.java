@@ -84,7 +84,7 @@ public final class LoadProcess {
                 return new Answer(
                         Long.parseLong(parts[0]), Histogram.decodeFromCompressedByteBuffer(ByteBuffer.wrap(bytes), 0));
             } catch (java.util.zip.DataFormatException | RuntimeException wrong) {
-                throw new IllegalStateException("the load said: " + text, wrong);
+                throw new IllegalStateException("cannot parse the load generator's output: " + text, wrong);
             }
         }
 

@@ -17,8 +17,8 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         usageHelpAutoWidth = true,
         description = {
-            "Measures an ensemble: starts three peers as child processes, or takes those of --connect; warms both",
-            "sides up; prints operations/s, latency, CPU and memory, and the ratio to a bare RSocket echo.",
+            "Benchmarks an ensemble: three peers started as child processes, or the peers given with --connect.",
+            "After a warm-up, prints operations/s, latency, CPU, memory, and the ratio to a bare RSocket echo.",
             ""
         })
 final class Options {
@@ -29,61 +29,62 @@ final class Options {
             names = "--workload",
             required = true,
             paramLabel = "NAME",
-            description = "get, set, create (create and delete in turn), mixed (9 get to 1 set), echo.")
+            description = "The workload: get, set, create (alternating creates and deletes),"
+                    + " mixed (9 gets per set), or echo (bare RSocket).")
     Workload workload = Workload.GET;
 
-    @Option(names = "--connections", paramLabel = "N", description = "Clients, spread over the peers. Default: 12")
+    @Option(names = "--connections", paramLabel = "N", description = "Number of client connections, spread over the peers. Default: 12")
     int connections = 12;
 
-    @Option(names = "--in-flight", paramLabel = "N", description = "Requests under way over all. Default: 240")
+    @Option(names = "--in-flight", paramLabel = "N", description = "Total number of requests in flight, across all connections. Default: 240")
     int inFlight = 240;
 
     @Option(names = "--value-bytes", paramLabel = "N", description = "Size of a znode's data. Default: 100")
     int valueBytes = 100;
 
-    @Option(names = "--keys", paramLabel = "N", description = "Znodes read and written. Default: 10000")
+    @Option(names = "--keys", paramLabel = "N", description = "Number of znodes to read and write. Default: 10000")
     int keys = 10_000;
 
-    @Option(names = "--seconds", paramLabel = "N", description = "Measured rounds of one second. Default: 10")
+    @Option(names = "--seconds", paramLabel = "N", description = "Number of one-second measurement rounds. Default: 10")
     int seconds = 10;
 
     @Option(
             names = "--warmup-seconds",
             paramLabel = "N",
-            description = "Load before measuring; less measures the compiler. Default: 20")
+            description = "Seconds of load before measuring; with fewer, JIT compilation skews the results. Default: 20")
     int warmupSeconds = 20;
 
-    @Option(names = "--no-echo", description = "Leaves out the echo, whose rounds are measured in turn, for the ratio.")
+    @Option(names = "--no-echo", description = "Skip the RSocket echo baseline; no ratio is printed.")
     boolean noEcho;
 
-    @Option(names = "--server-heap", paramLabel = "SIZE", description = "-Xmx of each peer. Default: 512m")
+    @Option(names = "--server-heap", paramLabel = "SIZE", description = "Maximum heap size (-Xmx) of each peer. Default: 512m")
     String serverHeap = "512m";
 
     @Option(
             names = "--consensus",
             paramLabel = "NAME",
-            description = "Algorithm of the peers it starts: zab or multi-paxos. Default: zab")
+            description = "Consensus algorithm of the started peers: zab or multi-paxos. Default: zab")
     String consensus = "zab";
 
     @Option(
             names = "--connect",
             split = ",",
             paramLabel = "HOST:PORT",
-            description = "Peers that run already; their CPU and memory are not measured.")
+            description = "Use these running peers instead of starting new ones; their CPU and memory are not measured.")
     List<String> connect = List.of();
 
     @Option(
             names = "--ca",
             paramLabel = "FILE",
-            description = "Connects to those peers by TLS, with certificates from these authorities (PEM).")
+            description = "Use TLS for the --connect peers, trusting these CA certificates (PEM).")
     @Nullable Path ca;
 
     @Option(
             names = "--against",
             paramLabel = "WHAT",
             description = {
-                "Compares in alternating rounds: zookeeper, directories of other builds of Fluxkeeper (A,B),",
-                "or tls: this build with encrypted connections of clients and peers.",
+                "Compare this build, in alternating rounds, with one of: zookeeper; the comma-separated",
+                "directories of other Fluxkeeper builds; or tls (this build with TLS for clients and peers).",
                 "Starts an ensemble for each."
             })
     @Nullable String against;
@@ -91,7 +92,8 @@ final class Options {
     @Option(
             names = "--launches",
             paramLabel = "N",
-            description = "Times that --against starts everything anew; it prints medians over them. Default: 3")
+            description = "How many times --against repeats the comparison with new processes;"
+                    + " medians are printed. Default: 3")
     int launches = 3;
 
     @Option(
@@ -106,23 +108,23 @@ final class Options {
     /** @throws ParameterException if an option is invalid; the message names it and its allowed values */
     void check() {
         atLeast("--connections", 1, connections);
-        require(inFlight >= connections, "--in-flight is --connections (%d) or more, not %d", connections, inFlight);
-        require(valueBytes >= 0 && valueBytes <= 1_000_000, "--value-bytes is 0 to 1000000, not %d", valueBytes);
+        require(inFlight >= connections, "--in-flight must be at least --connections (%d), not %d", connections, inFlight);
+        require(valueBytes >= 0 && valueBytes <= 1_000_000, "--value-bytes must be 0 to 1000000, not %d", valueBytes);
         atLeast("--keys", 1, keys);
         atLeast("--seconds", 1, seconds);
         atLeast("--warmup-seconds", 0, warmupSeconds);
         require(
                 HEAP.matcher(serverHeap).matches(),
-                "--server-heap is a size as -Xmx takes it, like 512m, not '%s'",
+                "--server-heap must be a size in -Xmx syntax, such as 512m, not '%s'",
                 serverHeap);
         atLeast("--launches", 1, launches);
         require(
                 against == null || workload != Workload.ECHO && connect.isEmpty(),
-                "--against starts the peers that it compares; it goes with no --connect, and not with --workload echo");
+                "--against cannot be combined with --connect or --workload echo");
         require(
                 ca == null || !connect.isEmpty() && workload != Workload.ECHO,
-                "--ca goes with --connect: for peers that the benchmark starts, there is --against tls");
-        require(CONSENSUS.contains(consensus), "--consensus is one of %s, not '%s'", CONSENSUS, consensus);
+                "--ca requires --connect and a workload other than echo; to start peers with TLS, use --against tls");
+        require(CONSENSUS.contains(consensus), "--consensus must be one of %s, not '%s'", CONSENSUS, consensus);
     }
 
     /**
@@ -156,7 +158,7 @@ final class Options {
     }
 
     private void atLeast(String name, int least, int value) {
-        require(value >= least, "%s is %d or more, not %d", name, least, value);
+        require(value >= least, "%s must be at least %d, not %d", name, least, value);
     }
 
     private void require(boolean holds, String format, Object... values) {

@@ -23,16 +23,16 @@ import picocli.CommandLine.ParameterException;
         sortOptions = false,
         usageHelpAutoWidth = true,
         description =
-                "Kills the leader that all clients are connected to, and measures how long they take to come back.")
+                "Kills the leader that all clients are connected to, and measures how long they take to reconnect.")
 public final class Reconnect {
     private static final int PEERS = 3;
     private static final Duration OPEN_TIME = Duration.ofSeconds(100);
     private static final Duration BACK_TIME = Duration.ofSeconds(60);
 
-    @Option(names = "--clients", paramLabel = "N", description = "Sessions, 1 to 25000. Default: 10000")
+    @Option(names = "--clients", paramLabel = "N", description = "Number of client sessions, 1 to 25000. Default: 10000")
     private int clients = 10_000;
 
-    @Option(names = "--server-heap", paramLabel = "SIZE", description = "-Xmx of each peer. Default: 512m")
+    @Option(names = "--server-heap", paramLabel = "SIZE", description = "Maximum heap size (-Xmx) of each peer. Default: 512m")
     private String serverHeap = "512m";
 
     @Option(
@@ -64,7 +64,7 @@ public final class Reconnect {
             }
             if (reconnect.clients < 1 || reconnect.clients > Herd.CLIENTS_MAX) {
                 throw new ParameterException(
-                        commandLine, "--clients is 1 to " + Herd.CLIENTS_MAX + ", not " + reconnect.clients);
+                        commandLine, "--clients must be 1 to " + Herd.CLIENTS_MAX + ", not " + reconnect.clients);
             }
         } catch (ParameterException wrong) {
             err.println("reconnect: " + wrong.getMessage() + " (--help lists all options)");
@@ -107,8 +107,9 @@ public final class Reconnect {
                 List<Long> back = herd.awaitAll(BACK_TIME);
                 out.printf(
                         Locale.ROOT,
-                        "The leader died. Back in their sessions, and answered: half of them after %.2f s, 99 %% after"
-                                + " %.2f s, all after %.2f s; %,d connections were tried%n",
+                        "Killed the leader. Clients resumed their sessions and got a response:"
+                                + " half of them after %.2f s, 99 %% after"
+                                + " %.2f s, all after %.2f s; %,d connection attempts%n",
                         seconds(back.get(back.size() / 2) - death),
                         seconds(back.get(back.size() * 99 / 100) - death),
                         seconds(back.get(back.size() - 1) - death),

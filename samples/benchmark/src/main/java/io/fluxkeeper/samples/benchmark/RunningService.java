@@ -86,20 +86,20 @@ final class RunningService implements AutoCloseable {
     private void awaitReady() throws IOException {
         String said = answer();
         if (!said.equals(LoadProcess.READY.substring(LoadProcess.ANSWER.length()))) {
-            throw new IOException("the load " + said);
+            throw new IOException("the load generator did not start: " + said);
         }
     }
 
     /** Reads the next result line of the load process, skipping log output from libraries. */
     private String answer() throws IOException {
-        String last = "said nothing";
+        String last = "(no output)";
         for (String line = answers.readLine(); line != null; line = answers.readLine()) {
             if (line.startsWith(LoadProcess.ANSWER)) {
                 return line.substring(LoadProcess.ANSWER.length());
             }
             last = line;
         }
-        throw new IOException("the load ended: " + last);
+        throw new IOException("the load generator exited; its last line was: " + last);
     }
 
     /** Runs the load for the given time without recording results. */
@@ -112,7 +112,7 @@ final class RunningService implements AutoCloseable {
         load.getOutputStream().flush();
         String answer = answer();
         if (answer.startsWith("failed")) {
-            throw new IOException("the load " + answer);
+            throw new IOException("the load generator " + answer);
         }
         return Answer.parse(answer);
     }

@@ -37,7 +37,7 @@ final class ServerModes {
             }
             Thread.sleep(LOOK_MILLIS);
         }
-        throw new IOException("none of " + addresses + " says '" + words + "' after " + patience.toSeconds()
+        throw new IOException("none of " + addresses + " reported '" + words + "' within " + patience.toSeconds()
                 + " s; the last answer was: " + last);
     }
 

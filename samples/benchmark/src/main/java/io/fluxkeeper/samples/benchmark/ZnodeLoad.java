@@ -40,7 +40,7 @@ final class ZnodeLoad implements ZnodeSource {
             }
             FluxkeeperClient client = builder.connect().block(PATIENCE);
             if (client == null) {
-                throw new IllegalStateException("no client");
+                throw new IllegalStateException("could not connect a Fluxkeeper client");
             }
             clients.add(client);
         }
@@ -98,7 +98,7 @@ final class ZnodeLoad implements ZnodeSource {
                         ? client.get(keys.any(random))
                         : client.set(keys.any(random), value, Operation.ANY_VERSION);
             case CREATE -> new CreateAndDelete(client, own, value);
-            case ECHO -> throw new IllegalArgumentException("an echo has no znodes");
+            case ECHO -> throw new IllegalArgumentException("the echo workload does not use znodes");
         };
     }
 

@@ -57,7 +57,7 @@ final class ZooKeeperLoad implements ZnodeSource {
                 }
             }));
             if (!connected.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-                throw new IllegalStateException("no session within " + PATIENCE_SECONDS + " s");
+                throw new IllegalStateException("could not open a ZooKeeper session within " + PATIENCE_SECONDS + " s");
             }
         }
     }
@@ -85,7 +85,7 @@ final class ZooKeeperLoad implements ZnodeSource {
         }
         room.acquire(FILLING);
         if (!refused.isEmpty()) {
-            throw new IllegalStateException("not created: " + refused.get(0));
+            throw new IllegalStateException("could not create znode " + refused.get(0));
         }
     }
 
@@ -109,7 +109,7 @@ final class ZooKeeperLoad implements ZnodeSource {
             case SET -> () -> set(client, keys.any(random));
             case MIXED -> () -> Keys.isRead(random) ? get(client, keys.any(random)) : set(client, keys.any(random));
             case CREATE -> new CreateAndDelete(client, own);
-            case ECHO -> throw new IllegalArgumentException("an echo has no znodes");
+            case ECHO -> throw new IllegalArgumentException("the echo workload does not use znodes");
         };
     }
 

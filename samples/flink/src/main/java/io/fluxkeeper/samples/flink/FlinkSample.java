@@ -67,19 +67,19 @@ public final class FlinkSample {
                 Integer.toString(NUMBERS),
                 Integer.toString(A_SECOND),
                 result.toUri().toString());
-        awaitCheckpoints("The job counts %,d numbers by their last digit, %,d a second.", NUMBERS, A_SECOND);
+        awaitCheckpoints("The job counts %,d numbers by their last digit, %,d per second.", NUMBERS, A_SECOND);
         killPeer();
-        story.say("What Flink keeps in Fluxkeeper while a job runs:");
+        story.say("Flink's znodes in Fluxkeeper while a job runs:");
         peers.subtree(Cluster.ROOT).print(story);
         killJobManager();
         await("the job has finished", PATIENCE, () -> rest.job().state().equals("FINISHED"));
-        check(rest.job().restored() > 0, "the job did not go on from a checkpoint");
+        check(rest.job().restored() > 0, "the job did not resume from a checkpoint");
         verify(result);
     }
 
     /** Waits until the job has completed enough checkpoints, then prints the message. */
     private void awaitCheckpoints(String format, Object... args) throws InterruptedException {
-        await("the job makes checkpoints", PATIENCE, () -> rest.job().checkpoints() >= CHECKPOINTS);
+        await("the job has completed checkpoints", PATIENCE, () -> rest.job().checkpoints() >= CHECKPOINTS);
         story.say(format, args);
     }
 
@@ -87,8 +87,8 @@ public final class FlinkSample {
     private void killPeer() throws IOException, InterruptedException {
         int before = rest.job().checkpoints();
         peers.killLeader(ELECTION, Cluster.SESSION_TIMEOUT);
-        await("the job makes more checkpoints", PATIENCE, () -> rest.job().checkpoints() >= before + CHECKPOINTS);
-        check(rest.job().restored() == 0, "the job was started again");
+        await("the job has completed more checkpoints", PATIENCE, () -> rest.job().checkpoints() >= before + CHECKPOINTS);
+        check(rest.job().restored() == 0, "the job was restarted unexpectedly");
         story.say(
                 "No session was lost, and the job was not interrupted: %d checkpoints.",
                 rest.job().checkpoints());
@@ -96,18 +96,18 @@ public final class FlinkSample {
 
     private void killJobManager() throws InterruptedException {
         int leader = leader();
-        story.say("Killing JobManager %d, which leads, as kill -9 does ...", leader);
+        story.say("Killing JobManager %d, the leader, with SIGKILL ...", leader);
         cluster.killJobManager(leader);
         await("the standby leads", PATIENCE, () -> leader() != leader);
         await("the job runs again", PATIENCE, () -> rest.job().restored() > 0);
-        story.say("JobManager %d leads, and the job goes on from its last checkpoint.", leader());
+        story.say("JobManager %d leads, and the job has resumed from its last checkpoint.", leader());
     }
 
     /** The id of the JobManager whose address is published as the leader's. */
     private int leader() {
         String address = peers.subtree(ELECTION).text(ELECTION + "/rest_server/connection_info");
         if (address == null) {
-            throw new IllegalStateException("no JobManager leads");
+            throw new IllegalStateException("no JobManager is the leader");
         }
         List<String> all = cluster.restAddresses();
         return 1

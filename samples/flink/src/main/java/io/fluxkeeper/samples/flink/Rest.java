@@ -26,7 +26,7 @@ final class Rest {
     Job job() throws IOException, InterruptedException {
         JsonNode job = flink.get("/jobs/overview").path("jobs").path(0);
         if (job.isMissingNode()) {
-            throw new IOException("there is no job");
+            throw new IOException("Flink's REST API lists no job");
         }
         JsonNode counts =
                 flink.get("/jobs/" + job.path("jid").asText() + "/checkpoints").path("counts");

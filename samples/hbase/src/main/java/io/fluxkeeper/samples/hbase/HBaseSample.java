@@ -46,7 +46,7 @@ public final class HBaseSample {
         try (Peers peers = Peers.start(story, "fluxkeeper-hbase-peers")) {
             String zooKeeper = peers.connectString();
             story.say(
-                    "Starting a master and two region servers of HBase with hbase.zookeeper.quorum=%s ...", zooKeeper);
+                    "Starting an HBase master and two region servers with hbase.zookeeper.quorum=%s ...", zooKeeper);
             try (Servers servers = Servers.start(jars, zooKeeper);
                     Numbers numbers = Numbers.create(zooKeeper)) {
                 new HBaseSample(story, peers, servers, numbers).tell();
@@ -64,18 +64,18 @@ public final class HBaseSample {
             int count = feed.stop();
             Set<Integer> expected = IntStream.range(0, count).boxed().collect(Collectors.toSet());
             Set<Integer> found = numbers.scan();
-            check(found.equals(expected), "%d rows were taken, and these are there: %s", count, found);
-            story.say("All %d rows are there as they were written. Nothing was lost.", count);
+            check(found.equals(expected), "%d rows were acknowledged, but a scan returned: %s", count, found);
+            story.say("All %d rows were read back unchanged. Nothing was lost.", count);
         }
         Subtree kept = peers.subtree(Servers.ROOT);
-        story.say("What HBase keeps in Fluxkeeper, %d znodes:", kept.size());
+        story.say("HBase keeps %d znodes in Fluxkeeper:", kept.size());
         kept.print(story);
     }
 
     /** Waits until another {@code BETWEEN_DEATHS} rows are written and visible to a scan. */
     private void awaitMore(NumberFeed feed) throws IOException, InterruptedException {
         int before = feed.taken();
-        await("more rows are taken", PATIENCE, () -> feed.taken() >= before + BETWEEN_DEATHS);
+        await("more rows are written", PATIENCE, () -> feed.taken() >= before + BETWEEN_DEATHS);
         int written = feed.taken();
         int scanned = numbers.scan().size();
         check(scanned >= written, "%d rows were written, and a scan sees only %d", written, scanned);
@@ -86,19 +86,19 @@ public final class HBaseSample {
     private void killLeader(NumberFeed feed) throws IOException, InterruptedException {
         Set<String> kept = peers.killLeader(Servers.ROOT, Servers.SESSION_TIMEOUT);
         awaitMore(feed);
-        story.say("No server has lost its session: %s are as before.", String.join(", ", kept));
+        story.say("No server has lost its session: %s are unchanged.", String.join(", ", kept));
     }
 
     private void killRegionServer(NumberFeed feed) throws IOException, InterruptedException {
         int victim = numbers.regionServerOfMeta();
         story.say(
-                "Killing the region server at port %d, which knows where all regions are, as kill -9 does ...", victim);
+                "Killing the region server at port %d, which hosts hbase:meta, with SIGKILL ...", victim);
         servers.killRegionServer(victim);
         await(
                 "the other region server has all regions",
                 PATIENCE,
                 () -> !numbers.regionServers().contains(victim));
-        story.say("The other one has taken over all regions.");
+        story.say("The other region server has taken over all regions.");
         awaitMore(feed);
     }
 }

@@ -93,7 +93,7 @@ final class Numbers implements AutoCloseable {
                 int number = Integer.parseInt(row.substring(row.indexOf('-') + 1));
                 String value = new String(result.getValue(FAMILY, COLUMN), StandardCharsets.UTF_8);
                 if (!row.equals(row(number)) || !value.equals(square(number))) {
-                    throw new IOException("row " + row + " has " + value);
+                    throw new IOException("row " + row + " has the unexpected value " + value);
                 }
                 numbers.add(number);
             }

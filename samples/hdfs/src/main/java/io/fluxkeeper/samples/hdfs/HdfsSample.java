@@ -45,7 +45,7 @@ public final class HdfsSample {
     private static void run(Story story) throws Exception {
         Path jars = Distribution.jarsOf(HdfsSample.class);
         try (Peers peers = Peers.start(story, "fluxkeeper-hdfs-peers")) {
-            story.say("Making a file system with ha.zookeeper.quorum=%s ...", peers.connectString());
+            story.say("Creating an HDFS file system with ha.zookeeper.quorum=%s ...", peers.connectString());
             try (Hdfs hdfs = Hdfs.start(jars, peers.connectString())) {
                 new HdfsSample(story, peers, hdfs).tell();
             }
@@ -64,21 +64,21 @@ public final class HdfsSample {
         for (Path file : written) {
             readBack(file);
         }
-        story.say("All files are as they were written. Nothing was lost.");
-        story.say("What HDFS keeps in Fluxkeeper:");
+        story.say("All files were read back unchanged. Nothing was lost.");
+        story.say("HDFS keeps these znodes in Fluxkeeper:");
         peers.subtree(ROOT).print(story);
     }
 
     /** Kills the Fluxkeeper leader. The failover controllers' sessions survive, so HDFS does not fail over. */
     private void killLeader() throws InterruptedException {
         Set<String> kept = peers.killLeader(ROOT, Duration.ofMillis(Settings.SESSION_TIMEOUT_MILLIS));
-        check(kept.contains(LOCK), "nobody held %s", LOCK);
-        story.say("The lock of %s is as before: no session was lost, and nothing failed over.", active());
+        check(kept.contains(LOCK), "no failover controller held the lock %s", LOCK);
+        story.say("%s still holds the lock: no session was lost, and nothing failed over.", active());
     }
 
     private void killActive() throws InterruptedException {
         String active = active();
-        story.say("Killing %s and its fail-over controller, as if their machine had gone ...", active);
+        story.say("Killing %s and its fail-over controller, as if their machine had crashed ...", active);
         hdfs.kill(active);
         await("the standby takes over", PATIENCE, () -> !active().isEmpty() && !active().equals(active));
         story.say("%s is active.", active());
@@ -109,7 +109,7 @@ public final class HdfsSample {
         Path copy = file.resolveSibling(file.getFileName() + ".read");
         hdfs.shell("-get", "/" + file.getFileName(), copy.toString());
         long difference = Files.mismatch(file, copy);
-        check(difference < 0, "/%s is not as it was written, from byte %d on", file.getFileName(), difference);
+        check(difference < 0, "/%s differs from the written data at byte %d", file.getFileName(), difference);
         story.say("Read /%s.", file.getFileName());
     }
 }

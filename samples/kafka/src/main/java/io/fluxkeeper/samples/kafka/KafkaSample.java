@@ -53,7 +53,7 @@ public final class KafkaSample {
         Path jars = Distribution.jarsOf(KafkaSample.class);
         try (Peers peers = Peers.start(story, "fluxkeeper-kafka-peers")) {
             String zooKeeper = peers.connectString() + ROOT;
-            story.say("Starting two brokers of Kafka with zookeeper.connect=%s ...", zooKeeper);
+            story.say("Starting two Kafka brokers with zookeeper.connect=%s ...", zooKeeper);
             try (Brokers brokers = Brokers.start(jars, zooKeeper);
                     Admin admin = Admin.create(
                             Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, brokers.bootstrapServers()))) {
@@ -67,19 +67,19 @@ public final class KafkaSample {
         admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) Brokers.COUNT)))
                 .all()
                 .get();
-        story.say("Created the topic %s: %d partitions, each at both brokers.", TOPIC, PARTITIONS);
+        story.say("Created the topic %s: %d partitions, each replicated on both brokers.", TOPIC, PARTITIONS);
         try (Numbers numbers = Numbers.produce(brokers.bootstrapServers(), TOPIC, PARTITIONS);
                 Readers readers = Readers.follow(brokers.bootstrapServers(), TOPIC)) {
             awaitMore(numbers, readers);
             killLeader(numbers, readers);
             killController(numbers, readers);
             int count = numbers.stop();
-            await("the consumer has read all", PATIENCE, () -> readers.seen() == count);
+            await("the consumer has read all numbers", PATIENCE, () -> readers.seen() == count);
             story.say("The consumer group has read all %d numbers.", count);
             readAgain(count);
         }
         story.say(
-                "What Kafka keeps in Fluxkeeper, %d znodes:",
+                "Kafka keeps %d znodes in Fluxkeeper:",
                 peers.subtree(ROOT).size());
         peers.subtree(ROOT).print(story);
     }
@@ -87,7 +87,7 @@ public final class KafkaSample {
     /** Waits until another {@code BETWEEN_DEATHS} numbers are produced and consumed. */
     private void awaitMore(Numbers numbers, Readers readers) throws InterruptedException {
         int before = numbers.acknowledged();
-        await("more numbers are taken", PATIENCE, () -> numbers.acknowledged() >= before + BETWEEN_DEATHS);
+        await("more numbers are acknowledged", PATIENCE, () -> numbers.acknowledged() >= before + BETWEEN_DEATHS);
         await("more numbers are read", PATIENCE, () -> readers.seen() >= before + BETWEEN_DEATHS);
         story.say("%d numbers produced, %d consumed.", numbers.acknowledged(), readers.seen());
     }
@@ -95,15 +95,15 @@ public final class KafkaSample {
     /** Kills the Fluxkeeper leader. The brokers' sessions survive, so Kafka does not fail over. */
     private void killLeader(Numbers numbers, Readers readers) throws InterruptedException {
         Set<String> kept = peers.killLeader(ROOT, Brokers.SESSION_TIMEOUT);
-        check(kept.size() == Brokers.COUNT + 1, "of the brokers there are only %s", kept);
+        check(kept.size() == Brokers.COUNT + 1, "expected an ephemeral znode for each broker and the controller, but found %s", kept);
         awaitMore(numbers, readers);
-        story.say("No broker has lost its session: %s are as before.", String.join(", ", kept));
+        story.say("No broker has lost its session: %s are unchanged.", String.join(", ", kept));
     }
 
     private void killController(Numbers numbers, Readers readers) throws Exception {
         await("both brokers have all numbers", PATIENCE, () -> inSync(Brokers.COUNT));
         int controller = controller();
-        story.say("Killing broker %d, Kafka's controller, as kill -9 does ...", controller);
+        story.say("Killing broker %d, Kafka's controller, with SIGKILL ...", controller);
         brokers.kill(controller);
         int other = Brokers.COUNT + 1 - controller;
         await("broker " + other + " is the controller", PATIENCE, () -> controller() == other);
@@ -115,7 +115,7 @@ public final class KafkaSample {
     private int controller() {
         String controller = peers.subtree(CONTROLLER).text(CONTROLLER);
         if (controller == null) {
-            throw new IllegalStateException("there is no " + CONTROLLER);
+            throw new IllegalStateException("Kafka has no controller in znode " + CONTROLLER);
         }
         return Integer.parseInt(controller.replaceAll(".*\"brokerid\":(\\d+).*", "$1"));
     }
@@ -137,7 +137,7 @@ public final class KafkaSample {
                         .boxed()
                         .toList())
                 .toList();
-        check(found.equals(expected), "%d numbers were taken, and these are there: %s", count, found);
+        check(found.equals(expected), "%d numbers were acknowledged, but the topic contains: %s", count, found);
         story.say("Read again from the beginning: all %d numbers, each once and in order. Nothing was lost.", count);
     }
 }

@@ -87,7 +87,7 @@ final class Numbers implements AutoCloseable {
     int acknowledged() {
         Exception failed = failure.get();
         if (failed != null) {
-            throw new IllegalStateException("a number was not taken: " + failed.getMessage(), failed);
+            throw new IllegalStateException("the producer failed to send a number: " + failed.getMessage(), failed);
         }
         synchronized (acknowledged) {
             return acknowledged.cardinality();
@@ -100,7 +100,7 @@ final class Numbers implements AutoCloseable {
         thread.join(PATIENCE.toMillis());
         int taken = acknowledged();
         if (thread.isAlive() || taken != sent) {
-            throw new IllegalStateException("of " + sent + " numbers only " + taken + " were taken");
+            throw new IllegalStateException("Kafka acknowledged only " + taken + " of " + sent + " numbers");
         }
         return taken;
     }

@@ -83,7 +83,7 @@ final class Readers implements AutoCloseable {
                     .anyMatch(last -> consumer.position(last.getKey(), PATIENCE) < last.getValue())) {
                 if (System.nanoTime() - end > 0) {
                     throw new IllegalStateException(
-                            "the numbers were not read again in " + PATIENCE.toSeconds() + " s");
+                            "could not re-read the topic within " + PATIENCE.toSeconds() + " s");
                 }
                 for (ConsumerRecord<Integer, Integer> record : consumer.poll(POLL)) {
                     numbers.get(record.partition()).add(record.value());

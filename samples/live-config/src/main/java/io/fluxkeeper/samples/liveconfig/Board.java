@@ -89,7 +89,7 @@ final class Board implements AutoCloseable {
                         Groups.of(client).members(MEMBERS).map(members -> state -> state.withMembers(members)),
                         ensemble.peers().map(peers -> state -> state.withPeers(peers)),
                         client.sessionStates().map(session -> state -> state.withConnected(isConnected(session))))
-                .doOnError(failed -> LOG.warn("observing again after: {}", failed.toString()))
+                .doOnError(failed -> LOG.warn("watching the ensemble failed; retrying: {}", failed.toString()))
                 .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, RETRY));
     }
 

@@ -78,14 +78,14 @@ final class Ensemble implements AutoCloseable {
 
     private EmbeddedEnsemble own() {
         if (own == null) {
-            throw new IllegalArgumentException("these peers run elsewhere, and are not this application's to stop");
+            throw new IllegalArgumentException("cannot start or stop peers that were given with --connect");
         }
         return own;
     }
 
     private static PeerId checked(int peer) {
         if (peer < 1 || peer > PEERS) {
-            throw new IllegalArgumentException("there are peers 1 to " + PEERS + ", not " + peer);
+            throw new IllegalArgumentException("the peer id must be 1 to " + PEERS + ", not " + peer);
         }
         return new PeerId(peer);
     }
@@ -115,7 +115,7 @@ final class Ensemble implements AutoCloseable {
             case "LEADING" -> "leads";
             case "FOLLOWING" -> "follows";
             case "LEARNING" -> "learns";
-            default -> "looks for a leader";
+            default -> "looking for a leader";
         };
     }
 

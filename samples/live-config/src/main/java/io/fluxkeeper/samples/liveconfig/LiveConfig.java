@@ -56,8 +56,8 @@ public class LiveConfig {
         System.out.printf(
                 "Open http://127.0.0.1:%d in a browser.%n%n",
                 started.getWebServer().getPort());
-        System.out.printf("For one more member: java -jar live-config.jar --connect %s%n", peers);
-        System.out.println("Ctrl+C ends this.");
+        System.out.printf("To start another instance: java -jar live-config.jar --connect %s%n", peers);
+        System.out.println("Press Ctrl+C to stop.");
     }
 
     /** Skips the two-second quiet period that Netty's threads wait for at shutdown. */

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 record Options(int port, List<String> peers, @Nullable String name) {
     static final String USAGE = """
             usage: java -jar live-config.jar [--port PORT] [--connect HOST:PORT,...] [--name NAME]
-              --port     where the page is served on 127.0.0.1; a free port by default
+              --port     the port of the web page on 127.0.0.1; a free port by default
               --connect  the peers of a running ensemble; by default three are started in this process
-              --name     of this instance among the members""";
+              --name     the name of this instance in the member list""";
 
     private static final int PORT_MAX = 65_535;
     private static final Pattern PEER = Pattern.compile("\\S+:\\d+");
@@ -35,7 +35,7 @@ record Options(int port, List<String> peers, @Nullable String name) {
                 case "--name" -> new Options(options.port, options.peers, name(value(option, rest)));
                 default ->
                     throw new IllegalArgumentException(
-                            "there is no option " + option[0] + ", only --port, --connect and --name");
+                            "unknown option " + option[0] + "; the options are --port, --connect and --name");
             };
         }
         return options;
@@ -60,14 +60,14 @@ record Options(int port, List<String> peers, @Nullable String name) {
         } catch (NumberFormatException noNumber) {
             // Reported below.
         }
-        throw new IllegalArgumentException("--port takes 0 to " + PORT_MAX + ", not " + text);
+        throw new IllegalArgumentException("--port must be 0 to " + PORT_MAX + ", not " + text);
     }
 
     private static List<String> peers(String text) {
         List<String> peers = List.of(text.split(","));
         for (String peer : peers) {
             if (!PEER.matcher(peer).matches()) {
-                throw new IllegalArgumentException("--connect takes HOST:PORT,..., not " + text);
+                throw new IllegalArgumentException("--connect must be HOST:PORT,..., not " + text);
             }
         }
         return peers;
@@ -75,7 +75,7 @@ record Options(int port, List<String> peers, @Nullable String name) {
 
     private static String name(String text) {
         if (text.isBlank() || text.indexOf('/') >= 0) {
-            throw new IllegalArgumentException("--name takes a name without a slash, not \"" + text + "\"");
+            throw new IllegalArgumentException("--name must be a name without a slash, not \"" + text + "\"");
         }
         return text;
     }

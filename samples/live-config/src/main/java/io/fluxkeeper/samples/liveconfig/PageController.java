@@ -60,7 +60,7 @@ class PageController {
         return value.defaultIfEmpty("").flatMap(text -> {
             if (text.length() > State.VALUE_MAX) {
                 throw new IllegalArgumentException(
-                        "a value has " + State.VALUE_MAX + " characters at most here, not " + text.length());
+                        "a value must have at most " + State.VALUE_MAX + " characters, not " + text.length());
             }
             byte[] data = text.getBytes(StandardCharsets.UTF_8);
             ZnodePath znode = ZnodePath.of(Settings.PATH + "/" + path);
@@ -83,17 +83,17 @@ class PageController {
         if (failure instanceof BadVersionException faster) {
             return say(
                     HttpStatus.CONFLICT,
-                    "Somebody else was faster: this is version " + faster.actual() + " by now, and you changed version "
+                    "Someone else changed this entry: it is at version " + faster.actual() + ", but you edited version "
                             + faster.expected() + ".");
         }
         if (failure instanceof NoNodeException) {
             return say(HttpStatus.NOT_FOUND, "Somebody has deleted this entry.");
         }
         if (failure instanceof OutcomeUnknownException) {
-            return say(HttpStatus.GATEWAY_TIMEOUT, "No answer in time: the change may still be made.");
+            return say(HttpStatus.GATEWAY_TIMEOUT, "The request timed out; the change may still be applied.");
         }
         if (failure instanceof RetryableException) {
-            return say(HttpStatus.SERVICE_UNAVAILABLE, "Nothing was changed, since most peers do not answer.");
+            return say(HttpStatus.SERVICE_UNAVAILABLE, "Nothing was changed, because a majority of the peers is unavailable.");
         }
         return say(HttpStatus.BAD_REQUEST, String.valueOf(failure.getMessage()));
     }

@@ -54,7 +54,7 @@ final class Pages {
         if (open.incrementAndGet() > PAGES_MAX) {
             open.decrementAndGet();
             throw new ResponseStatusException(
-                    HttpStatus.SERVICE_UNAVAILABLE, PAGES_MAX + " pages are open, and no more are served");
+                    HttpStatus.SERVICE_UNAVAILABLE, "the limit of " + PAGES_MAX + " open pages is reached");
         }
         tell();
         return new Page();

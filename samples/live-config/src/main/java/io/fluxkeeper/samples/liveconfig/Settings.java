@@ -11,10 +11,10 @@ record Settings(String greeting, Limits limits, boolean maintenance) {
 
     Settings(@Nullable String greeting, @Nullable Limits limits, boolean maintenance) {
         if (greeting == null || greeting.isBlank()) {
-            throw new IllegalArgumentException("there is no greeting");
+            throw new IllegalArgumentException("the setting 'greeting' is missing");
         }
         if (limits == null) {
-            throw new IllegalArgumentException("there are no limits");
+            throw new IllegalArgumentException("the setting 'limits' is missing");
         }
         this.greeting = greeting;
         this.limits = limits;
@@ -25,7 +25,7 @@ record Settings(String greeting, Limits limits, boolean maintenance) {
     record Limits(int requests, int connections) {
         Limits {
             if (requests < 1 || requests > REQUESTS_MAX) {
-                throw new IllegalArgumentException("limits/requests is 1 to " + REQUESTS_MAX + ", not " + requests);
+                throw new IllegalArgumentException("limits/requests must be 1 to " + REQUESTS_MAX + ", not " + requests);
             }
         }
     }

@@ -54,7 +54,7 @@ record State(
                         .toString();
                 return new Entry(path, cut(value, VALUE_MAX), stat.version(), changed, value.length() <= VALUE_MAX);
             } catch (CharacterCodingException noText) {
-                return new Entry(path, bytes.length + " bytes that are no text", stat.version(), changed, false);
+                return new Entry(path, bytes.length + " bytes of binary data", stat.version(), changed, false);
             }
         }
     }

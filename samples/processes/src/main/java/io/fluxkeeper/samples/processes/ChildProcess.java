@@ -59,7 +59,7 @@ public final class ChildProcess {
         } catch (TimeoutException late) {
             throw new IOException(name + " was not ready within " + timeout.toSeconds() + " s: " + lastWords());
         } catch (ExecutionException ended) {
-            throw new IOException(name + " ended before it was ready: " + lastWords(), ended);
+            throw new IOException(name + " exited before it was ready: " + lastWords(), ended);
         }
     }
 
@@ -79,7 +79,7 @@ public final class ChildProcess {
     public void kill() throws InterruptedException {
         process.destroyForcibly();
         if (!process.waitFor(10, TimeUnit.SECONDS)) {
-            throw new IllegalStateException(name + " (pid " + pid() + ") survives being killed");
+            throw new IllegalStateException(name + " (pid " + pid() + ") is still running after being killed");
         }
     }
 
@@ -103,7 +103,7 @@ public final class ChildProcess {
     void awaitSuccess(Duration timeout) throws IOException, InterruptedException {
         if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
             kill();
-            throw new IOException(name + " was not done within " + timeout.toSeconds() + " s: " + lastWords());
+            throw new IOException(name + " did not finish within " + timeout.toSeconds() + " s: " + lastWords());
         }
         if (process.exitValue() != 0) {
             throw new IOException(name + " failed with exit code " + process.exitValue() + ": " + lastWords());
@@ -125,7 +125,7 @@ public final class ChildProcess {
                     ready.complete(line);
                 }
             }
-            ready.completeExceptionally(new IOException("its output ended"));
+            ready.completeExceptionally(new IOException("the process closed its output"));
         } catch (IOException | UncheckedIOException closed) {
             ready.completeExceptionally(closed);
         }
@@ -143,7 +143,7 @@ public final class ChildProcess {
     /** The last output lines, joined into one line. */
     public String lastWords() {
         synchronized (lastLines) {
-            return lastLines.isEmpty() ? "it said nothing" : String.join(" | ", lastLines);
+            return lastLines.isEmpty() ? "(no output)" : String.join(" | ", lastLines);
         }
     }
 }

@@ -47,7 +47,7 @@ public final class ProcessGroup implements AutoCloseable {
      */
     public synchronized ChildProcess start(String name, JavaProgram program, String readyMark) throws IOException {
         if (isAbandoned) {
-            throw new IOException(name + " is not started: everything stops");
+            throw new IOException(name + " was not started because the sample is shutting down");
         }
         ChildProcess process = ChildProcess.start(name, program.withTemporaryFilesIn(temporary), readyMark);
         processes.add(process);

@@ -57,7 +57,7 @@ public final class Quickstart {
     private void run() throws IOException, InterruptedException {
         out.println("Fluxkeeper quickstart: three peers, one configuration znode, and a leader that dies.");
         out.println();
-        out.println("Starting three peers, each a process of its own ...");
+        out.println("Starting three peers, each in a separate process ...");
         // Processes that live for seconds start faster without the optimising compiler.
         List<String> options = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1");
         try (LocalEnsemble ensemble = LocalEnsemble.start("fluxkeeper-quickstart", 3, options, flags)) {
@@ -104,7 +104,7 @@ public final class Quickstart {
         update(writer, pauses, 1, KILL_AFTER);
 
         ChildProcess victim = ensemble.peer(leader.peer().value());
-        out.printf("%nKilling the leader, peer %s, process %d, as kill -9 does ...%n", leader.peer(), victim.pid());
+        out.printf("%nKilling the leader, peer %s, process %d, with SIGKILL ...%n", leader.peer(), victim.pid());
         pauses.killed();
         victim.kill();
         update(writer, pauses, KILL_AFTER + 1, UPDATES);
@@ -138,7 +138,7 @@ public final class Quickstart {
         List<Integer> versions = seen.stream().map(Quickstart::version).toList();
         List<Integer> expected = IntStream.rangeClosed(1, UPDATES).boxed().toList();
         if (!versions.equals(expected)) {
-            throw new IllegalStateException("the watcher saw versions " + versions);
+            throw new IllegalStateException("the watcher should see each version once and in order, but saw " + versions);
         }
         out.printf("  updates          %d of %d acknowledged, none failed%n", pauses.count(), UPDATES);
         out.printf("  watcher          saw versions 1 to %d, each exactly once, in order%n", UPDATES);
@@ -157,14 +157,14 @@ public final class Quickstart {
                 .mapNotNull(PeerStatus::status)
                 .filter(status -> status.role().equals("LEADING"))
                 .next()
-                .switchIfEmpty(Mono.error(() -> new IllegalStateException("no peer leads")))
+                .switchIfEmpty(Mono.error(() -> new IllegalStateException("no peer is the leader")))
                 .retryWhen(Retry.fixedDelay(100, Duration.ofMillis(100))));
     }
 
     private static <T> T value(Mono<T> mono) {
         T value = mono.block(PATIENCE);
         if (value == null) {
-            throw new IllegalStateException("the service answered nothing");
+            throw new IllegalStateException("the request completed without a result");
         }
         return value;
     }

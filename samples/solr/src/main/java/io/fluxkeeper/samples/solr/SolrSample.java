@@ -52,7 +52,7 @@ public final class SolrSample {
         Path jars = Distribution.jarsOf(SolrSample.class);
         try (Peers peers = Peers.start(story, "fluxkeeper-solr-peers")) {
             String zooKeeper = peers.connectString() + ROOT;
-            story.say("Starting two nodes of Solr with zkHost=%s ...", zooKeeper);
+            story.say("Starting two Solr nodes with zkHost=%s ...", zooKeeper);
             try (Nodes nodes = Nodes.start(jars, zooKeeper)) {
                 new SolrSample(story, peers, nodes).tell();
             }
@@ -63,7 +63,7 @@ public final class SolrSample {
     private void tell() throws IOException, InterruptedException {
         showEnsemble("green");
         nodes.create(COLLECTION, SHARDS, Nodes.COUNT);
-        story.say("Created the collection %s: %d shards, each at both nodes.", COLLECTION, SHARDS);
+        story.say("Created the collection %s: %d shards, each replicated on both nodes.", COLLECTION, SHARDS);
         try (NumberFeed feed = NumberFeed.into(numbers::index)) {
             awaitMore(feed);
             killLeader(feed);
@@ -71,7 +71,7 @@ public final class SolrSample {
             searchAll(feed.stop());
         }
         Subtree kept = peers.subtree(ROOT);
-        story.say("What Solr keeps in Fluxkeeper, %d znodes:", kept.size());
+        story.say("Solr keeps %d znodes in Fluxkeeper:", kept.size());
         kept.print(story);
     }
 
@@ -84,11 +84,11 @@ public final class SolrSample {
         JsonNode status = numbers.zooKeeperStatus();
         check(
                 status.path("status").asText().equals(color),
-                "Solr's status page on ZooKeeper is not %s: %s",
+                "Solr's ZooKeeper status page is not %s: %s",
                 color,
                 status);
-        check(status.path("details").size() == Peers.COUNT, "Solr's status page on ZooKeeper lists only %s", status);
-        story.say("Solr's status page on ZooKeeper is %s:", color);
+        check(status.path("details").size() == Peers.COUNT, "Solr's ZooKeeper status page lists only %s", status);
+        story.say("Solr's ZooKeeper status page is %s:", color);
         for (JsonNode server : status.path("details")) {
             story.detail(
                     "%s  %s",
@@ -99,7 +99,7 @@ public final class SolrSample {
     /** Waits until another {@code BETWEEN_DEATHS} documents are indexed and searchable. */
     private void awaitMore(NumberFeed feed) throws IOException, InterruptedException {
         int before = feed.taken();
-        await("more documents are taken", PATIENCE, () -> feed.taken() >= before + BETWEEN_DEATHS);
+        await("more documents are indexed", PATIENCE, () -> feed.taken() >= before + BETWEEN_DEATHS);
         await("more documents are found", PATIENCE, () -> numbers.found() >= before + BETWEEN_DEATHS);
         story.say("%d documents indexed, %d found.", feed.taken(), numbers.found());
     }
@@ -108,13 +108,13 @@ public final class SolrSample {
     private void killLeader(NumberFeed feed) throws IOException, InterruptedException {
         int kept = peers.killLeader(ROOT, Nodes.SESSION_TIMEOUT).size();
         awaitMore(feed);
-        story.say("No node has lost its session: %d ephemeral znodes are as before.", kept);
+        story.say("No node has lost its session: %d ephemeral znodes are unchanged.", kept);
         showEnsemble("yellow");
     }
 
     private void killOverseer(NumberFeed feed) throws IOException, InterruptedException {
         int overseer = overseer();
-        story.say("Killing node %d, Solr's overseer, as kill -9 does ...", overseer);
+        story.say("Killing node %d, Solr's overseer, with SIGKILL ...", overseer);
         nodes.kill(overseer);
         int other = Nodes.COUNT + 1 - overseer;
         await("node " + other + " is the overseer", PATIENCE, () -> overseer() == other);
@@ -127,7 +127,7 @@ public final class SolrSample {
         return IntStream.rangeClosed(1, Nodes.COUNT)
                 .filter(id -> nodes.isNamed(id, text(OVERSEER)))
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException("there is no overseer"));
+                .orElseThrow(() -> new IllegalStateException("no Solr node is the overseer"));
     }
 
     private boolean leadsAll(int id) {
@@ -146,13 +146,13 @@ public final class SolrSample {
         numbers.commit();
         Set<Integer> expected = IntStream.range(0, count).boxed().collect(Collectors.toSet());
         Set<Integer> found = numbers.all(count + 1);
-        check(found.equals(expected), "%d documents were taken, and these are found: %s", count, found);
-        check(numbers.found() == count, "of %d documents some are there twice", count);
+        check(found.equals(expected), "%d documents were indexed, but a query returned: %s", count, found);
+        check(numbers.found() == count, "some of the %d documents are duplicated", count);
         int withSeven = numbers.foundWith(7);
         long expectedWithSeven = expected.stream()
                 .filter(number -> Integer.toString(number).contains("7"))
                 .count();
-        check(withSeven == expectedWithSeven, "%d numbers have a 7, not %d", expectedWithSeven, withSeven);
-        story.say("All %d documents are there once, %d of them with a 7. Nothing was lost.", count, withSeven);
+        check(withSeven == expectedWithSeven, "expected %d numbers with the digit 7, but found %d", expectedWithSeven, withSeven);
+        story.say("All %d documents were found exactly once, %d of them with the digit 7. Nothing was lost.", count, withSeven);
     }
 }

@@ -32,7 +32,7 @@ public final class Distribution {
 
     private static Path built(Path path) throws IOException {
         if (!Files.exists(path)) {
-            throw new IOException(path + " is not there; it comes with: mvn -q -Psystems -DskipTests install");
+            throw new IOException(path + " does not exist; build it with: mvn -q -Psystems -DskipTests install");
         }
         return path;
     }
@@ -46,7 +46,7 @@ public final class Distribution {
                     .resolve("..")
                     .normalize();
         } catch (URISyntaxException impossible) {
-            throw new IOException("cannot tell where the sample's jar is", impossible);
+            throw new IOException("cannot determine the location of the sample's jar", impossible);
         }
     }
 }

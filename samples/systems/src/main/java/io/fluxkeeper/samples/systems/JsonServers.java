@@ -39,7 +39,7 @@ public final class JsonServers {
     }
 
     private JsonNode ask(String path, HttpRequest.Builder request) throws IOException, InterruptedException {
-        IOException failure = new IOException("there is no server");
+        IOException failure = new IOException("no server address was given");
         for (String address : addresses) {
             try {
                 HttpResponse<String> answer = http.send(
@@ -50,7 +50,7 @@ public final class JsonServers {
                 if (answer.statusCode() == 200) {
                     return json.readTree(answer.body());
                 }
-                failure = new IOException(address + " answered " + answer.statusCode() + " to " + path);
+                failure = new IOException(address + " returned HTTP " + answer.statusCode() + " for " + path);
             } catch (IOException notThis) {
                 failure = notThis;
             }

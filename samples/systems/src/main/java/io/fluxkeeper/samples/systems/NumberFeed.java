@@ -77,7 +77,7 @@ public final class NumberFeed implements AutoCloseable {
     public int taken() {
         Exception failed = failure.get();
         if (failed != null) {
-            throw new IllegalStateException("number " + taken + " was not taken: " + failed.getMessage(), failed);
+            throw new IllegalStateException("writing number " + taken + " failed: " + failed.getMessage(), failed);
         }
         return taken;
     }
@@ -88,7 +88,7 @@ public final class NumberFeed implements AutoCloseable {
         thread.join(PATIENCE.toMillis());
         int count = taken();
         if (thread.isAlive()) {
-            throw new IllegalStateException("number " + count + " is not taken");
+            throw new IllegalStateException("writing number " + count + " timed out");
         }
         return count;
     }

@@ -43,14 +43,14 @@ public final class Peers implements AutoCloseable {
      * @param name the prefix of the temporary directory's name
      */
     public static Peers start(Story story, String name) throws IOException, InterruptedException {
-        story.say("Starting three peers of Fluxkeeper ...");
+        story.say("Starting three Fluxkeeper peers ...");
         LocalEnsemble ensemble = LocalEnsemble.start(name, COUNT, JVM_OPTIONS, List.of());
         FluxkeeperClient client = value(FluxkeeperClient.builder()
                 .addresses(ensemble.addresses().toArray(String[]::new))
                 .connect());
         Peers peers = new Peers(story, ensemble, client);
         story.say(
-                "Peer %s leads. Clients of ZooKeeper connect to %s.",
+                "Peer %s leads. ZooKeeper clients connect to %s.",
                 peers.leader().peer(), peers.connectString());
         return peers;
     }
@@ -68,7 +68,7 @@ public final class Peers implements AutoCloseable {
     private void killLeader() throws InterruptedException {
         ServerReply.Status leader = leader();
         ChildProcess victim = ensemble.peer(leader.peer().value());
-        story.say("Killing the leader of Fluxkeeper, peer %s, as kill -9 does ...", leader.peer());
+        story.say("Killing the Fluxkeeper leader, peer %s, with SIGKILL ...", leader.peer());
         victim.kill();
         story.say("Peer %s leads now.", leader().peer());
     }
@@ -96,14 +96,14 @@ public final class Peers implements AutoCloseable {
                 .mapNotNull(PeerStatus::status)
                 .filter(status -> status.role().equals("LEADING"))
                 .next()
-                .switchIfEmpty(Mono.error(() -> new IllegalStateException("no peer leads")))
+                .switchIfEmpty(Mono.error(() -> new IllegalStateException("no peer is the leader")))
                 .retryWhen(Retry.fixedDelay(PATIENCE.dividedBy(ASK_AGAIN), ASK_AGAIN)));
     }
 
     private static <T> T value(Mono<T> mono) {
         T value = mono.block(PATIENCE);
         if (value == null) {
-            throw new IllegalStateException("Fluxkeeper answered nothing");
+            throw new IllegalStateException("the Fluxkeeper request completed without a result");
         }
         return value;
     }

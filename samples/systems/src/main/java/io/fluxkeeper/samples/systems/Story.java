@@ -47,7 +47,7 @@ public final class Story {
             Thread.currentThread().interrupt();
             return;
         }
-        System.err.println(name + ": failed: not done after " + atMost.toSeconds() + " s");
+        System.err.println(name + ": failed: timed out after " + atMost.toSeconds() + " s");
         System.exit(1);
     }
 
@@ -80,11 +80,11 @@ public final class Story {
             } catch (InterruptedException interrupted) {
                 throw interrupted;
             } catch (Exception notYet) {
-                last = "; last: " + notYet.getMessage();
+                last = "; last error: " + notYet.getMessage();
             }
             Thread.sleep(LOOK_AGAIN.toMillis());
         } while (System.nanoTime() - end < 0);
-        throw new IllegalStateException("after " + timeout.toSeconds() + " s still not: " + what + last);
+        throw new IllegalStateException("timed out after " + timeout.toSeconds() + " s waiting until " + what + last);
     }
 
     /** @throws IllegalStateException with the formatted message if the condition is false */

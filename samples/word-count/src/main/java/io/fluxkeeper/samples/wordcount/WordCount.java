@@ -57,7 +57,7 @@ public final class WordCount {
     public static void main(String[] args) {
         try {
             long seed = args.length == 0 ? new Random().nextInt(1_000_000) : seed(args);
-            System.out.printf("Fluxkeeper word count, seed %d: four workers, and somebody who kills them.%n%n", seed);
+            System.out.printf("Fluxkeeper word count, seed %d: four workers that are killed at random.%n%n", seed);
             new WordCount(new Random(seed)).run();
             System.exit(0);
         } catch (Exception failed) {
@@ -86,7 +86,7 @@ public final class WordCount {
         } catch (NumberFormatException noNumber) {
             // Reported below.
         }
-        throw new IllegalArgumentException("takes one number, a seed, or nothing; not " + String.join(" ", args));
+        throw new IllegalArgumentException("the only argument is an optional numeric seed, but got: " + String.join(" ", args));
     }
 
     private void run() throws IOException, InterruptedException {
@@ -177,7 +177,7 @@ public final class WordCount {
 
     private void report(Corpus corpus, Map<String, Long> counted) {
         if (!counted.equals(corpus.counts())) {
-            throw new IllegalStateException("counted " + counted + ", but written was " + corpus.counts());
+            throw new IllegalStateException("the workers counted " + counted + ", but the files contain " + corpus.counts());
         }
         String most = counted.entrySet().stream()
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
