@@ -173,7 +173,7 @@ public final class LinkTransport implements ClientTransport {
         return dialled::giveUp;
     }
 
-    /** The attempt on one address. {@code givenUp} is confined to the event loop. */
+    /** The attempt on one address. Its mutable state is confined to the event loop. */
     private final class Dialled extends BaseSubscriber<Connection> {
         private final Consumer<Connection> reached;
         private final Consumer<Throwable> failed;

@@ -75,13 +75,13 @@ public final class AllowedOrigins {
     Publisher<Void> refuse(HttpServerRequest request, HttpServerResponse response) {
         String origin = request.requestHeaders().get(HttpHeaderNames.ORIGIN);
         String advice =
-                "start the peer with --websocket-origins=" + origin + " (or the key webSocketOrigins) to let it in";
+                "start the peer with --websocket-origins=" + origin + " (or the key webSocketOrigins) to allow this origin";
         if (logged.size() < LOGGED_MAX && logged.add(origin)) {
             LOG.warn("refused a WebSocket connection from a web page at {}: {}", origin, advice);
         }
         return response.status(HttpResponseStatus.FORBIDDEN)
                 .header(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE)
                 .header(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.TEXT_PLAIN)
-                .sendString(Mono.just("Pages of " + origin + " may not use this service: " + advice + ".\n"));
+                .sendString(Mono.just("Web pages from " + origin + " may not use this service: " + advice + ".\n"));
     }
 }

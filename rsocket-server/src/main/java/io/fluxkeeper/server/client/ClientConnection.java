@@ -139,7 +139,7 @@ final class ClientConnection implements RSocket, FrontConnection {
     void overflow(long unsentBytes) {
         if (!connection.isClosing()) {
             connection.listener.metrics().closedForUnsentBytes();
-            close("this connection has " + unsentBytes + " unsent bytes, more than "
+            close("the client reads too slowly: this connection has " + unsentBytes + " unsent bytes, more than "
                     + connection.listener.limits().unsentBytesMax());
             ChannelFuture unused = connection.channel.close(); // the close reason would queue behind the unread output
         }

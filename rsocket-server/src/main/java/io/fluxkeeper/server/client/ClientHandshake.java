@@ -88,8 +88,8 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
                 LiveConnection.accepted(gate, channel, services.limits()::keepAlive, new LiveConnection.Listener() {});
         return RSocketServer.create((setup, requester) -> accept(setup, monitored.requested(), gate, unsent))
                 .payloadDecoder(PayloadDecoder.ZERO_COPY)
-                // FrameGate already limits requests to far less and rejects fragments. RSocket requires this limit to
-                // fit a whole frame, and responses may use the largest frame size.
+                // FrameGate already enforces a much lower limit on requests, and rejects fragments. RSocket requires
+                // this limit to fit a whole frame, and responses may use the largest frame size.
                 .maxInboundPayloadSize(FrameGate.FRAME_BYTES_MAX)
                 // Let our handshake deadline fire first, because it logs the reason and also covers the WebSocket
                 // handshake.
@@ -112,7 +112,7 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
         if (problem != null || format == null) {
             ticket.leave();
             services.metrics().rejectedSetup();
-            LOG.debug("SETUP of {} refused: {}", channel.remoteAddress(), problem);
+            LOG.debug("rejected the RSocket SETUP of the client at {}: {}", channel.remoteAddress(), problem);
             return Mono.error(new RejectedSetupException(String.valueOf(problem)));
         }
         boolean composite = COMPOSITE.equalsIgnoreCase(setup.metadataMimeType());
@@ -171,7 +171,7 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
 
     private void onTimeout() {
         if (handshaking) {
-            LOG.debug("{} sent no SETUP in time", channel.remoteAddress());
+            LOG.debug("closing the connection of {}: the client sent no RSocket SETUP frame in time", channel.remoteAddress());
             closeBeforeSetup(channel, services);
         }
     }

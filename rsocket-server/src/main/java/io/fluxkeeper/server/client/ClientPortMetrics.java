@@ -43,7 +43,7 @@ final class ClientPortMetrics {
         gauge("unanswered.bytes", front.unanswered()::counted, "Bytes of requests that are not answered yet");
         gauge("unread.bytes", front.unread()::counted, "Memory of responses that clients have not read");
         gauge("unfinished.bytes", front.unfinished()::counted, "Bytes held by partly received frames");
-        gauge("subscriptions", front.port()::subscriptions, "Watches");
+        gauge("subscriptions", front.port()::subscriptions, "Open watch and observe streams");
         gauge("watch.bytes", watchBudget::used, "Estimated heap size of watches");
     }
 

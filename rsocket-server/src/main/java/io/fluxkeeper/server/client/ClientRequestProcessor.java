@@ -134,10 +134,10 @@ final class ClientRequestProcessor {
             return RequestRejectedException.reply(
                     ErrorCode.TOO_BUSY,
                     "this connection has reached its limit of "
-                            + listener.limits().requestsMax() + " unanswered requests");
+                            + listener.limits().requestsMax() + " unanswered requests; wait for responses before sending more");
         }
         if (connection.unsent.isFull() && !(pending.request instanceof ClientRequest.Heartbeat)) {
-            return RequestRejectedException.reply(ErrorCode.TOO_BUSY, "this connection has too many unread responses");
+            return RequestRejectedException.reply(ErrorCode.TOO_BUSY, "this connection has too many unread responses; read them before sending more requests");
         }
         String noMemory = connection.ticket.chargeIdentities(connection.identities.known());
         if (noMemory != null) {
@@ -170,7 +170,7 @@ final class ClientRequestProcessor {
         if (!budget.tryAcquire(pending.cost, pending.isNumbered())) {
             return RequestRejectedException.reply(
                     ErrorCode.TOO_BUSY,
-                    "this peer has " + listener.unanswered().counted()
+                    "too busy: this peer has " + listener.unanswered().counted()
                             + " bytes of unanswered requests; try again later");
         }
         boolean opens = pending.request instanceof ClientRequest.OpenSession open && open.session() == null;
@@ -253,8 +253,8 @@ final class ClientRequestProcessor {
     }
 
     /**
-     * Discards a response that is no longer wanted. If the response is a page of children that pinned the listing for
-     * later pages, releases that pin.
+     * Discards a response that is no longer wanted. If the response is a page of children for which the replica retains
+     * the listing for later pages, releases that listing.
      */
     void discard(ServerReply answer) {
         if (answer instanceof ServerReply.ChildNames names && names.pin() != null) {

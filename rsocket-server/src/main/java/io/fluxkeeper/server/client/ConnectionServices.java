@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The state that the parts of a client connection share: the client's identities, the paths to the replica and to the
- * client, and closing. Confined to the connection's event loop.
+ * client, and whether the connection is closing. Confined to the connection's event loop.
  *
  * <p>Inputs that must reach the replica even when its mailbox is full wait in the {@link ReplicaLane}, at most two per
  * watch. Requests are rejected while any are waiting.
@@ -105,7 +105,7 @@ final class ConnectionServices {
     }
 
     /**
-     * Sends an input through the mailbox's unbounded internal lane. Use this for inputs that must arrive even when the
+     * Sends an input through the mailbox's unbounded internal queue. Use this for inputs that must arrive even when the
      * mailbox is full, and that may safely overtake requests. Thread-safe.
      */
     void sendUrgent(ReplicaInput input) {
@@ -156,7 +156,7 @@ final class ConnectionServices {
      * event.
      */
     void cannotSend(Throwable defect) {
-        LOG.error("a message from the replica could not be sent", defect);
+        LOG.error("could not send a response or watch event to a client; closing its connection", defect);
         close("a message to this client could not be sent; see this peer's log");
     }
 

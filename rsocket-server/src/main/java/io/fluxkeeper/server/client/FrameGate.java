@@ -79,12 +79,12 @@ final class FrameGate extends ForwardingConnection {
     private boolean admits(ByteBuf frame) {
         int size = frame.readableBytes();
         if (size < HEADER_BYTES) {
-            return close("a frame must have at least " + HEADER_BYTES + " bytes, not " + size);
+            return close("an RSocket frame must have at least " + HEADER_BYTES + " bytes, not " + size);
         }
         int typeAndFlags = frame.getUnsignedShort(frame.readerIndex() + 4);
         FrameType type = TYPES[typeAndFlags >>> FLAG_BITS];
         if (type == null) {
-            return close("unknown frame type " + (typeAndFlags >>> FLAG_BITS));
+            return close("unknown RSocket frame type " + (typeAndFlags >>> FLAG_BITS));
         }
         if (!firstFrameSeen) {
             firstFrameSeen = true; // RSocket itself rejects a first frame that is not a SETUP
@@ -143,7 +143,7 @@ final class FrameGate extends ForwardingConnection {
     private boolean admitsFirstDemand(ByteBuf frame, int streamId) {
         int requestN = frame.getInt(frame.readerIndex() + HEADER_BYTES);
         return requestN > 0
-                || refuse(streamId, ErrorCode.MALFORMED, "the initial request n must be positive, not " + requestN);
+                || refuse(streamId, ErrorCode.MALFORMED, "the initial request n (the demand of a request-stream) must be positive, not " + requestN);
     }
 
     private boolean admitsChannel(ByteBuf frame, int streamId, int flags) {
@@ -159,7 +159,7 @@ final class FrameGate extends ForwardingConnection {
                             + Integer.MAX_VALUE + ", not " + requestN);
         }
         if (channel != 0) {
-            return refuse(streamId, ErrorCode.LIMIT_REACHED, "this connection already has a request-channel");
+            return refuse(streamId, ErrorCode.LIMIT_REACHED, "this connection already has a request-channel; only one may be open at a time");
         }
         admittedChannel = streamId;
         requestsEnded = (flags & FrameHeaderCodec.FLAGS_C) != 0;
@@ -213,7 +213,7 @@ final class FrameGate extends ForwardingConnection {
         boolean metadata = (flags & FrameHeaderCodec.FLAGS_M) != 0;
         int content = before + (metadata ? METADATA_LENGTH_BYTES : 0);
         return size < content || metadata && size < content + frame.getUnsignedMedium(frame.readerIndex() + before)
-                ? "ends inside its metadata"
+                ? "is truncated: it ends inside its metadata"
                 : null;
     }
 

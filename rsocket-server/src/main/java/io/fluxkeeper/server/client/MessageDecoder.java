@@ -93,7 +93,7 @@ final class MessageDecoder extends WebSocket13FrameDecoder {
             ByteBuf message = partial == null ? context.alloc().buffer(content.readableBytes()) : partial;
             partial = message;
             if (message.readableBytes() + content.readableBytes() > FrameGate.FRAME_BYTES_MAX) {
-                unfinished.close("a message must have at most " + FrameGate.FRAME_BYTES_MAX + " bytes");
+                unfinished.close("a WebSocket message must have at most " + FrameGate.FRAME_BYTES_MAX + " bytes");
                 return false;
             }
             message.writeBytes(content);

@@ -156,7 +156,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
             if (length < ENTRY_BYTES_MIN || at > end) {
                 throw new MalformedRequestException(
                         ErrorCode.MALFORMED,
-                        "a pipeline payload must be a list of entries: length (3 bytes), number (4), tag, data");
+                        "a pipeline payload must be a list of entries: length (3 bytes), request number (4 bytes), route tag, data");
             }
         }
     }

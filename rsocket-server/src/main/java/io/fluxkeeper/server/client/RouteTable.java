@@ -93,12 +93,12 @@ final class RouteTable {
             int nameLength = wellKnown ? 0 : type + 1;
             int lengthAt = at + 1 + nameLength;
             if (lengthAt + 3 > end) {
-                throw malformed("the composite metadata ends inside an entry");
+                throw malformed("the request's composite metadata is truncated in the middle of an entry");
             }
             int contentAt = lengthAt + 3;
             int contentEnd = contentAt + metadata.getUnsignedMedium(lengthAt);
             if (contentEnd > end) {
-                throw malformed("the composite metadata ends inside an entry");
+                throw malformed("the request's composite metadata is truncated in the middle of an entry");
             }
             if (wellKnown ? (type & ~WELL_KNOWN) == ROUTING_ID : equal(metadata, at + 1, nameLength, ROUTING_NAME)) {
                 return metadata.slice(contentAt, contentEnd - contentAt);
@@ -122,7 +122,7 @@ final class RouteTable {
         }
         String head = tags.toString(at, Math.min(length, QUOTED_BYTES_MAX), UTF_8);
         if (equal(tags, at, length, PIPELINE) || equal(tags, at, length, COMPACT_PIPELINE)) {
-            throw malformed(head + " is a request-channel");
+            throw malformed("route " + head + " is a request-channel; call it with RSocket's requestChannel");
         }
         throw new MalformedRequestException(
                 ErrorCode.UNKNOWN_ROUTE, "unknown route \"" + printable(head) + "\"; valid routes: " + names());
@@ -131,7 +131,7 @@ final class RouteTable {
     private static int tagLength(ByteBuf tags) throws MalformedRequestException {
         int length = tags.isReadable() ? tags.getUnsignedByte(tags.readerIndex()) : 0;
         if (1 + length > tags.readableBytes() && length > 0) {
-            throw malformed("the routing metadata ends inside its tag");
+            throw malformed("the request's routing metadata is truncated in the middle of the route tag");
         }
         if (length == 0) {
             throw malformed("the metadata names no route: its first tag is empty");

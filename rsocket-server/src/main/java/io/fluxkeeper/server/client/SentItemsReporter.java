@@ -13,13 +13,16 @@ import java.util.function.LongConsumer;
  * the difference must have been sent. Confined to the connection's event loop.
  */
 final class SentItemsReporter {
-    /** Smaller amounts are not worth reporting. The replica allows every connection twice this much. */
+    /**
+     * The smallest number of sent bytes that is reported to the replica. The replica lets every connection have twice
+     * this much outstanding.
+     */
     private static final int REPORT_BYTES_MIN = ItemSize.ALLOWANCE_BYTES / 2;
 
     /** Netty does not signal the progress of a partly written frame, so a backlog is polled. */
     private static final long POLL_MILLIS = 250;
 
-    /** Reading less than this does not count as progress. */
+    /** A client that reads fewer bytes than this is not considered to be making progress. */
     private static final int PROGRESS_BYTES_MIN = 32 << 10;
 
     private static final int STALLED_POLLS = 4;

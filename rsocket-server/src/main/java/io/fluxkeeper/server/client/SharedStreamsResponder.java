@@ -93,7 +93,7 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
         if (items < 1) {
             throw new MalformedRequestException(
                     ErrorCode.MALFORMED,
-                    "the tag must be followed by the number of items wanted, in 4 bytes, 1 or more");
+                    "a pipeline stream tag must be followed by the number of items wanted: a 4-byte integer, at least 1");
         }
         return items;
     }
@@ -103,7 +103,7 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
         if (streams.containsKey(number)) {
             throw new MalformedRequestException(
                     ErrorCode.MALFORMED,
-                    "the stream " + number + " is already open; each stream must have its own number");
+                    "pipeline stream " + number + " is already open; each open stream must have a unique number");
         }
         RouteTable.RouteEntry route = RouteTable.readTag(entry);
         route.requireStream("stream");

@@ -58,7 +58,7 @@ final class WatchStream implements FrontStream, ReplicaLane.Waiting {
     final ClientRequest.StreamRequest request;
     final long startNanos;
 
-    /** Demand that the mailbox had no room for; see {@link WatchStreamProcessor#demand}. */
+    /** Demand that has not been forwarded because the mailbox was full; see {@link WatchStreamProcessor#demand}. */
     long heldDemand;
 
     private final WatchStreamProcessor processor;

@@ -36,6 +36,6 @@ final class WebSocketUpgrade {
                 .header(HttpHeaderNames.UPGRADE, HttpHeaderValues.WEBSOCKET)
                 .header(HttpHeaderNames.SEC_WEBSOCKET_VERSION, VERSION)
                 .header(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.TEXT_PLAIN)
-                .sendString(Mono.just("This is Fluxkeeper's port for clients: it speaks RSocket over WebSocket.\n"));
+                .sendString(Mono.just("This is a Fluxkeeper client port. It accepts only RSocket over WebSocket.\n"));
     }
 }

@@ -109,11 +109,11 @@ public final class Authenticator {
         int colon = text.indexOf(':');
         InetAddress address = ((InetSocketAddress) connection.channel().remoteAddress()).getAddress();
         if (colon < 0 || Users.validateName(text.substring(0, colon)) != null) {
-            then.accept(AuthErrors.noAuth("a credential of the scheme user must be NAME:PASSWORD or NAME:TOKEN"));
+            then.accept(AuthErrors.noAuth("a credential for the authentication scheme 'user' must be NAME:PASSWORD or NAME:TOKEN"));
         } else if (!plain && !address.isLoopbackAddress() && !isEncrypted(connection.channel())) {
             then.accept(
                     AuthErrors.noAuth("this connection is not encrypted, so users can authenticate from the peer's own"
-                            + " machine only, unless its configuration sets access.plain"));
+                            + " machine only; connect with TLS, or set access.plain in the peer's configuration"));
         } else {
             accounts.startWatching();
             new AuthAttempt(connection, text.substring(0, colon), text.substring(colon + 1), takesPassword, then)
@@ -175,7 +175,7 @@ public final class Authenticator {
                         check(reply);
                     } else { // before version USERS, any client could have created the account's znode
                         then.accept(AuthErrors.noAuth("users require semantics version " + SemanticsVersion.USERS
-                                + ", which this ensemble does not have yet"));
+                                + ", which this ensemble does not have yet; upgrade all peers first"));
                     }
                 });
             }
@@ -230,7 +230,7 @@ public final class Authenticator {
             if (accounts.isRevoked(credential)) { // revoked since the account was read
                 reject();
             } else if (!connection.identities().add(credential)) {
-                then.accept(AuthErrors.noAuth("this connection has reached its limit of identities"));
+                then.accept(AuthErrors.noAuth("this connection has reached its limit of identities; use a new connection to authenticate again"));
             } else {
                 LOG.info(
                         "the client at {} authenticated as user:{}",

@@ -90,7 +90,7 @@ public final class FrontPort implements ClientPort {
 
     public void add(FrontConnection connection) {
         FrontConnection before = connections.put(connection.number(), connection);
-        Invariant.check(before == null, "two connections have the number %s", connection.number());
+        Invariant.check(before == null, "two client connections have the same id %s", connection.number());
     }
 
     public void remove(FrontConnection connection) {

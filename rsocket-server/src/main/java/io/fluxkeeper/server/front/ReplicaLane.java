@@ -53,7 +53,7 @@ public final class ReplicaLane {
         return held.isEmpty() && mailbox.client(source, input);
     }
 
-    /** Sends the input, or holds it until there is room. */
+    /** Sends the input, or holds it until the mailbox accepts it. */
     public void send(ReplicaInput input) {
         if (!offer(input)) {
             hold(new Fixed(input));

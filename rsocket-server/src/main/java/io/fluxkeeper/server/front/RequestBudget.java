@@ -27,7 +27,10 @@ public final class RequestBudget {
     /** A borrowing connection is closed if its client reads nothing for this long while other clients are rejected. */
     static final Duration STALL = Duration.ofSeconds(20);
 
-    /** While the budget is ample, connections borrow this much ahead, to save an atomic operation per request. */
+    /**
+     * While most of the budget is free, connections borrow in chunks of this size, to save an atomic operation per
+     * request.
+     */
     private static final int CHUNK_BYTES = 8 << 10;
 
     private static final long SWEEP_NANOS = Duration.ofSeconds(1).toNanos();

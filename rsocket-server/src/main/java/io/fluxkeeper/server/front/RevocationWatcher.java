@@ -159,7 +159,7 @@ final class RevocationWatcher implements FrontStream {
      */
     @Override
     public void end(ServerReply.Refused why) {
-        LOG.debug("the watch on the accounts has ended: {}", why.message());
+        LOG.debug("the internal watch on user accounts has ended: {}", why.message());
         currentAsOf = null;
         port.remove(this);
         watching.set(false);

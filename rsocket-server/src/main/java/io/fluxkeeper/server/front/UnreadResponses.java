@@ -185,7 +185,7 @@ public final class UnreadResponses {
 
         /** May run on any event loop. No reason is sent, because it would queue behind the unread output. */
         private void evict() {
-            log.log("Closing the connection of " + channel.remoteAddress() + ": it has not read " + charged
+            log.log("Closing the connection of " + channel.remoteAddress() + ": the client has not read " + charged
                     + " bytes, and all unread responses exceed " + max + " bytes");
             end();
             channel.eventLoop().execute(() -> {

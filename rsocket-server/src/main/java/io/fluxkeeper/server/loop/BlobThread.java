@@ -31,7 +31,7 @@ public final class BlobThread implements BlobTasks, WorkerThread.Work {
 
     public BlobThread(BlobFiles values, Mailbox mailbox, PeerMeters meters, PeerFailure failure) {
         this.values = values;
-        this.reads = meters.timer("fluxkeeper.values.read", "Reading a large value that was not in the cache");
+        this.reads = meters.timer("fluxkeeper.values.read", "Time to read a large value that was not in the cache");
         meters.gauge(
                 "fluxkeeper.values.bytes",
                 "Disk space used by files of large values, in addition to the journal",

@@ -12,7 +12,7 @@ public interface Mailbox {
     void internal(ReplicaInput input);
 
     /**
-     * Queues a message from a peer's live lane.
+     * Queues a peer message from a link's live lane: a ping, a vote, a session heartbeat or a forwarded request.
      *
      * @return false if the lane is full; the caller must then close the link
      */

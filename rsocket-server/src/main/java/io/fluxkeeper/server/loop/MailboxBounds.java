@@ -1,11 +1,12 @@
 package io.fluxkeeper.server.loop;
 
 /**
- * The capacities and quotas of the {@link Mailbox}'s lanes. The internal lane has no capacity, because completions must
- * not be lost; it grows only with the work in flight in the journal and the store. The log lane is limited by the
- * links' flow control.
+ * The capacities and quotas of the {@link Mailbox}'s queues (lanes). The internal lane is unbounded, because
+ * completions must not be lost; it grows only with the work in flight in the journal and the store. The log lane is
+ * limited by the links' flow control.
  *
- * @param liveInputsMax the capacity of the live lane; on overflow, the sending link is closed
+ * @param liveInputsMax the capacity of the live lane, which holds pings, votes and forwarded requests; on overflow, the
+ *     sending link is closed
  * @param clientInputsMax the capacity of the clients' lane; on overflow, requests get {@code TOO_BUSY}
  * @param batchInputsMax the number of inputs after which a batch ends; a batch with a tick may handle more (see
  *     {@link ReplicaMailbox})

@@ -49,7 +49,7 @@ public final class ScrubSchedule {
         this.store = store;
         this.settings = settings;
         this.scrubber = new Scrubber(values, finding -> LOG.error("{}", finding));
-        this.steps = meters.timer("fluxkeeper.scrub.step", "One step of the scrubber");
+        this.steps = meters.timer("fluxkeeper.scrub.step", "Duration of one step of the scrubber, which verifies files on disk");
         meters.counter("fluxkeeper.scrub.bytes", "Bytes that the scrubber has verified", bytes::sum);
         meters.counter("fluxkeeper.scrub.passes", "Complete passes of the scrubber", passes::sum);
         meters.gauge(

@@ -7,7 +7,7 @@ public final class StateDivergedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     StateDivergedException(Zxid zxid) {
-        super("its state at " + zxid
+        super("this peer's state at " + zxid
                 + " differs from that of a quorum; restart this peer to fetch a snapshot from the"
                 + " others. Please report this");
     }

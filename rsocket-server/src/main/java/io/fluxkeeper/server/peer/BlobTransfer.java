@@ -135,7 +135,7 @@ final class BlobTransfer {
         void accept(BinaryReader part) {
             BlobRef name = BlobRef.read(part);
             if (!wanted.names().contains(name) || part.remaining() > name.length() - filled) {
-                throw new MalformedBytesException("The peer sent bytes that were not asked for");
+                throw new MalformedBytesException("The other peer sent large-value data that was not requested");
             }
             byte[] bytes = part.readRaw(part.remaining());
             value = value.length == name.length() ? value : Arrays.copyOf(value, name.length());
@@ -149,7 +149,7 @@ final class BlobTransfer {
 
         private void store(BlobRef name) {
             if (!name.matches(value)) {
-                throw new MalformedBytesException("The checksum of " + name + " is wrong");
+                throw new MalformedBytesException("The checksum of the received large value " + name + " is wrong");
             }
             try {
                 if (writeFailure == null) {
@@ -164,7 +164,7 @@ final class BlobTransfer {
         /** Finishes the fetch. Blobs that have arrived are kept even if the stream failed. */
         void end(@Nullable Throwable failure) {
             if (failure != null) {
-                LOG.warn("Could not fetch values from peer {}: {}", wanted.from(), PeerLink.reasonOf(failure));
+                LOG.warn("Could not fetch copies of damaged values from peer {}: {}", wanted.from(), PeerLink.reasonOf(failure));
             }
             try (writer) {
                 if (writeFailure != null) {

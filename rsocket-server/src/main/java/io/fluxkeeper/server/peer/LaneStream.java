@@ -23,7 +23,10 @@ import reactor.core.CoreSubscriber;
  * thread-safe.
  */
 final class LaneStream implements CoreSubscriber<Payload> {
-    /** The flow-control credit of the log lane, whose frames may be large. Replenished when half is used. */
+    /**
+     * The flow-control credit of the replication stream (the log lane), whose frames may be large. Replenished when
+     * half is used.
+     */
     static final int LOG_PREFETCH = 4;
 
     /**
@@ -172,7 +175,7 @@ final class LaneStream implements CoreSubscriber<Payload> {
         Lane named = in.readInt() == HELLO_MAGIC ? laneOf(in.readByte()) : null;
         in.requireEnd();
         if (named == null || lane != null && lane != named) {
-            link.close("the first frame on a lane must be that lane's hello frame");
+            link.close("peer protocol violation: a message stream must start with its hello frame");
             return;
         }
         if (lane != null) { // The dialling side learns the other peer's versions from this hello.
@@ -194,7 +197,7 @@ final class LaneStream implements CoreSubscriber<Payload> {
 
     @Override
     public void onComplete() {
-        link.close("the peer closed a lane");
+        link.close("the other peer closed a message stream of the link");
     }
 
     /** The sending half. Encoded frames are queued here until the other side requests them. */
@@ -220,7 +223,7 @@ final class LaneStream implements CoreSubscriber<Payload> {
             link.onLoop(() -> {
                 demand += n;
                 if (demand < 0 || demand > DEMAND_MAX) {
-                    link.close("the peer requested " + demand + " frames at once");
+                    link.close("the peer requested " + demand + " frames at once; the limit is " + DEMAND_MAX);
                     return;
                 }
                 flush();
@@ -231,7 +234,7 @@ final class LaneStream implements CoreSubscriber<Payload> {
         public void cancel() {
             // RSocket cancels the sending half before it reports the cause to the receiving half. Delay the close, so
             // that the link is closed with that cause and not with this generic reason.
-            link.onLoopLater(() -> link.onLoopLater(() -> link.close("the peer cancelled a lane")));
+            link.onLoopLater(() -> link.onLoopLater(() -> link.close("the other peer cancelled a message stream of the link")));
         }
 
         private void flush() {

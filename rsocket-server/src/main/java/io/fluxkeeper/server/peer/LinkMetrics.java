@@ -20,10 +20,10 @@ final class LinkMetrics {
 
     LinkMetrics(PeerMeters meters, PeerId remote) {
         String id = remote.toString();
-        meters.gauge("fluxkeeper.peer.link.up", "1 while the link with that peer is up", up::get, REMOTE, id);
+        meters.gauge("fluxkeeper.peer.link.up", "1 while the link to the remote peer is up", up::get, REMOTE, id);
         meters.gauge(
                 "fluxkeeper.peer.queue.bytes",
-                "Encoded bytes queued until that peer requests them",
+                "Encoded bytes queued until the remote peer requests them",
                 queuedBytes::get,
                 REMOTE,
                 id);
@@ -31,12 +31,12 @@ final class LinkMetrics {
         bytesOut = exchanged(meters, "bytes", id, "out");
         framesIn = exchanged(meters, "frames", id, "in");
         framesOut = exchanged(meters, "frames", id, "out");
-        attempts = meters.counter("fluxkeeper.peer.dials", "Attempts to connect with that peer", REMOTE, id);
+        attempts = meters.counter("fluxkeeper.peer.dials", "Attempts to connect to the remote peer", REMOTE, id);
     }
 
     private static Counter exchanged(PeerMeters meters, String what, String id, String direction) {
         return meters.counter(
-                "fluxkeeper.peer." + what, "Exchanged with that peer", REMOTE, id, "direction", direction);
+                "fluxkeeper.peer." + what, "Number of " + what + " exchanged with the remote peer", REMOTE, id, "direction", direction);
     }
 
     void linkUp() {

@@ -48,7 +48,7 @@ final class LongMessages {
     BinaryReader messagesOf(BinaryReader frame) {
         if (frame.remaining() < Integer.BYTES || !frame.skipInt(MARK)) {
             if (whole != null) {
-                throw new MalformedBytesException("a long message was cut short");
+                throw new MalformedBytesException("a multi-frame peer message was cut short: its last part is missing");
             }
             return frame;
         }
@@ -56,7 +56,7 @@ final class LongMessages {
         int length = frame.remaining();
         if (size > BYTES_MAX || size < filled + length || whole != null && whole.length != size) {
             throw new MalformedBytesException(
-                    "a part of " + length + " bytes does not fit a message of " + size + " bytes");
+                    "invalid multi-frame peer message: a part of " + length + " bytes does not fit a message of " + size + " bytes");
         }
         byte[] into = whole == null ? new byte[size] : whole;
         System.arraycopy(frame.readRaw(length), 0, into, filled, length);

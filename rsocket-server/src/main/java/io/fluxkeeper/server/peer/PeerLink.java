@@ -168,7 +168,7 @@ final class PeerLink implements LiveConnection.Listener {
     void opened(LaneStream stream) {
         boolean isLog = stream.lane() == Lane.LOG;
         if (closed || (isLog ? logLane : liveLane) != null) {
-            close("a lane was opened twice");
+            close("peer protocol violation: the same message stream was opened twice");
             return;
         }
         if (isLog) {
@@ -209,7 +209,7 @@ final class PeerLink implements LiveConnection.Listener {
             return;
         }
         if (inboxFrames.incrementAndGet() > shared.bounds.unencodedFramesMax()) {
-            close("more than " + shared.bounds.unencodedFramesMax() + " frames are waiting to be encoded");
+            close("more than " + shared.bounds.unencodedFramesMax() + " frames are waiting to be encoded for the other peer");
             return;
         }
         inbox.add(frame);
@@ -234,7 +234,8 @@ final class PeerLink implements LiveConnection.Listener {
 
     private void returnCredit() {
         if (handledLogFrames.get() >= LaneStream.LOG_PREFETCH / 2 && !closed && logLane != null) {
-            logLane.request(handledLogFrames.getAndSet(0)); // return all credit now: no further wake-up will come
+            // Return all credit now: frames handled past the halfway mark trigger no wake-up.
+            logLane.request(handledLogFrames.getAndSet(0));
         }
     }
 
@@ -260,11 +261,11 @@ final class PeerLink implements LiveConnection.Listener {
             try {
                 shared.codec.write(message, scratch);
             } catch (RuntimeException unknown) {
-                close("a message cannot be encoded: " + unknown.getMessage());
+                close("a peer message cannot be encoded: " + unknown.getMessage());
                 return;
             }
             if (scratch.size() - before > LongMessages.BYTES_MAX) {
-                close("a message of " + (scratch.size() - before) + " bytes exceeds the maximum message size");
+                close("a message of " + (scratch.size() - before) + " bytes exceeds the maximum message size of " + LongMessages.BYTES_MAX + " bytes between peers");
                 return;
             }
             if (scratch.size() > LaneStream.FRAME_BYTES && before > 0) {
@@ -288,9 +289,9 @@ final class PeerLink implements LiveConnection.Listener {
         long liveBytes = live.queuedBytes();
         slot.metrics().queued(logBytes + liveBytes);
         if (log.holdsMoreThan(shared.bounds.logQueueBytesMax())) {
-            close(logBytes + " bytes are queued in the log lane; the peer is not reading them");
+            close(logBytes + " bytes of log replication messages are queued; the peer is not reading them");
         } else if (live.holdsMoreThan(shared.bounds.liveQueueBytesMax())) {
-            close(liveBytes + " bytes are queued in the live lane; the peer is not reading them");
+            close(liveBytes + " bytes of control messages and forwarded requests are queued; the peer is not reading them");
         }
     }
 
@@ -307,7 +308,7 @@ final class PeerLink implements LiveConnection.Listener {
         List<ReplicaInput> inputs = new ArrayList<>();
         for (PeerMessage message : shared.codec.read(in)) {
             if (message.lane() != stream.lane()) {
-                close("a message for lane " + message.lane() + " arrived on lane " + stream.lane());
+                close("peer protocol violation: a message for the " + message.lane() + " stream arrived on the " + stream.lane() + " stream");
                 return;
             }
             inputs.add(new ReplicaInput.Consensus(new Input.Received(slot.peer(), number, message)));
@@ -329,7 +330,7 @@ final class PeerLink implements LiveConnection.Listener {
     private void deliverLive(LaneStream stream, List<ReplicaInput> inputs) {
         for (ReplicaInput input : inputs) {
             if (!shared.mailbox.live(input)) {
-                close("the mailbox's live lane is full");
+                close("this peer is overloaded: its queue of incoming peer messages is full");
                 return;
             }
         }
@@ -373,7 +374,7 @@ final class PeerLink implements LiveConnection.Listener {
             public Flux<Payload> requestChannel(Publisher<Payload> payloads) {
                 if (dialled) {
                     return Flux.error(
-                            new IllegalStateException("only the peer that opened the connection may open lanes"));
+                            new IllegalStateException("only the peer that opened the connection may open message streams on it"));
                 }
                 return Flux.from(new LaneStream(PeerLink.this, null, payloads).outgoing());
             }

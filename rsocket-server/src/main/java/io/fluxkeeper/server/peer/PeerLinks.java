@@ -31,8 +31,9 @@ import reactor.netty.resources.LoopResources;
 
 /**
  * The links to all other peers. A link is one TCP connection, dialled by the peer with the larger id. It carries two
- * ordered message streams in each direction: the log lane and the live lane. The first error closes a link permanently,
- * and a new link is dialled. Each lane delivers a prefix of the frames sent on it: whole, in order and without gaps.
+ * ordered message streams in each direction: the log lane for replication, and the live lane for pings, votes and
+ * forwarded requests. The first error closes a link permanently, and a new link is dialled. Each lane delivers a prefix
+ * of the frames sent on it: whole, in order and without gaps.
  */
 public final class PeerLinks implements PeerPort {
     private static final Logger log = LoggerFactory.getLogger(PeerLinks.class);
@@ -178,7 +179,7 @@ public final class PeerLinks implements PeerPort {
 
         @Override
         public void onReleaseSnapshot(Effect.ReleaseSnapshot release) {
-            snapshotSender.release(release.transfer(), "the replica cancelled it");
+            snapshotSender.release(release.transfer(), "this peer cancelled the transfer");
         }
 
         @Override
@@ -194,7 +195,7 @@ public final class PeerLinks implements PeerPort {
         @Override
         public void onInstallSnapshot(Effect.InstallSnapshot install) {
             // End outgoing transfers first, because they read from the store that is about to be closed.
-            snapshotSender.releaseAll("the state is being replaced");
+            snapshotSender.releaseAll("this peer is replacing its state with a received snapshot");
             storeThread.install(install.file(), install.keepOld());
         }
     }

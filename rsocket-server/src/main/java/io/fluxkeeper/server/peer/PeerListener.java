@@ -75,7 +75,7 @@ final class PeerListener {
         int open = connections.incrementAndGet();
         connection.onDispose(connections::decrementAndGet);
         if (open > config.bounds().connectionsMax()) {
-            logOnce(UNKNOWN, "more than " + config.bounds().connectionsMax() + " connections");
+            logOnce(UNKNOWN, "the peer port has more than " + config.bounds().connectionsMax() + " connections");
             connection.dispose();
             return;
         }
@@ -107,7 +107,7 @@ final class PeerListener {
                     .asConnectionAcceptor(PeerLink.TRANSPORT_FRAME_MAX)
                     .apply(monitored)
                     .subscribe(nothing -> {}, error -> {
-                        log.debug("a connection ended before its SETUP was accepted", error);
+                        log.debug("a connection to the peer port ended before its SETUP was accepted", error);
                         connection.dispose();
                     });
         }
@@ -133,7 +133,7 @@ final class PeerListener {
                     refusal = handshake.foreignEnsembleRejection(foreign.ensembleId());
                 }
                 return reject(
-                        handshake.peer(), refusal == null ? "peer " + handshake.peer() + " has been removed" : refusal);
+                        handshake.peer(), refusal == null ? "peer " + handshake.peer() + " has been removed from the ensemble" : refusal);
             }
             refusal = rejectionReason(setup, handshake, slot);
             if (refusal == null) {
@@ -224,7 +224,7 @@ final class PeerListener {
                 .schedule(
                         () -> {
                             if (!link.isOpen()) {
-                                link.close("its lanes did not open within " + millis + " ms");
+                                link.close("the other peer did not complete the link handshake within " + millis + " ms");
                             }
                         },
                         millis,

@@ -78,7 +78,7 @@ final class PeerSlot {
             return;
         }
         if (successor != null) {
-            successor.close("replaced by an even newer connection");
+            successor.close("this pending connection was replaced by a newer one from the same peer");
         }
         successor = link;
         PeerLink old = current;

@@ -43,7 +43,7 @@ final class RepairTransfer {
         return Flux.using(
                 responses::incrementAndGet,
                 open -> open > RESPONSES_MAX
-                        ? Flux.<Payload>error(new TransferException("busy serving repair requests from other peers"))
+                        ? Flux.<Payload>error(new TransferException("too busy serving repair requests from other peers; try again later"))
                         : responder
                                 .apply(request.readRaw(request.remaining()))
                                 .flatMapMany(RepairTransfer::parts)
@@ -62,7 +62,7 @@ final class RepairTransfer {
         return Mono.<byte[]>create(sink -> link.onLoop(() -> {
                     RSocket requester = link.requester();
                     if (requester == null || link.isClosed()) {
-                        sink.error(new TransferException("the link is down"));
+                        sink.error(new TransferException("cannot send the repair request: the link is down"));
                     } else {
                         sink.onCancel(response(requester, request)
                                 .subscribe(
@@ -86,7 +86,7 @@ final class RepairTransfer {
     private static void append(BinaryWriter response, BinaryReader part) {
         int length = part.remaining();
         if (length > ChunkParts.CHUNK_BYTES_MAX - response.size()) {
-            throw new MalformedBytesException("a response is larger than " + ChunkParts.CHUNK_BYTES_MAX + " bytes");
+            throw new MalformedBytesException("a repair response is larger than " + ChunkParts.CHUNK_BYTES_MAX + " bytes");
         }
         response.writeRaw(part.readRaw(length), 0, length);
     }

@@ -69,7 +69,7 @@ final class SnapshotReceiver implements CoreSubscriber<Payload> {
     static void start(Shared shared, Effect.FetchSnapshot wanted, Zxid lastChange, @Nullable PeerLink link) {
         if (link == null) {
             shared.mailbox.internal(new ReplicaInput.Consensus(new Input.SnapshotFetchFailed(
-                    wanted.transfer(), "the link to peer " + wanted.from() + " is gone")));
+                    wanted.transfer(), "the link to peer " + wanted.from() + " is down")));
             return;
         }
         SnapshotReceiver fetch = new SnapshotReceiver(shared, wanted, link);
@@ -90,12 +90,12 @@ final class SnapshotReceiver implements CoreSubscriber<Payload> {
     private void subscribe() {
         RSocket requester = link.requester();
         if (link.isClosed() || requester == null) {
-            onStoreThread(() -> fail("the link to peer " + wanted.from() + " is gone"));
+            onStoreThread(() -> fail("the link to peer " + wanted.from() + " is down"));
             return;
         }
         deadline = link.loop()
                 .schedule(
-                        () -> onStoreThread(() -> fail("the transfer took longer than " + shared.transferMax)),
+                        () -> onStoreThread(() -> fail("the snapshot transfer took longer than " + shared.transferMax)),
                         shared.transferMax.toMillis(),
                         TimeUnit.MILLISECONDS);
         byte[] request = new TransferFrame.Fetch(wanted.transfer(), wanted.zxid(), wanted.digest()).toBytes();
@@ -186,7 +186,7 @@ final class SnapshotReceiver implements CoreSubscriber<Payload> {
         }
         TransferFrame.End last = end;
         if (last == null || last.chunks() != chunks) {
-            fail("the stream ended prematurely after " + chunks + " chunks");
+            fail("the snapshot stream ended prematurely after " + chunks + " chunks");
             return;
         }
         if (!last.meta().applied().equals(wanted.zxid()) || last.meta().digest() != wanted.digest()) {

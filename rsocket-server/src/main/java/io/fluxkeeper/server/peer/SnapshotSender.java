@@ -79,11 +79,11 @@ final class SnapshotSender {
             offers.put(wanted.transfer(), offer);
             if (!links.isUp(wanted.to(), wanted.link())) {
                 // The link went down before this offer existed, so linkDown did not cancel it.
-                close(wanted.transfer(), "its link is gone");
+                close(wanted.transfer(), "the link to the receiving peer is down");
                 return;
             }
             offer.deadline = timer.schedule(
-                    () -> release(wanted.transfer(), "the transfer took longer than " + transferMax),
+                    () -> release(wanted.transfer(), "the snapshot transfer took longer than " + transferMax),
                     transferMax.toMillis(),
                     TimeUnit.MILLISECONDS);
             StateMeta meta = offer.pin.meta();
@@ -101,7 +101,7 @@ final class SnapshotSender {
         storeThread.execute((inUse, files) -> {
             for (Offer offer : List.copyOf(offers.values())) {
                 if (offer.wanted.link() == link) {
-                    close(offer.wanted.transfer(), "its link is gone");
+                    close(offer.wanted.transfer(), "the link to the receiving peer is down");
                 }
             }
         });
@@ -136,22 +136,22 @@ final class SnapshotSender {
     private Offer begin(long link, TransferFrame.Fetch fetch) {
         Offer offer = offers.get(fetch.transfer());
         if (offer == null || offer.wanted.link() != link) {
-            throw new TransferException("transfer " + fetch.transfer() + " was not offered on this link");
+            throw new TransferException("snapshot transfer " + fetch.transfer() + " was not offered on this link");
         }
         StateMeta meta = offer.pin.meta();
         if (!meta.applied().equals(fetch.zxid()) || meta.digest() != fetch.digest()) {
             throw new TransferException(
-                    "transfer " + fetch.transfer() + " is a snapshot at " + meta.applied() + ", not " + fetch.zxid());
+                    "transfer " + fetch.transfer() + " is a snapshot at " + meta.applied() + ", not " + fetch.zxid() + " as requested");
         }
         if (offer.chunks != null) {
-            throw new TransferException("transfer " + fetch.transfer() + " has already been fetched");
+            throw new TransferException("snapshot transfer " + fetch.transfer() + " has already been fetched");
         }
         offer.chunks = offer.pin.chunks(CHUNK_BYTES);
         return offer;
     }
 
     private void onStreamEnded(Offer offer) {
-        release(offer.wanted.transfer(), "the stream ended");
+        release(offer.wanted.transfer(), "the snapshot stream ended");
     }
 
     private void close(long transfer, String reason) {
@@ -198,7 +198,7 @@ final class SnapshotSender {
 
         Offer next(SynchronousSink<Payload> sink) {
             if (closed || chunks == null) {
-                sink.error(new TransferException("transfer " + wanted.transfer() + " was cancelled"));
+                sink.error(new TransferException("snapshot transfer " + wanted.transfer() + " was cancelled"));
             } else if (currentChunk != null || chunks.hasNext()) {
                 sink.next(DefaultPayload.create(nextPart(chunks).toBytes()));
             } else {

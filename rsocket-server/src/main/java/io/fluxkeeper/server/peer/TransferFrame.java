@@ -91,7 +91,7 @@ sealed interface TransferFrame {
     private static Zxid readZxid(BinaryReader in) {
         long value = in.readLong();
         if (value < 0) {
-            throw new MalformedBytesException("a zxid must not be negative: " + value);
+            throw new MalformedBytesException("the zxid in a snapshot transfer frame must not be negative: " + value);
         }
         return new Zxid(value);
     }

@@ -30,7 +30,7 @@ final class VersionCheck {
     @Nullable String rejectionReason(int peer, PeerVersions theirs) {
         if (theirs.protocolMin() > ours.protocolMax() || theirs.protocolMax() < ours.protocolMin()) {
             return "peer " + peer + " speaks versions " + theirs.protocolMin() + " to " + theirs.protocolMax()
-                    + " of the peer protocol, peer " + self + " versions " + ours.protocolMin() + " to "
+                    + " of the peer protocol, but peer " + self + " speaks versions " + ours.protocolMin() + " to "
                     + ours.protocolMax();
         }
         return theirs.semanticsMax() < needed

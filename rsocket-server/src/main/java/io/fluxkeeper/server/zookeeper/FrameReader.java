@@ -105,7 +105,7 @@ final class FrameReader extends ByteToMessageDecoder {
         }
     }
 
-    /** Offers a waiting frame to the gate again, because there may be room now. */
+    /** Offers a waiting frame to the gate again, because the gate may admit it now. */
     void resume() {
         ChannelHandlerContext ctx = context;
         if (frameWaiting && !reading && ctx != null) {

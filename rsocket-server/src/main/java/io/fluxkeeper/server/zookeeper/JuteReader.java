@@ -83,7 +83,7 @@ final class JuteReader {
 
     private void require(int bytes) {
         if (remaining() < bytes) {
-            throw new MalformedFrameException("the frame ends within a field");
+            throw new MalformedFrameException("the ZooKeeper request is truncated: the frame ends within a field");
         }
     }
 }

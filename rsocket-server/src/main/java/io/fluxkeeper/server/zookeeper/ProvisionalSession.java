@@ -66,7 +66,7 @@ final class ProvisionalSession {
         this.opener = connection.identityList();
     }
 
-    /** Runs {@code connect} as soon as this peer has room for the session. */
+    /** Runs {@code connect} as soon as this peer's limit on provisional sessions allows another one. */
     void open(ReplicaLane lane, Runnable connect) {
         ReplyHandle handle = onLoop(reply -> {
             if (reply instanceof ServerReply.Settings settings) {
@@ -214,7 +214,7 @@ final class ProvisionalSession {
         evictable = false;
         loop.execute(() -> {
             if (!resolved) {
-                connection.abort("it has not authenticated, and other clients are waiting for a session");
+                connection.abort("the client has not authenticated, and other clients are waiting for a session");
             }
         });
     }

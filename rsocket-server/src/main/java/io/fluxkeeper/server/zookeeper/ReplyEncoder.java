@@ -22,7 +22,7 @@ final class ReplyEncoder {
     private static final int NOTIFICATION_XID = -1;
     private static final int AUTHENTICATION_XID = -4;
 
-    /** Room for the header, and for the stat that follows a znode's data. */
+    /** The bytes reserved for the header, and for the stat that follows a znode's data. */
     private static final int HEADER_AND_STAT_BYTES = 128;
 
     /** {@code KeeperState.SyncConnected}. */

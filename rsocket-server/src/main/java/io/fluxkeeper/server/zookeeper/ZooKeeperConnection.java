@@ -35,10 +35,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One ZooKeeper client connection, confined to its event loop. It reads a frame only when there is room in the
- * connection's FIFO queue, in the mailbox and in the request budget. So a client that sends too much gets
- * back-pressure, as with ZooKeeper, and is never rejected. Reading continues while large responses are unread, so that
- * pings keep the session alive.
+ * One ZooKeeper client connection, confined to its event loop. It reads a frame only when the connection's FIFO queue,
+ * the mailbox and the request budget all have capacity. So a client that sends too much gets back-pressure, as with
+ * ZooKeeper, and is never rejected. Reading continues while large responses are unread, so that pings keep the session
+ * alive.
  */
 final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         implements FrontConnection, FrameReader.Gate {
@@ -127,7 +127,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                 outbox,
                 this::resumeReading,
                 () -> abort(
-                        "the event memory is full, and this client is the furthest behind in reading watch events"));
+                        "the memory limit for unsent watch events is reached, and this client is the furthest behind in reading watch events"));
         this.lane = new ReplicaLane(channel.eventLoop(), services.front().mailbox(), this::resumeReading);
         this.budget = services.front().unanswered().open(channel, this::abort);
         this.frames = new FrameReader(
@@ -141,7 +141,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         this.audit = trail == null ? null : new ZooKeeperAudit(this, trail);
         this.deadline = channel.eventLoop()
                 .schedule(
-                        () -> close("it did not request a session in time"),
+                        () -> close("the client did not request a session in time"),
                         services.front().limits().setupTimeout().toNanos(),
                         TimeUnit.NANOSECONDS);
     }
@@ -257,7 +257,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         Zxid seen = new Zxid(Math.max(0, frame.readLong()));
         int timeout = Math.max(1, frame.readInt());
         long named = frame.readLong();
-        long wanted = named < 0 ? Long.MAX_VALUE : named; // negative if a ZooKeeper myid is above 127; treat as expired
+        // A ZooKeeper server whose myid is above 127 issues negative session ids. Treat such a session as expired.
+        long wanted = named < 0 ? Long.MAX_VALUE : named;
         byte[] password = frame.readBytes();
         withReadOnly = frame.remaining() > 0;
         boolean opens = wanted == 0 || password == null;
@@ -504,7 +505,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         if (pending.request() instanceof FifoRequest.Connect) {
             connected(reply);
         } else if (pending.equals(unauthenticatedRequest)) {
-            services.warn("rejected a ZooKeeper client that has not authenticated as access.required demands");
+            services.warn("rejected a ZooKeeper client that has not authenticated with a scheme listed in access.required");
             out.answer(writer.authenticationRequired(pending, applied), reply);
             closing = true;
             out.close();

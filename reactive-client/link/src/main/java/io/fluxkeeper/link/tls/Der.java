@@ -31,7 +31,7 @@ final class Der {
             at = contentAt(key, at) + lengthAt(key, at);
         }
         if (at >= key.length) {
-            throw new IllegalArgumentException("the key does not name its curve");
+            throw new IllegalArgumentException("the EC private key does not name its curve");
         }
         int curve = contentAt(key, at);
         byte[] parameters = Arrays.copyOfRange(key, curve, curve + lengthAt(key, at));

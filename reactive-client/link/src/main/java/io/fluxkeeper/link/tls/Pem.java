@@ -71,7 +71,7 @@ final class Pem {
                 case "ENCRYPTED PRIVATE KEY" ->
                     throw new TlsFileException(
                             file,
-                            "is encrypted; decrypt it with openssl pkey, and let only the peer's user read it",
+                            "is encrypted; decrypt it with openssl pkey, and make it readable only by the user that runs the peer",
                             null);
                 default -> {} // certificates may be in the same file
             }

@@ -85,7 +85,7 @@ public record TlsFiles(
     public SslContext forServer(ClientAuth clients, String... protocols) {
         Own own = own();
         if (own == null) {
-            throw new IllegalArgumentException("a server needs a certificate and its key");
+            throw new IllegalArgumentException("a TLS server needs a certificate and its key");
         }
         SslContextBuilder builder =
                 SslContextBuilder.forServer(own.key, own.chain).protocols(protocols);

@@ -103,7 +103,7 @@ final class JaasSection {
     private static KerberosPrincipal principal(@Nullable Object name) {
         if (name == null || !name.toString().matches("[^/@]+/[^/@]+(@[^/@]+)?")) {
             throw configError("the section " + NAME + " has principal=\"" + (name == null ? "" : name)
-                    + "\"; use the name of this peer, as in zookeeper/host1.example.com@EXAMPLE.COM");
+                    + "\"; use this peer's Kerberos service principal, as in zookeeper/host1.example.com@EXAMPLE.COM");
         }
         try {
             return new KerberosPrincipal(name.toString());

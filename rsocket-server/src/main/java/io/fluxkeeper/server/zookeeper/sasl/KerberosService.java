@@ -43,7 +43,7 @@ final class KerberosService implements SaslMechanism {
         try {
             server = Subject.doAs(self, create);
         } catch (PrivilegedActionException cannot) {
-            throw new SaslException("the keys of this peer cannot be used", cannot.getException());
+            throw new SaslException("the Kerberos keys in this peer's keytab cannot be used", cannot.getException());
         }
         if (server == null) {
             throw new SaslException("this JVM does not support GSSAPI");

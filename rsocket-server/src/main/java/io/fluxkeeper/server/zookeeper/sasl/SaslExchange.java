@@ -59,8 +59,8 @@ public final class SaslExchange {
         if (finished || tokens > TOKENS_MAX || token.length > TOKEN_BYTES_MAX) {
             return reject(
                     finished
-                            ? "the exchange had already finished"
-                            : "it sent more than " + TOKENS_MAX + " tokens, or one of more than " + TOKEN_BYTES_MAX
+                            ? "the client sent a token after the SASL exchange had already finished"
+                            : "the client sent more than " + TOKENS_MAX + " SASL tokens, or a token of more than " + TOKEN_BYTES_MAX
                                     + " bytes");
         }
         try {
@@ -73,7 +73,7 @@ public final class SaslExchange {
         } catch (SaslException wrong) {
             return reject(mechanism.describeFailure(wrong));
         } catch (RuntimeException malformed) { // the JDK's mechanisms do not validate their input
-            return reject("it sent a malformed token");
+            return reject("the client sent a malformed token");
         }
     }
 
