@@ -15,7 +15,7 @@ final class ChildStatsListing {
     private final ChildrenSpec spec;
     private final boolean data;
 
-    /** @throws IllegalArgumentException if the spec is pinned; only name listings can be pinned */
+    /** @throws IllegalArgumentException if the spec requests a point-in-time listing, which supports only names */
     ChildStatsListing(ClientSession session, ChildrenSpec spec, boolean data) {
         if (spec.pinned()) {
             throw new IllegalArgumentException("asOfOneMoment() supports only names, not stats and data");

@@ -55,7 +55,9 @@ final class ChildrenListing {
                 });
     }
 
-    /** Releases the pin after a cancellation. Best effort: the peer also times out unused pins. */
+    /**
+     * Releases the peer's point-in-time view after a cancellation. Best effort: the peer also times out unused views.
+     */
     private void unpin() {
         Long held = pin;
         if (held != null) {

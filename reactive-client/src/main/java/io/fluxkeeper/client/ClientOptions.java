@@ -36,7 +36,7 @@ public record ClientOptions(
         @Nullable ClientTls tls,
         @Nullable CallObserver observer,
         boolean learnsPeers) {
-    /** One year, which is far from overflowing a {@code long} of nanoseconds. */
+    /** The upper bound of durations: one year, which safely fits in a {@code long} of nanoseconds. */
     private static final Duration DURATION_MAX = Duration.ofDays(365);
 
     public ClientOptions {

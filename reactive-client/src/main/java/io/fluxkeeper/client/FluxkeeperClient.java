@@ -362,7 +362,7 @@ public final class FluxkeeperClient {
         return deleteSubtree(path, false).expand(done -> done.more() ? deleteRest(path) : Mono.empty());
     }
 
-    /** Tolerates another client deleting the subtree concurrently. */
+    /** Deletes the next batch of a subtree. Tolerates another client deleting the subtree concurrently. */
     private Mono<ServerReply.SubtreeDeleted> deleteRest(String path) {
         return deleteSubtree(path, false).onErrorComplete(NoNodeException.class);
     }

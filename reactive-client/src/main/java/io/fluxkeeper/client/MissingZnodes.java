@@ -57,7 +57,7 @@ final class MissingZnodes {
                 .filter(path -> !path.isRoot())
                 .sort()
                 .flatMap(path ->
-                        client.create(path.value(), null).onErrorComplete(RefusedException.class)) // exists, or denied
+                        client.create(path.value(), null).onErrorComplete(RefusedException.class)) // already exists, or access denied
                 .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, RETRY_DELAY).filter(RetryableException.class::isInstance))
                 .onErrorComplete(FluxkeeperException.class) // the application's own calls report the same error
                 .subscribe();

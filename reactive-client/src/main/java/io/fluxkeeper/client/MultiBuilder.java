@@ -77,7 +77,7 @@ public final class MultiBuilder {
         return add(() -> new Operation.Check(ZnodePath.of(path), version));
     }
 
-    /** Applies the operations atomically. Cold. */
+    /** Applies the operations atomically. Nothing is sent until the result is subscribed to. */
     public Mono<Outcome> run() {
         return commit().map(done -> new Outcome(done.zxid(), true, done.results()));
     }

@@ -17,7 +17,9 @@ import reactor.util.context.ContextView;
  * handlers. This is the only class that needs Micrometer, and it is loaded only when observations are enabled.
  */
 final class ObservedCalls implements CallObserver {
-    /** Differs from the name of the server's request timer, because one registry may hold both. */
+    /**
+     * The observation name. It differs from the name of the server's request timer, because one registry may hold both.
+     */
     private static final String NAME = "fluxkeeper.calls";
 
     /**

@@ -57,7 +57,10 @@ record RootPath(ZnodePath top) {
                 : stream.map(this::relativeResponse).onErrorMap(RefusedException.class, this::relativeError);
     }
 
-    /** {@code RootPathResponsesTest} checks that no response type with a path is missing here. */
+    /**
+     * Converts the paths in a response to client paths. {@code RootPathResponsesTest} checks that every response type
+     * with a path is handled here.
+     */
     @SuppressWarnings("unchecked") // each response is replaced by one of the same class
     private <T> T relativeResponse(T answer) {
         if (answer instanceof ZnodePath path) {
@@ -88,7 +91,10 @@ record RootPath(ZnodePath top) {
                 : new TreeEvent.Present(event.zxid(), path, event.stat(), data);
     }
 
-    /** The message keeps the absolute path, which is what an operator searches for. */
+    /**
+     * Converts the error's path field to a client path. The message keeps the absolute path, because operators search
+     * for that path.
+     */
     private FluxkeeperException relativeError(RefusedException failure) {
         ServerReply.Refused original = failure.refused();
         ServerReply.Refused refused = new ServerReply.Refused(
@@ -105,7 +111,7 @@ record RootPath(ZnodePath top) {
                 : ErrorResponses.exceptionOf(refused, 0);
     }
 
-    /** An error may refer to a znode above the root, for example one whose quota is exceeded. */
+    /** Returns the client path, or null for a znode outside the root, such as an ancestor whose quota is exceeded. */
     private @Nullable String relativeIfInside(@Nullable String path) {
         return path != null && (path + "/").startsWith(top + "/") ? relative(path) : null;
     }

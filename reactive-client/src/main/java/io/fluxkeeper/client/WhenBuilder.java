@@ -51,7 +51,10 @@ public final class WhenBuilder {
         return this;
     }
 
-    /** Evaluates the conditions and applies the chosen branch atomically. Cold. */
+    /**
+     * Evaluates the conditions and applies the chosen branch atomically. Nothing is sent until the result is subscribed
+     * to.
+     */
     public Mono<Outcome> run() {
         return commit().map(chosen -> new Outcome(chosen.zxid(), chosen.held(), chosen.results()));
     }

@@ -16,7 +16,7 @@ import reactor.core.Disposables;
  * session. One daemon thread monitors all loops while any client exists. The fields are guarded by the class lock.
  */
 final class EventLoopWatchdog {
-    /** The manual documents this name, and applications configure it. */
+    /** Keep this logger name: the manual documents it, and applications use it in their logging configuration. */
     private static final Logger LOG = LoggerFactory.getLogger("io.fluxkeeper.client.connection.BlockedLoops");
 
     private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(100);

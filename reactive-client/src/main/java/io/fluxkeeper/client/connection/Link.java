@@ -26,7 +26,10 @@ public final class Link {
     /** Allowance for the rest of the frame, and for a request that grows when it is resent. */
     private static final int HEADROOM_BYTES = 1_024;
 
-    /** Exceeds every peer's request limit. Larger requests fail locally, because they would get no response. */
+    /**
+     * An upper bound on every peer's request size limit. Larger requests fail locally, because they would get no
+     * response.
+     */
     private static final int REQUEST_BYTES_MAX = ApiCodec.MESSAGE_BYTES_MAX - HEADROOM_BYTES;
 
     /**

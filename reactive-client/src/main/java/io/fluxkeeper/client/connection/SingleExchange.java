@@ -57,7 +57,7 @@ final class SingleExchange<R> extends Exchange<R> implements CoreSubscriber<Payl
         });
     }
 
-    /** A response without data, which no Fluxkeeper peer sends. */
+    /** Treats completion without a response as an error: a Fluxkeeper peer always sends a payload. */
     @Override
     public void onComplete() {
         if (!isOver()) {

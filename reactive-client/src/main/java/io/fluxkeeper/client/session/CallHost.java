@@ -11,6 +11,6 @@ interface CallHost extends WatchHost {
     /** The last connection failure; null if the client is connected or no attempt has failed yet. */
     @Nullable Throwable connectionFailure();
 
-    /** Whether calls are observed and may therefore carry a trace context. */
+    /** Whether calls are instrumented with Micrometer and may therefore carry a trace context. */
     boolean isObserved();
 }

@@ -441,7 +441,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         SessionId ended = session;
         if (closing || !options.lasting()) {
             end(closing ? new SessionState.Closed() : new SessionState.Expired());
-        } else if (ended != null) { // otherwise this expiry was already handled
+        } else if (ended != null) { // null if this expiry was already handled
             openNextSession(ended);
         }
     }
@@ -459,7 +459,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         events.lost(SessionEvent.Reason.EXPIRED);
         writes.expired(ended);
         Link left = link;
-        if (left != null) { // otherwise a connection attempt is already running
+        if (left != null) { // null if a connection attempt is already running
             link = null;
             leave(left, new SessionExpiredException(ended));
         }

@@ -66,7 +66,7 @@ final class PeerDiscovery implements ReplyHandler<ServerReply.Members> {
     @Override
     public void onReply(ServerReply.Members members, int any) {
         List<Address> discovered = new ArrayList<>();
-        boolean written = members.version() != null; // otherwise the membership has never changed
+        boolean written = members.version() != null; // null if the membership has never changed
         for (ServerReply.Member member : members.members()) {
             String place = member.address();
             if (written && place != null && !member.wanted().equals("none")) {

@@ -27,7 +27,7 @@ import reactor.core.publisher.Mono;
  * <p>The timeout covers a command from its first request to the response. It does not affect the connection's settings.
  */
 final class BlockingClient implements AutoCloseable {
-    /** A timeout shorter than this may expire while the JVM is still loading the classes that it needs to connect. */
+    /** A request timeout below this threshold may expire while the JVM is still loading the client's classes. */
     private static final Duration SHORT = Duration.ofSeconds(3);
 
     /** How long the JVM may take to load the client's classes on a slow machine. */
@@ -39,7 +39,10 @@ final class BlockingClient implements AutoCloseable {
     /** If a connection attempt loads more classes than this, the JVM counts as still starting. */
     private static final int RETRY_CLASSES_MAX = 20;
 
-    /** If connecting takes more than 1/N of the timeout, that time is deducted from the wait for the response. */
+    /**
+     * If connecting takes longer than the timeout divided by this constant, the connect time is deducted from the wait
+     * for the response.
+     */
     private static final int FREE_PART = 5;
 
     /** The minimum wait for a response, even if connecting used up the timeout. */

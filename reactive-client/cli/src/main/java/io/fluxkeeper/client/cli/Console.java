@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * The standard streams of a command.
  *
- * @param ending set once no further command should start
+ * @param ending set when the process is shutting down, so that no further command starts
  * @param noticeDelay how long a command waits before it prints a "waiting for" notice
  */
 record Console(InputStream in, PrintStream stdout, PrintStream stderr, AtomicBoolean ending, Duration noticeDelay) {

@@ -34,7 +34,7 @@ final class ContextFile {
     /** The environment variable that overrides the file's default location. */
     static final String VARIABLE = "FLUXKEEPER_CONTEXTS";
 
-    /** A larger file is assumed not to be a contexts file. */
+    /** The size limit of a contexts file. A larger file is probably an unrelated file that was named by mistake. */
     private static final int BYTES_MAX = 1 << 20;
 
     private static final String USE = "use";

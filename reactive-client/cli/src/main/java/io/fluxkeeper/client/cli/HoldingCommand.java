@@ -26,10 +26,10 @@ import reactor.core.publisher.Mono;
  * releases the lock.
  */
 abstract class HoldingCommand extends ServiceCommand {
-    /** The program gets SIGTERM when 1/N of the session timeout remains before the lock may be lost. */
+    /** The program gets SIGTERM when the remaining lease drops to the session timeout divided by this constant. */
     private static final int NOTICE_SHARE = 3;
 
-    /** After SIGTERM, the program gets SIGKILL once 1/N of the time left on the lock has passed. */
+    /** The delay between SIGTERM and SIGKILL is the lease remaining at SIGTERM divided by this constant. */
     private static final int GRACE_SHARE = 2;
 
     @Option(

@@ -26,7 +26,7 @@ public final class Main {
         CountDownLatch ended = new CountDownLatch(1);
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(() -> interrupt(running, ending, ended), "fluxkeeper-interrupt"));
-        // UTF-8 in every locale, so that data come out byte for byte.
+        // Write UTF-8 regardless of the locale, so that znode data is printed byte for byte.
         StandardOutput written = new StandardOutput(new FileOutputStream(FileDescriptor.out));
         PrintStream out = new PrintStream(new BufferedOutputStream(written), false, StandardCharsets.UTF_8);
         PrintStream err = new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads lines on a separate thread, because a blocking read cannot be interrupted. At most one line is read ahead. */
 final class PipedLines {
-    /** Some Windows editors write this at the start of a file. */
+    /** Some Windows editors write a byte order mark at the start of a file. */
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     private final BufferedReader input;

@@ -29,7 +29,7 @@ final class ProcessTerminator {
         } catch (InterruptedException again) {
             interrupted = true;
         } catch (ExecutionException | TimeoutException late) {
-            // killed below
+            // Any process that is still running is killed below.
         }
         all.forEach(ProcessHandle::destroyForcibly);
         process.onExit().join();

@@ -131,7 +131,7 @@ final class RecursiveDelete {
                     completeUpTo(znode.path());
                     open.push(znode.path());
                 } else if (event instanceof TreeEvent.Reset) {
-                    open.clear(); // the state is read again from the start
+                    open.clear(); // the stream restarts from the root of the subtree
                 }
             }
         }

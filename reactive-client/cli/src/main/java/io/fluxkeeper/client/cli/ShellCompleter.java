@@ -56,7 +56,7 @@ final class ShellCompleter implements Completer {
         }
     }
 
-    /** Existing paths that start with the word; none if the service does not answer. */
+    /** Returns the existing paths that start with the typed text; empty if the service does not respond. */
     List<String> paths(String word) {
         int slash = word.lastIndexOf('/');
         String parent = slash == 0 ? "/" : word.substring(0, slash);
@@ -68,7 +68,7 @@ final class ShellCompleter implements Completer {
             if (!begun.isEmpty() && service.awaitNullable(client.exists(word)) != null) {
                 names.add(begun);
             }
-            // Names are sorted, so the matches follow the typed part.
+            // Names are sorted, so listing from the typed prefix onwards returns the matches first.
             String after = begun.isEmpty() ? null : begun;
             names.addAll(
                     service.await(client.children(parent, after, NAMES_MAX)).names());

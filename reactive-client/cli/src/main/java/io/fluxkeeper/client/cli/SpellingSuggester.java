@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /** Finds the known word closest to a misspelt one. */
 final class SpellingSuggester {
-    /** One mistake per this many characters still counts as a misspelling. */
+    /** A suggestion may differ from the typed word by one edit per this many characters. */
     private static final int CHARACTERS_PER_TYPO = 3;
 
     private SpellingSuggester() {}

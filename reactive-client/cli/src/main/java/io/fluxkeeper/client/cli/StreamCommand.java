@@ -39,7 +39,7 @@ abstract class StreamCommand extends ServiceCommand {
         return client;
     }
 
-    /** Runs on this thread, because printing may block and the client's event loop must not. */
+    /** Prints the events on the calling thread, because printing may block and the client's event loop must not. */
     final void printEvents(Flux<TreeEvent> events, boolean withData) {
         EventFormatter lines = new EventFormatter(withData);
         Flux<TreeEvent> wanted = count == null ? events : events.take(count);

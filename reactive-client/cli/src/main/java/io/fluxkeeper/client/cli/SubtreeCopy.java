@@ -282,7 +282,7 @@ final class SubtreeCopy {
                 throw refused(ErrorCode.NOT_EMPTY, plan.to, "new znodes keep appearing below " + plan.to);
             }
         } catch (NoNodeException gone) {
-            // nothing to remove
+            // the destination does not exist, so there is nothing to delete
         }
     }
 

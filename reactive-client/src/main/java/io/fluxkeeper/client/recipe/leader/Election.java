@@ -15,7 +15,7 @@ import reactor.core.publisher.Flux;
  * Leader election among the candidates at one path, with the guarantees of {@link Elections}. Immutable.
  *
  * <pre>{@code
- * Election.of("/offices/scheduler").lead(client, term -> schedule(term.fence())).subscribe();
+ * Election.of("/elections/scheduler").lead(client, term -> schedule(term.fence())).subscribe();
  * }</pre>
  */
 public final class Election {

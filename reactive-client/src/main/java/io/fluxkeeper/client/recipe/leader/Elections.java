@@ -18,11 +18,11 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * Leader election for applications. An election (an "office") is identified by a path, and its candidates become leader
- * in the order they joined. It is implemented as an exclusive lock and has the guarantees of {@link Locks}.
+ * Leader election for applications. An election is identified by a path, and its candidates become leader in the order
+ * they joined. It is implemented as an exclusive lock and has the guarantees of {@link Locks}.
  *
  * <pre>{@code
- * Elections.of(client).lead("/offices/scheduler", term -> schedule(term.fence())).subscribe();
+ * Elections.of(client).lead("/elections/scheduler", term -> schedule(term.fence())).subscribe();
  * }</pre>
  */
 public final class Elections {

@@ -26,7 +26,10 @@ final class CuratorNames {
     private static final String READ = "__READ__";
     private static final String WRITE = "__WRIT__";
 
-    /** Marks a twin (see the class comment). Sorts after real lock node names, so a twin is never the first child. */
+    /**
+     * Marks an extra znode that represents a lock node to Curator (see the class comment). Such znodes sort after real
+     * lock nodes, so they are never the first child.
+     */
     private static final String TWIN = "-twin-";
 
     private static final Pattern PLACE =

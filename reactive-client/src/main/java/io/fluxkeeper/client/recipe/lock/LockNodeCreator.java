@@ -31,7 +31,7 @@ final class LockNodeCreator {
     /** The czxid of each lock directory, in spec order. */
     private final List<Zxid> directories;
 
-    /** The lock paths at which our nodes need extra znodes (twins) for Curator; see {@link CuratorNames}. */
+    /** The lock paths at which our nodes need extra znodes for Curator; see {@link CuratorNames}. */
     private final Set<ZnodePath> withCurator;
 
     private final byte[] data;

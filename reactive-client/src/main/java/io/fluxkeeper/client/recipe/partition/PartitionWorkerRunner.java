@@ -111,7 +111,7 @@ final class PartitionWorkerRunner {
                 .then(Mono.fromRunnable(() -> executor.execute(() -> setLeaseValid(true))))
                 .then(Mono.defer(leaseTimer::awaitExpiry))
                 .then(Mono.fromRunnable(() -> {
-                    holdings.values().forEach(Holding::end); // now, even if a subscriber is blocking
+                    holdings.values().forEach(Holding::end); // stop at once, even if a subscriber blocks
                     executor.execute(() -> setLeaseValid(false));
                 }))
                 .repeat()

@@ -38,7 +38,7 @@ final class Registration {
     private final Runnable onChange;
     private final Consumer<Throwable> onFailure;
 
-    /** Unique and never reused, so that the znode's existence can serve as a fence. */
+    /** The path of the worker's znode. It is unique and never reused, so the znode's existence can serve as a fence. */
     private final ZnodePath path;
 
     private final Disposable.Composite following = Disposables.composite();

@@ -68,7 +68,7 @@ record Claim(
         String next = QueueLayout.afterFailure(name, created);
         int failures = QueueLayout.failures(next);
         return Mono.defer(() -> failures < attemptsMax ? scheduleRetry(next, pause(failures)) : deadLetter(next, why))
-                .onErrorComplete(NoNodeException.class) // lost response, or deleted manually
+                .onErrorComplete(NoNodeException.class) // already moved by an earlier attempt, or deleted manually
                 .retryWhen(RetryPolicy.of(this));
     }
 
