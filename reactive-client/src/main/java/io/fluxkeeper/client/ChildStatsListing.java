@@ -18,7 +18,8 @@ final class ChildStatsListing {
     /** @throws IllegalArgumentException if the spec requests a point-in-time listing, which supports only names */
     ChildStatsListing(ClientSession session, ChildrenSpec spec, boolean data) {
         if (spec.pinned()) {
-            throw new IllegalArgumentException("asOfOneMoment() supports only names, not stats and data");
+            throw new IllegalArgumentException("a point-in-time listing (asOfOneMoment) returns only child names, not"
+                    + " stats or data; use childNames()");
         }
         this.session = session;
         this.spec = spec;

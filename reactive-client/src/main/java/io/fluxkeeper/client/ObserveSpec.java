@@ -19,7 +19,7 @@ public record ObserveSpec(ZnodePath path, @Nullable Integer depth, boolean withD
 
     public ObserveSpec {
         if (depth != null && depth < 0) {
-            throw new IllegalArgumentException("depth must be 0 or more: " + depth);
+            throw new IllegalArgumentException("observation depth must be 0 or more, not " + depth);
         }
     }
 

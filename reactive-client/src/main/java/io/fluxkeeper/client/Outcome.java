@@ -76,13 +76,13 @@ public final class Outcome {
     private OperationResult result(int operation) {
         if (operation < 0 || operation >= results.size()) {
             throw new IllegalArgumentException(
-                    "there is no operation " + operation + ": " + results.size() + " were applied, numbered from 0");
+                    "operation index " + operation + " is out of range: the transaction applied " + results.size() + " operations, numbered from 0");
         }
         return results.get(operation);
     }
 
     private static IllegalArgumentException wrongType(int operation, String kinds) {
-        return new IllegalArgumentException("operation " + operation + " is not a " + kinds);
+        return new IllegalArgumentException("operation " + operation + " of the transaction is not a " + kinds);
     }
 
     @Override

@@ -85,7 +85,7 @@ final class RootPrefixer {
         } else if (read instanceof ReadOperation.GetAcl) {
             return new ReadOperation.GetAcl(path);
         }
-        throw new IllegalArgumentException("unsupported read for a client with a root: " + read);
+        throw new IllegalArgumentException("unsupported read operation for a client with a chroot: " + read);
     }
 
     private static final class Operations implements Operation.Handler<RootPath, Operation> {

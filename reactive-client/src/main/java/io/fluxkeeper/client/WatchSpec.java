@@ -31,11 +31,11 @@ public record WatchSpec(
         boolean conflated) {
     public WatchSpec {
         if (depth != null && (depth < 0 || scope != WatchScope.SUBTREE)) {
-            throw new IllegalArgumentException("depth must be 0 or more and requires a subtree watch");
+            throw new IllegalArgumentException("watch depth must be 0 or more and requires a subtree watch, but is " + depth + " with scope " + scope);
         }
         types = types == null ? null : Set.copyOf(types);
         if (types != null && types.isEmpty()) {
-            throw new IllegalArgumentException("types must not be empty");
+            throw new IllegalArgumentException("a watch's event types must not be empty; pass null to watch all types");
         }
     }
 

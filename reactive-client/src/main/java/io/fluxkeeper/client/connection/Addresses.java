@@ -21,7 +21,7 @@ public final class Addresses {
 
     public Addresses(List<Address> addresses, Random random) {
         if (addresses.isEmpty()) {
-            throw new IllegalArgumentException("at least one address is needed");
+            throw new IllegalArgumentException("at least one peer address is required");
         }
         this.order = new ArrayList<>(addresses);
         Collections.shuffle(order, random);

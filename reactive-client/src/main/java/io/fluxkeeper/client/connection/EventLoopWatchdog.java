@@ -71,7 +71,7 @@ final class EventLoopWatchdog {
     }
 
     private static void report(LoopProbe.Blockage blockage) {
-        Throwable where = new Throwable("where the event loop is blocked");
+        Throwable where = new Throwable("stack trace of the blocked event loop thread");
         where.setStackTrace(blockage.stack().toArray(StackTraceElement[]::new));
         LOG.warn(
                 "{} blocks the event loop {}, so the client sends no heartbeats and may lose its session and locks."

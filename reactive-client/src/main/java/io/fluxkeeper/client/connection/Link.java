@@ -176,7 +176,7 @@ public final class Link {
             data.release();
             throw new BadRequestException(
                     ErrorCode.TOO_LARGE,
-                    "a " + route.name() + " of " + length + " bytes was not sent: the maximum request size is "
+                    "a " + route.name() + " request of " + length + " bytes was not sent: the maximum request size is "
                             + bytesMax,
                     null);
         }
@@ -188,6 +188,6 @@ public final class Link {
     /** Writing to memory cannot fail, so an I/O error means that the request contains invalid Unicode. */
     static BadRequestException encodingError(Routes.Route<?, ?> route, IOException why) {
         return new BadRequestException(
-                ErrorCode.BAD_ARGUMENTS, "a " + route.name() + " cannot be encoded: " + why.getMessage(), null);
+                ErrorCode.BAD_ARGUMENTS, "a " + route.name() + " request cannot be encoded: " + why.getMessage(), null);
     }
 }

@@ -61,7 +61,7 @@ final class SingleExchange<R> extends Exchange<R> implements CoreSubscriber<Payl
     @Override
     public void onComplete() {
         if (!isOver()) {
-            onError(new IllegalStateException(route() + " was answered without data"));
+            onError(new IllegalStateException("the peer sent an empty response to a " + route() + " request"));
         }
     }
 

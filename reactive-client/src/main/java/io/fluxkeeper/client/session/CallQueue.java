@@ -65,7 +65,7 @@ final class CallQueue {
         try {
             receiver.accept(operation);
         } catch (RuntimeException | Error unexpected) {
-            LOG.error("a call of {} could not be handled", operation.route, unexpected);
+            LOG.error("a {} request failed with an unexpected error in the client", operation.route, unexpected);
             operation.fail(unexpected);
         }
     }

@@ -451,7 +451,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
      * the new session.
      */
     private void openNextSession(SessionId ended) {
-        LOG.info("{} has expired; opening another one", ended);
+        LOG.info("session {} has expired; opening a new session", ended);
         session = null;
         password = null;
         heartbeats.expired();

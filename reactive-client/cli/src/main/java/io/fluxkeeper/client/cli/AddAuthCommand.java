@@ -7,15 +7,16 @@ import picocli.CommandLine.Parameters;
         name = "addauth",
         sortOptions = false,
         description = {
-            "Adds a credential for the rest of the shell.",
+            "Adds a credential that all later commands in this shell use.",
             "The shell switches to a new session, so its ephemeral znodes are deleted.",
             ""
         })
 final class AddAuthCommand extends ServiceCommand {
-    @Parameters(index = "0", paramLabel = "SCHEME", description = "digest, user or super.")
+    @Parameters(index = "0", paramLabel = "SCHEME", description = "The authentication scheme: user (an ensemble"
+            + " user), digest (ACL name and password) or super (operator).")
     private String scheme = "";
 
-    @Parameters(index = "1", paramLabel = "PROOF", description = "NAME:PASSWORD, or the operator token for super.")
+    @Parameters(index = "1", paramLabel = "PROOF", description = "The credential: NAME:PASSWORD, or the operator token if SCHEME is super.")
     private String proof = "";
 
     @Override

@@ -33,10 +33,10 @@ final class Arguments {
         public Duration convert(String text) {
             Duration time = text.startsWith("P") ? iso(text) : number(text);
             if (time.isZero() || time.isNegative()) {
-                throw new TypeConversionException("a time must be longer than zero");
+                throw new TypeConversionException("a duration must be longer than zero, not '" + text + "'");
             }
             if (time.compareTo(TIME_MAX) > 0) {
-                throw new TypeConversionException("a time must be at most 24h, not '" + text + "'");
+                throw new TypeConversionException("a duration must be at most 24h, not '" + text + "'");
             }
             return time;
         }
@@ -50,7 +50,7 @@ final class Arguments {
             if (unit.isEmpty()) {
                 String number = matcher.group(1);
                 throw new TypeConversionException(
-                        "a time needs a unit: " + number + "s for seconds, " + number + "ms for milliseconds");
+                        "a duration must have a unit: " + number + "s for seconds, " + number + "ms for milliseconds");
             }
             Duration one = unit.startsWith("ms") || unit.startsWith("mil")
                     ? Duration.ofMillis(1)
@@ -72,7 +72,7 @@ final class Arguments {
         }
 
         private static TypeConversionException wrong(String text) {
-            return new TypeConversionException("write a time as 500ms, 10s or 2m, not '" + text + "'");
+            return new TypeConversionException("a duration must be a number with a unit, such as 500ms, 10s or 2m, not '" + text + "'");
         }
 
         /** Formats a duration so that {@link #convert} can parse it. */
@@ -122,7 +122,7 @@ final class Arguments {
                 throw new TypeConversionException(outside.getMessage());
             }
             throw new TypeConversionException(
-                    "write a zxid as EPOCH:COUNTER, such as 4:17, or as a number, not '" + text + "'");
+                    "a zxid must be EPOCH:COUNTER, such as 4:17, or a number, not '" + text + "'");
         }
     }
 
@@ -150,7 +150,7 @@ final class Arguments {
 
         private static Integer history(String digits) {
             if (!HISTORY.matcher(digits).matches()) {
-                throw new TypeConversionException("the history number after @ must be 8 hexadecimal digits, not '"
+                throw new TypeConversionException("the history id after @ in a watch position must be 8 hexadecimal digits, not '"
                         + digits + "'; copy the whole position as watch printed it");
             }
             return HexFormat.fromHexDigits(digits);
@@ -234,7 +234,7 @@ final class Arguments {
             } catch (NumberFormatException notANumber) {
                 // reported below
             }
-            throw new TypeConversionException("a limit must be 0 or more, or none, not '" + text + "'");
+            throw new TypeConversionException("a quota limit must be 0 or more, or none for no limit, not '" + text + "'");
         }
     }
 

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 final class BiggestCommand extends SurveyCommand {
     private static final List<String> HEADER = List.of("BYTES", "CHILDREN", "PATH");
 
-    @Option(names = "--children", order = 2, description = "Sort by number of children.")
+    @Option(names = "--children", order = 2, description = "Sort by number of children instead of data size.")
     private boolean byChildren;
 
     private @Nullable TopN<Sized> biggest;

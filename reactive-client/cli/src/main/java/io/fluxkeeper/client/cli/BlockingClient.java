@@ -309,7 +309,7 @@ final class BlockingClient implements AutoCloseable {
 
     private static <T> T present(@Nullable T value) {
         if (value == null) {
-            throw new IllegalStateException("the client returned no result");
+            throw new IllegalStateException("internal error: a client call completed without a result");
         }
         return value;
     }

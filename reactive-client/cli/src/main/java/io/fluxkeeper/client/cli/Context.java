@@ -60,7 +60,7 @@ record Context(String name, SortedMap<String, String> values) {
         if (variable != null) {
             String secret = environment.get(variable);
             if (secret == null || secret.isEmpty()) {
-                throw error("the password variable " + variable + " is not set");
+                throw error("the environment variable " + variable + ", which must hold the password, is not set");
             }
             return auth + ":" + secret;
         }

@@ -21,13 +21,13 @@ import picocli.CommandLine.Spec;
         description = {"Manages connection profiles (peers, certificates, user) for --context NAME.", ""},
         footer = {
             "",
-            "context              list them",
-            "context show [NAME]  show one, or the one in use",
-            "context set NAME     save the options given here: -c, --tls, --ca, --cert,",
+            "context              list all contexts",
+            "context show [NAME]  show a context; without NAME, the default context",
+            "context set NAME     create or update a context from -c, --tls, --ca, --cert,",
             "                     --key, --server-name, --token-file, --auth user:NAME;",
-            "                     an empty value removes one",
-            "context use [NAME]   make it the default; without NAME, unset the default",
-            "context delete NAME  delete it"
+            "                     an empty value removes that option from the context",
+            "context use [NAME]   set the default context; without NAME, unset it",
+            "context delete NAME  delete a context"
         })
 final class ContextCommand implements Callable<Integer> {
     private static final List<String> HEADER = List.of("USED", "NAME", "CONNECT", "AUTH");
@@ -36,7 +36,8 @@ final class ContextCommand implements Callable<Integer> {
             names = "--" + Context.PASSWORD_FILE,
             order = 1,
             paramLabel = "FILE",
-            description = "With set: the file whose first line is the password or token for --auth.")
+            description = "Make the context read the password or token for --auth from the first line of this"
+                    + " file. Only for 'context set'.")
     @SuppressWarnings("UnusedVariable") // read from the parse result
     private @Nullable Path passwordFile;
 
@@ -44,7 +45,8 @@ final class ContextCommand implements Callable<Integer> {
             names = "--" + Context.PASSWORD_VARIABLE,
             order = 2,
             paramLabel = "NAME",
-            description = "With set: the environment variable that holds the password or token.")
+            description = "Make the context read the password or token for --auth from this environment"
+                    + " variable. Only for 'context set'.")
     @SuppressWarnings("UnusedVariable") // read from the parse result
     private @Nullable String passwordVariable;
 
@@ -52,7 +54,7 @@ final class ContextCommand implements Callable<Integer> {
             arity = "0..2",
             paramLabel = "show|set|use|delete NAME",
             hideParamSyntax = true,
-            description = "What to do; see below.")
+            description = "The action and the context name. Default: list all contexts.")
     private List<String> words = new ArrayList<>();
 
     @ParentCommand
@@ -68,7 +70,7 @@ final class ContextCommand implements Callable<Integer> {
         Map<String, String> given = root().contextChoice().given();
         try {
             if (!given.isEmpty() && !action.equals("set")) {
-                throw new ContextException("connection options are only allowed with context set");
+                throw new ContextException("connection options such as --connect are allowed only with 'context set'");
             }
             ContextFile file = ContextFile.read(ContextFile.location(System.getenv()));
             switch (action) {
@@ -78,7 +80,7 @@ final class ContextCommand implements Callable<Integer> {
                 case "use" -> file.use(name);
                 case "delete" -> file.delete(needed(name, action));
                 default ->
-                    throw new ContextException("the action must be show, set, use or delete, not '" + action + "'");
+                    throw new ContextException("the context action must be show, set, use or delete, not '" + action + "'");
             }
             if (!List.of("list", "show").contains(action)) {
                 file.save();
@@ -92,7 +94,7 @@ final class ContextCommand implements Callable<Integer> {
 
     private static String needed(@Nullable String name, String action) {
         if (name == null) {
-            throw new ContextException("missing name; usage: context " + action + " NAME");
+            throw new ContextException("missing context name; usage: context " + action + " NAME");
         }
         return name;
     }
@@ -121,7 +123,7 @@ final class ContextCommand implements Callable<Integer> {
 
     private void show(ContextFile file, @Nullable String name) {
         if (name == null) {
-            throw new ContextException("no context is in use; name one");
+            throw new ContextException("no default context is set; run 'context show NAME' or 'context use NAME'");
         }
         Context context = file.get(name);
         if (root().json()) {
@@ -147,7 +149,7 @@ final class ContextCommand implements Callable<Integer> {
     /** Stores file names as absolute paths, because the context is also used from other directories. */
     private static void set(ContextFile file, String name, Map<String, String> given) {
         if (given.isEmpty()) {
-            throw new ContextException("no options to save; give some, as in context set " + name + " -c HOST:PORT");
+            throw new ContextException("no connection options to save; example: context set " + name + " -c HOST:PORT");
         }
         given.replaceAll((key, value) -> {
             String wrong = value.isEmpty() ? null : Context.validate(key, value);

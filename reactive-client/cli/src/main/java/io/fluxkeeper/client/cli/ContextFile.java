@@ -84,7 +84,7 @@ final class ContextFile {
         ContextFile contexts = new ContextFile(file);
         try {
             if (Files.size(file) > BYTES_MAX) {
-                throw new ContextException(file + " is too large for a contexts file");
+                throw new ContextException(file + " is too large for a contexts file (limit: 1 MiB)");
             }
             contexts.parse(TextFileDecoder.decode(Files.readAllBytes(file)));
         } catch (NoSuchFileException none) {
@@ -107,7 +107,7 @@ final class ContextFile {
             } else if (header.matches()) {
                 section = unquoted(header.group(1));
                 if (!NAME.matcher(section).matches()) {
-                    throw error("a name must have at most 64 letters, digits, '.', '_' and '-', not '" + section + "'");
+                    throw error("a context name must have at most 64 letters, digits, '.', '_' and '-', not '" + section + "'");
                 }
                 if (names().contains(section)) {
                     throw error("context " + section + " is defined twice");
@@ -137,7 +137,7 @@ final class ContextFile {
                     + String.join(", ", known));
         }
         if (find(section, key) != null) {
-            throw error(key + " is set twice");
+            throw error("key '" + key + "' is set twice; remove one of the lines");
         }
         String wrong = section == null ? null : Context.validate(key, value);
         if (wrong != null) {
@@ -201,7 +201,7 @@ final class ContextFile {
     void set(String name, Map<String, String> changes) {
         if (!NAME.matcher(name).matches()) {
             throw new ContextException(
-                    "a name must have at most 64 letters, digits, '.', '_' and '-', not '" + name + "'");
+                    "a context name must have at most 64 letters, digits, '.', '_' and '-', not '" + name + "'");
         }
         if (!names().contains(name)) {
             if (!lines.isEmpty()) {

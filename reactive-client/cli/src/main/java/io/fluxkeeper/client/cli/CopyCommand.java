@@ -31,27 +31,27 @@ final class CopyCommand extends ServiceCommand {
                 split = ",",
                 paramLabel = "HOST:PORT[,...]",
                 hideParamSyntax = true,
-                description = "Copy to the ensemble of these peers, as the same user.")
+                description = "Copy to another ensemble at these peer addresses, using the same credentials.")
         private String @Nullable [] addresses;
 
         @Option(
                 names = "--to-context",
                 order = 5,
                 paramLabel = "NAME",
-                description = "Copy to the ensemble of that context, as its user.")
+                description = "Copy to another ensemble, using the addresses and credentials of this saved context.")
         private @Nullable String context;
     }
 
     @Option(
             names = {"-R", "-r", "--recursive"},
             order = 1,
-            description = "Copy everything below it too.")
+            description = "Also copy all descendants of the source znode.")
     private boolean recursive;
 
-    @Option(names = "--replace", order = 2, description = "If TO exists, delete it first, with everything below it.")
+    @Option(names = "--replace", order = 2, description = "If the destination exists, delete it and its descendants first.")
     private boolean replace;
 
-    @Option(names = "--acl", order = 3, description = "Copy the ACLs. Otherwise the copy is open to all.")
+    @Option(names = "--acl", order = 3, description = "Also copy the ACLs. By default, the copied znodes have the open ACL.")
     private boolean acls;
 
     @ArgGroup
@@ -113,9 +113,9 @@ final class CopyCommand extends ServiceCommand {
         ZnodePath source = service.root().resolve(from);
         ZnodePath target = other.root().resolve(to);
         if (source.contains(target)) {
-            return to + " is inside the source";
+            return "the destination " + to + " is inside the source subtree";
         }
-        return target.contains(source) ? to + " contains the source" : null;
+        return target.contains(source) ? "the destination " + to + " contains the source" : null;
     }
 
     private int copy(BlockingClient service, BlockingClient other) throws InterruptedException {
@@ -143,7 +143,7 @@ final class CopyCommand extends ServiceCommand {
             if (copy.isIncomplete()) {
                 environment()
                         .console()
-                        .printError(to + " is incomplete (marked by " + plan.marker() + "); retry with --replace");
+                        .printError("the copy at " + to + " is incomplete (marked by " + plan.marker() + "); retry with --replace");
             }
         }
         print(copy, moment);

@@ -30,13 +30,14 @@ final class CreateCommand extends ServiceCommand {
     @Option(
             names = {"-e", "--ephemeral"},
             order = 1,
-            description = "Delete it when the session ends: when you interrupt this command, or leave the shell.")
+            description = "Create an ephemeral znode, which exists until you interrupt this command or exit"
+                    + " 'fluxkeeper shell'.")
     private boolean ephemeral;
 
     @Option(
             names = {"-s", "--sequential"},
             order = 2,
-            description = "Append an increasing ten-digit sequence number to its name.")
+            description = "Append an increasing ten-digit sequence number to the znode's name.")
     private boolean sequential;
 
     @Option(
@@ -48,16 +49,17 @@ final class CreateCommand extends ServiceCommand {
     @Option(
             names = "--container",
             order = 4,
-            description = "Create a container, which is deleted some time after its last child is.")
+            description = "Create a container znode, which is deleted automatically after its last child is deleted.")
     private boolean container;
 
-    @Option(names = "--or-get", order = 7, description = "If it already exists, leave it unchanged and print its path.")
+    @Option(names = "--or-get", order = 7, description = "If the znode already exists, leave it unchanged and print its path.")
     private boolean orGet;
 
     @Option(
             names = "--long",
             order = 8,
-            description = "With --sequential: append a 23-digit number that is unique even if the parent is recreated.")
+            description = "Use a 23-digit sequence number that stays unique even if the parent is recreated."
+                    + " Requires --sequential.")
     private boolean longNumber;
 
     @Option(
@@ -65,7 +67,8 @@ final class CreateCommand extends ServiceCommand {
             order = 6,
             paramLabel = "TIME",
             converter = Arguments.TimeConverter.class,
-            description = "Delete it once it has no children and has not been modified for this long: 30s, 10m.")
+            description = "Delete the znode once it has no children and has not been modified for this long,"
+                    + " such as 30s or 10m.")
     private @Nullable Duration timeToLive;
 
     @Option(
@@ -74,7 +77,7 @@ final class CreateCommand extends ServiceCommand {
             paramLabel = AclText.FORM,
             hideParamSyntax = true,
             converter = AclText.Converter.class,
-            description = "Its ACL, in the syntax of setacl. Default: open to all.")
+            description = "The znode's ACL, in the syntax of the setacl command. Default: full access for everyone.")
     private @Nullable AclText acl;
 
     @Mixin
@@ -84,7 +87,8 @@ final class CreateCommand extends ServiceCommand {
             index = "0",
             paramLabel = "PATH",
             converter = Arguments.DataConverter.class,
-            description = "The path; with --sequential, the part before the number, which may end with /.")
+            description = "The path of the new znode. With --sequential, a prefix for the sequence number,"
+                    + " which may end with /.")
     private String path = "";
 
     @Parameters(
@@ -92,7 +96,7 @@ final class CreateCommand extends ServiceCommand {
             arity = "0..1",
             paramLabel = "DATA",
             converter = Arguments.DataConverter.class,
-            description = "The data, stored as UTF-8; - reads standard input. Default: none.")
+            description = "The znode's data, stored as UTF-8. Use - to read standard input. Default: no data.")
     private @Nullable String data;
 
     @Spec
@@ -112,7 +116,7 @@ final class CreateCommand extends ServiceCommand {
             if (parents) {
                 throw noParent;
             }
-            environment().console().printError(noParent.getMessage() + "; --parents creates what is missing");
+            environment().console().printError(noParent.getMessage() + "; use --parents to create missing parents");
             return Cli.REFUSED;
         }
         print(created);
@@ -161,7 +165,7 @@ final class CreateCommand extends ServiceCommand {
         String how = last instanceof SessionState.Expired ? "EXPIRED" : "CLOSED";
         environment()
                 .console()
-                .printError("SESSION_EXPIRED: the session has ended (" + how + "), so the znode is deleted");
+                .printError("SESSION_EXPIRED: the session has ended (" + how + "), so the ephemeral znode is deleted");
         return Cli.REFUSED;
     }
 

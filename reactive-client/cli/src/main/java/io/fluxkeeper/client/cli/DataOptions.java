@@ -34,7 +34,7 @@ final class DataOptions {
             names = {"-f", "--file"},
             order = 5,
             paramLabel = "FILE",
-            description = "Read the data from this file, byte for byte; - reads standard input.")
+            description = "Read the data from this file, byte for byte. Use - to read standard input.")
     private @Nullable String file;
 
     @Spec(Target.MIXEE)
@@ -66,7 +66,7 @@ final class DataOptions {
                     .printError(
                             surroundings.hasInput()
                                     ? "standard input is empty, so a literal '-' is stored; use --file - to store empty data"
-                                    : "a literal '-' is stored, because the shell uses standard input for commands");
+                                    : "a literal '-' is stored, because 'fluxkeeper shell' uses standard input for commands");
         }
         warnOfFile(typed, surroundings.console());
         return typed.getBytes(StandardCharsets.UTF_8);
@@ -100,7 +100,8 @@ final class DataOptions {
 
     private byte[] standardInput(CommandEnvironment surroundings) throws InterruptedException {
         if (!surroundings.hasInput()) {
-            throw usageError("--file -: the shell needs standard input for its commands");
+            throw usageError("--file - is not available in 'fluxkeeper shell', which reads commands from standard"
+                    + " input; name a file instead");
         }
         try {
             Console console = surroundings.console();

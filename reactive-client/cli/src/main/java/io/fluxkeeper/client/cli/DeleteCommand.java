@@ -27,23 +27,23 @@ final class DeleteCommand extends ServiceCommand {
                 order = 1,
                 paramLabel = "N",
                 converter = Arguments.VersionConverter.class,
-                description = "Only if the znode is at this version.")
+                description = "Delete the znode only if it has this data version.")
         private int version = Operation.ANY_VERSION;
 
         @Option(
                 names = {"-r", "-R", "--recursive"},
                 order = 2,
-                description = "Delete everything below it too, and print the number of deleted znodes.")
+                description = "Also delete all descendants of the znode, and print the number of deleted znodes.")
         private boolean recursive;
     }
 
     @ArgGroup
     private DeleteMode extent = new DeleteMode();
 
-    @Option(names = "--previous", order = 3, description = "Print its previous data, up to 511 bytes.")
+    @Option(names = "--previous", order = 3, description = "Print the data of the deleted znode. Fails if the data exceeds 511 bytes.")
     private boolean previous;
 
-    @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The znode.")
+    @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The path of the znode to delete.")
     private ZnodePath path = ZnodePath.ROOT;
 
     @Spec
@@ -96,7 +96,7 @@ final class DeleteCommand extends ServiceCommand {
             }
         }
         if (!gone) {
-            environment().console().printError("NOT_EMPTY: new znodes keep appearing below " + path);
+            environment().console().printError("NOT_EMPTY: cannot delete " + path + ": other clients keep creating znodes below it");
             return Cli.REFUSED;
         }
         print(

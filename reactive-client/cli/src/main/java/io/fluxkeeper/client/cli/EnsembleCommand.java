@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {
             "Prints the members of the ensemble, or changes them while it runs.",
-            "Start a new peer with all members in its --ensemble, before or after this command.",
+            "Start each new peer, before or after this command, with all members listed in its --ensemble option.",
             "Shows the progress of a change until it is complete; Ctrl-C does not cancel the change.",
             ""
         })
@@ -38,14 +38,15 @@ final class EnsembleCommand extends ServiceCommand {
             arity = "0..*",
             paramLabel = "ID=MEMBER",
             hideParamSyntax = true,
-            description = "The peer's address, HOST:PEERPORT:CLIENTPORT, or none to remove it. A member keeps its"
-                    + " role, and a new one votes, unless you append :observer or :voter.")
+            description = "A peer id and its address, HOST:PEERPORT:CLIENTPORT; ID=none removes the peer."
+                    + " Append :observer or :voter to set its role. By default, a new member is a voter"
+                    + " and an existing member keeps its role.")
     private List<String> wanted = new ArrayList<>();
 
     @Option(names = "--all", description = "Remove all members that are not listed.")
     private boolean all;
 
-    @Option(names = "--no-wait", description = "Exit as soon as the change is recorded.")
+    @Option(names = "--no-wait", description = "Exit once the membership change is recorded, without waiting for it to complete.")
     private boolean noWait;
 
     @Spec
@@ -93,7 +94,7 @@ final class EnsembleCommand extends ServiceCommand {
             try {
                 int id = Integer.parseInt(change, 0, Math.max(0, equals), 10);
                 if (changes.put(id, change.substring(equals + 1)) != null) {
-                    throw usageError("peer " + id + " is listed twice");
+                    throw usageError("peer " + id + " is listed twice; list each peer id only once");
                 }
             } catch (NumberFormatException noId) {
                 throw usageError("a member must be ID=HOST:PEERPORT:CLIENTPORT or ID=none, not '" + change + "'");

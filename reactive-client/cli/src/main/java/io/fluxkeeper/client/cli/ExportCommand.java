@@ -31,7 +31,7 @@ final class ExportCommand extends ServiceCommand {
     /** The maximum number of ACL reads in flight. */
     private static final int ACL_READS_MAX = 32;
 
-    @Option(names = "--acl", description = "Include the ACLs of znodes that have one.")
+    @Option(names = "--acl", description = "Also export the ACL of each znode that restricts access.")
     private boolean withAcl;
 
     @Parameters(

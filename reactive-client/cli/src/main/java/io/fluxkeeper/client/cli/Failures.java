@@ -54,6 +54,6 @@ final class Failures {
             return "SUBSCRIBER_STALLED: " + message + "; resume with --from "
                     + Arguments.PositionConverter.text(stalled.position());
         }
-        return failure instanceof FluxkeeperException ? message : "unexpected: " + message;
+        return failure instanceof FluxkeeperException ? message : "unexpected error: " + message;
     }
 }

@@ -10,7 +10,8 @@ final class FreshnessOptions {
     @Option(
             names = "--linearizable",
             order = 50,
-            description = "See every write acknowledged to any client so far. Contacts a quorum first.")
+            description = "Make the read linearizable: it reflects every write acknowledged so far. Costs a"
+                    + " round trip to a quorum.")
     private boolean linearizable;
 
     @Option(
@@ -18,7 +19,8 @@ final class FreshnessOptions {
             order = 51,
             paramLabel = "ZXID",
             converter = Arguments.ZxidConverter.class,
-            description = "See at least this transaction: 4:17, or a number.")
+            description = "Wait until the peer has applied this zxid before reading. Give EPOCH:COUNTER, such"
+                    + " as 4:17, or a number.")
     private @Nullable Zxid atLeast;
 
     /** Returns the selected consistency level; {@code choice} is null if neither option was given. */

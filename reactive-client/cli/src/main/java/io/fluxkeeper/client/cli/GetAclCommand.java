@@ -9,9 +9,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "getacl",
         sortOptions = false,
-        description = {"Prints the ACL of a znode, in the syntax of setacl.", ""})
+        description = {"Prints the ACL of a znode, in the syntax of the setacl command.", ""})
 final class GetAclCommand extends ServiceCommand {
-    @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The znode.")
+    @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The path of the znode.")
     private ZnodePath path = ZnodePath.ROOT;
 
     @Override

@@ -15,12 +15,12 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "get",
         sortOptions = false,
-        description = {"Prints the data of a znode, or base64:... if it is not text.", ""})
+        description = {"Prints the data of a znode. Binary data is printed in base64, prefixed with 'base64:'.", ""})
 final class GetCommand extends ServiceCommand {
     @Option(
             names = {"-s", "--stat"},
             order = 1,
-            description = "Print its stat below the data.")
+            description = "Also print the znode's stat (metadata), after the data.")
     private boolean withStat;
 
     @Option(names = "--raw", order = 2, description = "Print the raw bytes, without a newline.")
@@ -29,7 +29,7 @@ final class GetCommand extends ServiceCommand {
     @ArgGroup
     private @Nullable FreshnessOptions freshness;
 
-    @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The znode.")
+    @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The path of the znode to read.")
     private ZnodePath path = ZnodePath.ROOT;
 
     @Spec

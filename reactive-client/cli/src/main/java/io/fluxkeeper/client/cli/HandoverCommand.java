@@ -36,7 +36,7 @@ final class HandoverCommand extends ServiceCommand {
             order = 1,
             paramLabel = "ID",
             converter = PeerConverter.class,
-            description = "The peer that should lead. Default: any that is up to date.")
+            description = "The id of the peer that should become leader. Default: any up-to-date peer.")
     private @Nullable PeerId to;
 
     @Override

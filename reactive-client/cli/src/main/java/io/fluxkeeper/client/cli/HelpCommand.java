@@ -13,9 +13,9 @@ import picocli.CommandLine.Spec;
         name = "help",
         helpCommand = true,
         sortOptions = false,
-        description = {"Explains a command, or lists them all.", ""})
+        description = {"Prints the help for a command, or lists all commands.", ""})
 final class HelpCommand implements Runnable {
-    @Parameters(arity = "0..1", paramLabel = "COMMAND", description = "The command.")
+    @Parameters(arity = "0..1", paramLabel = "COMMAND", description = "The command to show help for.")
     private @Nullable String name;
 
     @Spec

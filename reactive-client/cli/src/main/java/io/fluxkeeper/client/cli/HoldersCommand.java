@@ -45,7 +45,7 @@ final class HoldersCommand extends ServiceCommand {
             paramLabel = "N",
             defaultValue = "20",
             converter = SurveyCommand.TopConverter.class,
-            description = "Show only the first N. Default: ${DEFAULT-VALUE}")
+            description = "Show only the first N holders and waiters. Default: ${DEFAULT-VALUE}")
     private int top = 20;
 
     @Parameters(
@@ -126,7 +126,7 @@ final class HoldersCommand extends ServiceCommand {
             OutputFormat.table(rows).forEach(environment().console().out()::println);
         }
         if (more > 0) {
-            environment().console().printError(more + " more; -n shows more");
+            environment().console().printError(more + " more holders or waiters are not shown; raise -n to see them");
         }
     }
 

@@ -51,7 +51,7 @@ abstract class HoldingCommand extends ServiceCommand {
             index = "1",
             arity = "1..*",
             paramLabel = "COMMAND",
-            description = "What to run, with its arguments; put -- before it.")
+            description = "The program to run, with its arguments. Put -- before the program name.")
     private List<String> command = new ArrayList<>();
 
     /** Returns the lock to acquire; the caller adds the holder's name. */

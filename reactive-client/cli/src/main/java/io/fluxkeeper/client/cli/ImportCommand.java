@@ -40,7 +40,7 @@ import reactor.core.scheduler.Schedulers;
         name = "import",
         sortOptions = false,
         description = {
-            "Creates the znodes that `export` printed, in their order, with missing parents.",
+            "Creates the znodes in a file written by `export`, in file order, including missing parents.",
             "Stops at the first znode that exists or cannot be written; rerun with --overwrite to continue.",
             ""
         })
@@ -65,10 +65,10 @@ final class ImportCommand extends ServiceCommand {
             names = "--into",
             paramLabel = "PATH",
             converter = Arguments.PathConverter.class,
-            description = "Put the first znode of the file at this path, and the others below it.")
+            description = "Import the subtree at this path instead of its original path (the first znode in the file).")
     private @Nullable ZnodePath into;
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "The file to read; - for standard input.")
+    @Parameters(index = "0", paramLabel = "FILE", description = "The file to import. Use - to read standard input.")
     private String file = DataOptions.STANDARD_INPUT;
 
     @Spec
@@ -151,7 +151,7 @@ final class ImportCommand extends ServiceCommand {
             return Files.newInputStream(Path.of(file));
         }
         if (!environment().hasInput()) {
-            throw usageError("the shell needs standard input for its commands: name a file");
+            throw usageError("cannot import from standard input in 'fluxkeeper shell'; name a file instead");
         }
         return environment().console().in();
     }
@@ -183,11 +183,11 @@ final class ImportCommand extends ServiceCommand {
                         "unknown field " + JsonLine.quote(name) + "; valid fields: " + String.join(", ", FIELDS));
             }
             if (json.hasNonNull(name) && !json.get(name).isTextual()) {
-                throw new IllegalArgumentException(name + " must be a string in quotes, or null");
+                throw new IllegalArgumentException("field '" + name + "' must be a JSON string or null");
             }
         });
         if (json.hasNonNull("data") && json.hasNonNull("dataBase64")) {
-            throw new IllegalArgumentException("a line must have data or dataBase64, not both");
+            throw new IllegalArgumentException("an imported line must not have both 'data' and 'dataBase64'");
         }
     }
 
@@ -195,7 +195,8 @@ final class ImportCommand extends ServiceCommand {
         JsonNode path = json.path("path");
         if (!path.isTextual()) {
             throw new IllegalArgumentException(
-                    "a line must look like {\"path\":\"/a\",\"data\":\"text\"}, or use dataBase64");
+                    "an imported line must be a JSON object with a 'path', such as"
+                            + " {\"path\":\"/a\",\"data\":\"text\"}");
         }
         requireKnownFields(json);
         JsonNode text = json.path("data");

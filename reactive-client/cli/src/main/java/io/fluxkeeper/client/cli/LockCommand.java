@@ -38,7 +38,7 @@ final class LockCommand extends HoldingCommand {
                 order = 4,
                 paramLabel = "TIME",
                 converter = Arguments.TimeConverter.class,
-                description = "Fail after waiting this long: 500ms, 10s, 2m.")
+                description = "Fail if the lock is not acquired within this time, such as 500ms, 10s or 2m.")
         private @Nullable Duration longest;
 
         Duration time() {

@@ -23,7 +23,7 @@ import reactor.core.publisher.Mono;
 @Command(
         name = "ls",
         sortOptions = false,
-        description = {"Lists the children of a znode, in order.", ""})
+        description = {"Lists the children of a znode, sorted by name.", ""})
 final class LsCommand extends ServiceCommand {
     /** How many names to prefetch while printing. */
     private static final int AHEAD = 256;
@@ -36,13 +36,13 @@ final class LsCommand extends ServiceCommand {
             order = 2,
             paramLabel = "NAME",
             converter = Arguments.DataConverter.class,
-            description = "Start after this name, to continue a listing.")
+            description = "List only the children that sort after this name, to continue an earlier listing.")
     private @Nullable String after;
 
     @ArgGroup
     private @Nullable FreshnessOptions freshness;
 
-    @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The znode.")
+    @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The path of the parent znode.")
     private ZnodePath path = ZnodePath.ROOT;
 
     @Override
@@ -178,13 +178,13 @@ final class LsCommand extends ServiceCommand {
         @Option(
                 names = {"-R", "--recursive"},
                 order = 1,
-                description = "List the znode and everything below it, as paths.")
+                description = "List the paths of the znode and all its descendants.")
         private boolean recursive;
 
         @Option(
                 names = "--pinned",
                 order = 3,
-                description = "List a consistent snapshot of the children; must finish within 60 s.")
+                description = "List a consistent snapshot of the children. The listing must finish within 60 s.")
         private boolean pinned;
     }
 

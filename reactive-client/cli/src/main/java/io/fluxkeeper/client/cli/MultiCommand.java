@@ -27,9 +27,9 @@ import picocli.CommandLine.Spec;
         description = {"Runs several operations in one atomic transaction, and prints a line for each.", ""},
         footer = {
             "",
-            "JSON is the request of the API route znode.multi, with data in base64:",
+            "The JSON argument is a request body of the znode.multi API, with base64 data:",
             "  {\"operations\": [{\"op\": \"create\", \"path\": \"/a\", \"data\": \"aGk=\"}, ...]}",
-            "or of znode.when, for a conditional transaction:",
+            "For a conditional transaction, use the request body of znode.when:",
             "  {\"when\": [{\"is\": \"absent\", \"path\": \"/a\"}], \"then\": [...], \"otherwise\": [...]}"
         })
 final class MultiCommand extends ServiceCommand {
@@ -41,7 +41,7 @@ final class MultiCommand extends ServiceCommand {
             arity = "0..1",
             paramLabel = "JSON",
             converter = Arguments.DataConverter.class,
-            description = "The operations; - reads standard input.")
+            description = "The operations, as JSON. Use - to read standard input.")
     private @Nullable String json;
 
     @Spec
@@ -101,7 +101,8 @@ final class MultiCommand extends ServiceCommand {
                 .anyMatch(operation -> operation instanceof Operation.Create create
                         && create.mode().isEphemeral());
         if (ephemeral && !environment().outlivesCommand()) {
-            throw wrong("JSON: an ephemeral znode would be deleted when this command exits; use the shell");
+            throw wrong("JSON: an ephemeral znode would be deleted when this command exits; run multi inside"
+                    + " 'fluxkeeper shell', which keeps its session open");
         }
         return instructions;
     }

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = {
             "Prints a znode and everything below it, then every change, one per line.",
-            "The initial state is printed between RESET and EXACT.",
+            "The initial state is printed between a RESET line and an EXACT line.",
             "Runs until interrupted, or until --count lines are printed.",
             ""
         })
@@ -20,7 +20,7 @@ final class ObserveCommand extends StreamCommand {
             order = 1,
             paramLabel = "N",
             converter = Arguments.LevelsConverter.class,
-            description = "Only this many levels below PATH; 0 is the znode alone.")
+            description = "Include only this many levels below PATH; 0 includes only PATH itself.")
     private @Nullable Integer depth;
 
     @Option(names = "--data", order = 9, description = "Print the data of each znode.")

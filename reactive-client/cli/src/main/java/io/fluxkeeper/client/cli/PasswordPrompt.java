@@ -31,9 +31,9 @@ final class PasswordPrompt {
 
     private static String fromTerminal(java.io.Console terminal, String user) {
         char[] first = orEmpty(terminal.readPassword("Password for %s: ", user));
-        char[] second = orEmpty(terminal.readPassword("Again: "));
+        char[] second = orEmpty(terminal.readPassword("Retype password: "));
         if (!Arrays.equals(first, second)) {
-            throw new IllegalArgumentException("the two passwords differ");
+            throw new IllegalArgumentException("the passwords do not match");
         }
         return new String(first);
     }
@@ -45,7 +45,8 @@ final class PasswordPrompt {
     private static String fromInput(CommandEnvironment surroundings) throws InterruptedException {
         if (!surroundings.hasInput()) {
             throw new IllegalArgumentException(
-                    "the shell needs standard input for its commands, so run this outside it");
+                    "cannot read a password from standard input in 'fluxkeeper shell'; run the command"
+                            + " outside the shell");
         }
         Console console = surroundings.console();
         byte[] bytes;

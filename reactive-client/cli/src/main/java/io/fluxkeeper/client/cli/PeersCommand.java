@@ -20,7 +20,7 @@ import reactor.core.publisher.Mono;
         name = "peers",
         sortOptions = false,
         description = {
-            "Measures the peers named by --connect, and marks those that are slower than the others.",
+            "Measures the latency of the peers named by --connect, and flags unusually slow peers.",
             "REPLY is the round-trip time to the peer; QUORUM also includes the leader and a",
             "quorum. DISK is the latency of a journal write. LAG is the number of",
             "transactions that the peer is behind.",

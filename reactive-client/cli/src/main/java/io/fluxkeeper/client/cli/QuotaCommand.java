@@ -32,7 +32,7 @@ final class QuotaCommand extends ServiceCommand {
                 order = 1,
                 paramLabel = "N",
                 converter = Arguments.LimitConverter.class,
-                description = "The maximum number of znodes, including the one at the path.")
+                description = "The maximum number of znodes in the subtree, including its root.")
         private @Nullable Long znodes;
 
         @Option(
@@ -40,7 +40,7 @@ final class QuotaCommand extends ServiceCommand {
                 order = 2,
                 paramLabel = "N",
                 converter = Arguments.LimitConverter.class,
-                description = "The maximum bytes of data.")
+                description = "The maximum total size of the subtree's data, in bytes.")
         private @Nullable Long bytes;
 
         @Option(
@@ -48,7 +48,7 @@ final class QuotaCommand extends ServiceCommand {
                 order = 3,
                 paramLabel = "N",
                 converter = Arguments.LimitConverter.class,
-                description = "Log a warning above this many znodes.")
+                description = "Soft limit: the server logs a warning if the subtree has more znodes than this.")
         private @Nullable Long softZnodes;
 
         @Option(
@@ -56,7 +56,7 @@ final class QuotaCommand extends ServiceCommand {
                 order = 4,
                 paramLabel = "N",
                 converter = Arguments.LimitConverter.class,
-                description = "Log a warning above this many bytes of data.")
+                description = "Soft limit: the server logs a warning if the subtree has more bytes of data than this.")
         private @Nullable Long softBytes;
 
         QuotaLimits in(QuotaLimits before) {
@@ -77,7 +77,7 @@ final class QuotaCommand extends ServiceCommand {
         @ArgGroup(exclusive = false)
         private @Nullable Limits limits;
 
-        @Option(names = "--delete", order = 5, description = "Remove all limits of the path.")
+        @Option(names = "--delete", order = 5, description = "Delete the subtree's quota, with all its limits.")
         private boolean delete;
     }
 

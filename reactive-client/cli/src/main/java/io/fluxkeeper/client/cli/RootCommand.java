@@ -29,9 +29,10 @@ import picocli.CommandLine.Spec;
         commandListHeading = "%nCommands (see COMMAND --help):%n",
         footer = {
             "",
-            "fluxkeeper server runs a peer.",
-            "fluxkeeper backup saves the whole state of an ensemble.",
-            "Exit codes: 0 done, 1 refused by the service, 2 wrong usage, 3 not reachable within --timeout."
+            "Run 'fluxkeeper server' to start a peer.",
+            "Run 'fluxkeeper backup' to save the whole state of an ensemble.",
+            "Exit codes: 0 success, 1 rejected by the service, 2 usage error,",
+            "3 no peer reachable within --timeout."
         },
         subcommands = {
             CreateCommand.class,
@@ -86,7 +87,7 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
             hideParamSyntax = true,
             defaultValue = "${env:FLUXKEEPER_CONNECT:-" + ADDRESS_DEFAULT + "}",
             description = "Peer addresses; one is enough. A trailing /PATH sets a chroot for all paths."
-                    + " Default: the variable FLUXKEEPER_CONNECT, or " + ADDRESS_DEFAULT)
+                    + " Default: the environment variable FLUXKEEPER_CONNECT, or " + ADDRESS_DEFAULT)
     private String[] addresses = {ADDRESS_DEFAULT};
 
     @Option(
@@ -95,8 +96,9 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
             order = 12,
             paramLabel = "[user:]NAME:PASSWORD",
             defaultValue = "${env:FLUXKEEPER_AUTH}",
-            description = "Digest credentials for ACLs. With user:, authenticate as one of the ensemble's users, by"
-                    + " password or token. Prefer the variable FLUXKEEPER_AUTH: other local users can see options.")
+            description = "Digest credentials for ACLs. Add the prefix 'user:' to log in as an ensemble user, by"
+                    + " password or token. Prefer the environment variable FLUXKEEPER_AUTH, because other"
+                    + " local users can see command lines.")
     private @Nullable String auth;
 
     @Option(
@@ -104,7 +106,8 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
             scope = ScopeType.INHERIT,
             order = 14,
             paramLabel = "FILE",
-            description = "Authenticate as an operator, who bypasses all ACLs. Use operator.token in the peer's data"
+            description = "Authenticate as an operator, who bypasses all ACLs. Pass the file operator.token"
+                    + " from the peer's data"
                     + " directory.")
     private @Nullable Path tokenFile;
 
@@ -121,7 +124,7 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
             paramLabel = "TIME",
             converter = Arguments.TimeConverter.class,
             defaultValue = TIMEOUT_DEFAULT,
-            description = "How long to wait for the service: 500ms, 10s, 2m. Default: ${DEFAULT-VALUE}")
+            description = "How long to wait for a response, such as 500ms, 10s or 2m. Default: ${DEFAULT-VALUE}")
     private Duration timeout = Duration.ofSeconds(10);
 
     @Option(

@@ -16,7 +16,8 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Permissions are letters of cdrwa: create and delete children, read, write, admin (change the ACL).",
-            "auth::cdrwa means your own identities (--auth); world:anyone:r means everybody."
+            "Examples: auth::cdrwa gives full access to the identities you authenticated as"
+                    + " (--auth); world:anyone:r gives read access to everyone."
         })
 final class SetAclCommand extends ServiceCommand {
     @Option(
@@ -24,10 +25,10 @@ final class SetAclCommand extends ServiceCommand {
             order = 1,
             paramLabel = "N",
             converter = Arguments.VersionConverter.class,
-            description = "Only if the ACL is at this version (aversion in stat).")
+            description = "Replace the ACL only if it has this version (the aversion field of the znode's stat).")
     private int version = Operation.ANY_VERSION;
 
-    @Parameters(index = "0", paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The znode.")
+    @Parameters(index = "0", paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The path of the znode.")
     private ZnodePath path = ZnodePath.ROOT;
 
     @Parameters(

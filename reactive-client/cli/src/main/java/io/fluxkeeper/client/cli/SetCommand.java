@@ -26,16 +26,16 @@ final class SetCommand extends ServiceCommand {
             order = 1,
             paramLabel = "N",
             converter = Arguments.VersionConverter.class,
-            description = "Only if the znode is at this version.")
+            description = "Replace the data only if the znode has this data version.")
     private int version = Operation.ANY_VERSION;
 
     @Option(
             names = "--previous",
             order = 2,
-            description = "Print the previous data, up to 511 bytes, instead of the version.")
+            description = "Print the previous data instead of the new version. Fails if that data exceeds 511 bytes.")
     private boolean previous;
 
-    @Parameters(index = "0", paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The znode.")
+    @Parameters(index = "0", paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The path of the znode to update.")
     private ZnodePath path = ZnodePath.ROOT;
 
     @Mixin
@@ -46,7 +46,7 @@ final class SetCommand extends ServiceCommand {
             arity = "0..1",
             paramLabel = "DATA",
             converter = Arguments.DataConverter.class,
-            description = "The new data, stored as UTF-8; - reads standard input.")
+            description = "The new data, stored as UTF-8. Use - to read standard input.")
     private @Nullable String data;
 
     @Spec

@@ -77,7 +77,7 @@ final class SettingsCommand extends ServiceCommand {
             if (equals <= 0) {
                 throw new ParameterException(
                         Objects.requireNonNull(spec).commandLine(),
-                        "a change must be NAME=NUMBER, not '" + change + "'");
+                        "a setting must be given as NAME=NUMBER, not '" + change + "'");
             }
         }
         return changes;

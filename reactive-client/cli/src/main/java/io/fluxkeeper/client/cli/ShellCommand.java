@@ -16,8 +16,8 @@ import picocli.CommandLine.Command;
         name = "shell",
         sortOptions = false,
         description = {
-            "Runs commands in one session, with history and completion.",
-            "Ends with exit, or at the end of its input, with the exit code of the last command.",
+            "Starts an interactive shell that runs commands in one session, with history and completion.",
+            "Type 'exit' or end the input to quit. The exit code is that of the last command.",
             ""
         })
 final class ShellCommand extends ServiceCommand {
@@ -31,7 +31,7 @@ final class ShellCommand extends ServiceCommand {
         try {
             return isTerminal(console) ? interactive(service, console) : piped(service, console);
         } catch (IOException broken) {
-            console.printError("the input cannot be read: " + broken.getMessage());
+            console.printError("the shell cannot read its input: " + broken.getMessage());
             return Cli.USAGE;
         }
     }

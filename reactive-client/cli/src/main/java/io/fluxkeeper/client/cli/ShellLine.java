@@ -9,7 +9,7 @@ import picocli.CommandLine.ScopeType;
         name = "",
         sortOptions = false,
         synopsisSubcommandLabel = "COMMAND",
-        description = {"Commands of the shell; exit ends it.", ""},
+        description = {"Commands available in this shell. Type 'exit' to quit.", ""},
         commandListHeading = "%nCommands (see COMMAND --help):%n",
         subcommands = {
             CreateCommand.class,

@@ -51,7 +51,7 @@ final class ShellWords {
             }
         }
         if (quote != NONE) {
-            throw new IllegalArgumentException("a quote is not closed: " + line);
+            throw new IllegalArgumentException("missing closing quote in command: " + line);
         }
         if (begun) {
             words.add(word.toString());

@@ -11,12 +11,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "stat",
         sortOptions = false,
-        description = {"Prints everything about a znode except its data.", ""})
+        description = {"Prints the stat (metadata) of a znode.", ""})
 final class StatCommand extends ServiceCommand {
     @ArgGroup
     private @Nullable FreshnessOptions freshness;
 
-    @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The znode.")
+    @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The path of the znode.")
     private ZnodePath path = ZnodePath.ROOT;
 
     @Override

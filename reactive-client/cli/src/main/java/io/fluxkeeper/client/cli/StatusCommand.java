@@ -14,8 +14,8 @@ import picocli.CommandLine.Command;
         sortOptions = false,
         description = {
             "Asks every peer named by --connect for its status, and prints a line for each.",
-            "LAG is how many transactions it is behind the most advanced of them.",
-            "The exit code is 0 if one of them serves, else 3.",
+            "LAG is the number of transactions by which a peer trails the most up-to-date peer listed.",
+            "The exit code is 0 if at least one peer is serving clients, and 3 otherwise.",
             ""
         })
 final class StatusCommand extends ServiceCommand {

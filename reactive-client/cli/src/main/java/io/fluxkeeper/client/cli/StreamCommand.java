@@ -18,14 +18,14 @@ abstract class StreamCommand extends ServiceCommand {
             order = 8,
             paramLabel = "N",
             converter = Arguments.CountConverter.class,
-            description = "Stop after this many lines.")
+            description = "Exit after this many events.")
     @Nullable Long count;
 
     @Parameters(
             index = "0",
             paramLabel = "PATH",
             converter = Arguments.PathConverter.class,
-            description = "The znode; it need not exist.")
+            description = "The path of the znode to watch, which does not have to exist yet.")
     ZnodePath path = ZnodePath.ROOT;
 
     /**

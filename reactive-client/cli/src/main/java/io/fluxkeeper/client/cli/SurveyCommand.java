@@ -16,10 +16,10 @@ abstract class SurveyCommand extends ServiceCommand implements SubtreeWalker.Vis
             paramLabel = "N",
             defaultValue = "20",
             converter = TopConverter.class,
-            description = "How many to show. Default: ${DEFAULT-VALUE}")
+            description = "The maximum number of entries to show. Default: ${DEFAULT-VALUE}")
     int top = 20;
 
-    @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The znode.")
+    @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The root of the subtree.")
     ZnodePath path = ZnodePath.ROOT;
 
     private long hidden;
@@ -72,7 +72,7 @@ abstract class SurveyCommand extends ServiceCommand implements SubtreeWalker.Vis
             } catch (NumberFormatException notANumber) {
                 // reported below
             }
-            throw new TypeConversionException("must be 1 to " + MAX + ", not '" + text + "'");
+            throw new TypeConversionException("the number of entries must be 1 to " + MAX + ", not '" + text + "'");
         }
     }
 }

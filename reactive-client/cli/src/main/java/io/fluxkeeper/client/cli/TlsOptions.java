@@ -13,7 +13,7 @@ final class TlsOptions implements Consumer<FluxkeeperClientBuilder> {
             names = "--tls",
             scope = ScopeType.INHERIT,
             order = 15,
-            description = "Connect by TLS, using Java's default trust store.")
+            description = "Connect over TLS, using Java's default trust store.")
     private boolean tls;
 
     @Option(
@@ -22,7 +22,7 @@ final class TlsOptions implements Consumer<FluxkeeperClientBuilder> {
             order = 16,
             paramLabel = "FILE",
             defaultValue = "${env:FLUXKEEPER_CA}",
-            description = "Connect by TLS, trusting these CA certificates (PEM).")
+            description = "Connect over TLS, trusting these CA certificates (PEM).")
     private @Nullable Path ca;
 
     @Option(
@@ -40,7 +40,7 @@ final class TlsOptions implements Consumer<FluxkeeperClientBuilder> {
             order = 18,
             paramLabel = "FILE",
             defaultValue = "${env:FLUXKEEPER_KEY}",
-            description = "The client certificate's private key. Default: the file of --cert.")
+            description = "The client certificate's private key. Default: read from the --cert file.")
     private @Nullable Path key;
 
     @Option(

@@ -98,7 +98,7 @@ final class UsageErrors {
             return "there is no command '" + word + "'; separate addresses by commas, without blanks";
         }
         if (word.equals("server")) {
-            return "server must come first, as in fluxkeeper server --help";
+            return "the command 'server' must be the first argument, as in 'fluxkeeper server --help'";
         }
         String meant = COMMANDS.get(word.toLowerCase(Locale.ROOT));
         Optional<String> near = Optional.ofNullable(meant)

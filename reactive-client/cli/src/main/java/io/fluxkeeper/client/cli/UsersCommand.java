@@ -15,14 +15,15 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "users",
         sortOptions = false,
-        description = {"Lists the users of the ensemble, or changes one; for operators (--token-file).", ""},
+        description = {"Lists, adds, changes or removes the ensemble's users. Requires operator access"
+                + " (--token-file).", ""},
         footer = {
             "",
-            "users                     list them, with the names of their tokens",
-            "users add NAME            add one",
-            "users passwd NAME         change the password",
+            "users                     list all users and the names of their tokens",
+            "users add NAME            add a user",
+            "users passwd NAME         change a user's password",
             "users token NAME PROGRAM  create and print a token for a program; --remove revokes it",
-            "users remove NAME         remove one, and close its connections",
+            "users remove NAME         remove a user and close the user's connections",
             "",
             "Passwords are read from the terminal, or from standard input.",
             "Users authenticate with --auth user:NAME:PASSWORD, or a token in place of the password."
@@ -30,17 +31,18 @@ import picocli.CommandLine.Spec;
 final class UsersCommand extends ServiceCommand {
     private static final List<String> HEADER = List.of("NAME", "PASSWORD", "TOKENS");
 
-    @Option(names = "--no-password", order = 1, description = "With add: the user can authenticate only with tokens.")
+    @Option(names = "--no-password", order = 1, description = "Create the user without a password, so that only"
+            + " tokens can authenticate. Only for 'users add'.")
     private boolean noPassword;
 
-    @Option(names = "--remove", order = 2, description = "With token: revoke the token.")
+    @Option(names = "--remove", order = 2, description = "Revoke the token instead of creating it. Only for 'users token'.")
     private boolean remove;
 
     @Parameters(
             arity = "0..3",
             paramLabel = "add|passwd|token|remove NAME",
             hideParamSyntax = true,
-            description = "What to change; see below.")
+            description = "The action and the user name. Default: list all users.")
     private List<String> words = new ArrayList<>();
 
     @Spec
@@ -53,13 +55,13 @@ final class UsersCommand extends ServiceCommand {
             case "" -> 0;
             case "add", "passwd", "remove" -> 2;
             case "token" -> 3;
-            default -> throw wrong("the action must be add, passwd, token or remove, not '" + action + "'");
+            default -> throw wrong("the users action must be add, passwd, token or remove, not '" + action + "'");
         };
         if (words.size() != wordsNeeded) {
             throw wrong("usage: users " + action + (action.equals("token") ? " NAME PROGRAM" : " NAME"));
         }
         if (noPassword && !action.equals("add") || remove && !action.equals("token")) {
-            throw wrong(noPassword ? "--no-password requires users add" : "--remove requires users token");
+            throw wrong(noPassword ? "--no-password is allowed only with 'users add'" : "--remove is allowed only with 'users token'");
         }
         if (action.isEmpty()) {
             list(service);

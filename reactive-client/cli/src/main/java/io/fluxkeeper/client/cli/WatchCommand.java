@@ -19,21 +19,23 @@ import picocli.CommandLine.Parameters;
         sortOptions = false,
         description = {
             "Prints every change of a znode, one per line, without gaps or repeats, even if peers fail.",
-            "If the changes since --from are no longer kept, prints the current state first: RESET, znodes, EXACT.",
-            "Runs until interrupted, or for --count lines.",
-            "With a COMMAND, runs it for each change in place of printing, one after another.",
+            "If the changes since --from are no longer retained, first prints the current znodes"
+                    + " between a RESET line and an EXACT line.",
+            "Runs until interrupted, or until --count events have been handled.",
+            "If COMMAND is given, runs it once per change, sequentially, instead of printing the change.",
             ""
         },
         footer = {
             "",
-            "COMMAND finds the change in the variables FLUXKEEPER_TYPE, FLUXKEEPER_PATH,",
-            "FLUXKEEPER_VERSION, FLUXKEEPER_ZXID and FLUXKEEPER_POSITION, and with --data the data",
-            "on its standard input. If it fails, the watch reports that, continues, and exits with 1."
+            "COMMAND gets each change in the environment variables FLUXKEEPER_TYPE,",
+            "FLUXKEEPER_PATH, FLUXKEEPER_VERSION, FLUXKEEPER_ZXID and FLUXKEEPER_POSITION.",
+            "With --data, COMMAND gets the znode's data on standard input.",
+            "If COMMAND fails, the watch prints an error and continues; its exit code is 1."
         })
 final class WatchCommand extends StreamCommand {
     /** Which znodes to watch. */
     private static final class Scope {
-        @Option(names = "--children", order = 1, description = "Watch its children instead.")
+        @Option(names = "--children", order = 1, description = "Watch the znode's children instead of the znode itself.")
         private boolean children;
 
         @Option(names = "--subtree", order = 2, description = "Watch the znode and everything below it.")
@@ -48,17 +50,18 @@ final class WatchCommand extends StreamCommand {
             order = 3,
             paramLabel = "POSITION",
             converter = Arguments.PositionConverter.class,
-            description = "Start after this position, as printed: 4:17@9f3c01ab. A bare zxid works too, but"
+            description = "Resume after a position printed by an earlier watch, such as 4:17@9f3c01ab. A bare"
+                    + " zxid works too, but"
                     + " cannot detect that the ensemble was wiped or restored. Default: now.")
     private @Nullable ChangePosition from;
 
-    @Option(names = "--data", order = 9, description = "Print the data after each change.")
+    @Option(names = "--data", order = 9, description = "Also print the znode's new data for each change.")
     private boolean withData;
 
     @Parameters(
             index = "1..*",
             paramLabel = "COMMAND",
-            description = "What to run for each change, with its arguments; put -- before it.")
+            description = "The program to run for each change, with its arguments. Put -- before the program name.")
     private List<String> command = new ArrayList<>();
 
     @Override

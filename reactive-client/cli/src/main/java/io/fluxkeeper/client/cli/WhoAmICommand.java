@@ -13,7 +13,8 @@ import picocli.CommandLine.Command;
         name = "whoami",
         sortOptions = false,
         description = {
-            "Prints your identities, one per line. Warns on standard error if access is open to everybody.",
+            "Prints the identities you are authenticated as, one per line. Warns on standard"
+                    + " error if the ensemble allows anyone to write.",
             ""
         })
 final class WhoAmICommand extends ServiceCommand {

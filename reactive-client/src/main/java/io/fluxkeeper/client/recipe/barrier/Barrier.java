@@ -32,7 +32,7 @@ public final class Barrier {
      */
     public static Barrier of(String path, int parties) {
         if (parties < 1) {
-            throw new IllegalArgumentException("parties must be 1 or more, not " + parties);
+            throw new IllegalArgumentException("a barrier's number of parties must be 1 or more, not " + parties);
         }
         return new Barrier(ZnodePath.of(path), parties);
     }
@@ -69,7 +69,7 @@ public final class Barrier {
                 .filter(members -> members.size() >= parties)
                 .next()
                 .then(Mono.defer(() -> Directories.ensure(client, path.child("open"))))
-                .retryWhen(RetryPolicy.of("the barrier " + path))
+                .retryWhen(RetryPolicy.of("opening the barrier " + path))
                 .then();
     }
 }

@@ -24,7 +24,7 @@ public final class Latch {
      */
     public static Latch of(String path, long count) {
         if (count < 1) {
-            throw new IllegalArgumentException("count must be 1 or more, not " + count);
+            throw new IllegalArgumentException("a latch's count must be 1 or more, not " + count);
         }
         return new Latch(Counter.of(path), count);
     }

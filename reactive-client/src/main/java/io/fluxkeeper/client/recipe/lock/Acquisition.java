@@ -69,7 +69,7 @@ final class Acquisition implements Subscription {
 
     private synchronized TimeoutException timeoutError(Duration timeout) {
         if (lastTransientFailure != null) {
-            return new TimeoutException("the lock of " + spec + " could not be taken within " + timeout.toMillis()
+            return new TimeoutException("the lock on " + spec + " could not be acquired within " + timeout.toMillis()
                     + " ms: " + lastTransientFailure.getMessage());
         }
         return new TimeoutException("the lock on " + spec + " is already held"
@@ -132,7 +132,7 @@ final class Acquisition implements Subscription {
                 .flatMap(line -> line.awaitTurn(busy), LockSpec.NODES_MAX)
                 .then();
         return Mono.firstWithSignal(
-                        turns.retryWhen(RetryPolicy.of("the lock of " + spec))
+                        turns.retryWhen(RetryPolicy.of("waiting for the lock on " + spec))
                                 .then(leaseTimer.awaitValid())
                                 .thenReturn(true),
                         leaseTimer.sessionOver().thenReturn(false))
@@ -211,7 +211,7 @@ final class Acquisition implements Subscription {
         if (lostLockNode) {
             begin();
         } else {
-            LOG.info("acquiring the lock of {} failed and will be retried: {}", spec, failure.toString());
+            LOG.info("acquiring the lock on {} failed and will be retried: {}", spec, failure.toString());
             follow(Mono.delay(PAUSE), this::begin);
         }
     }

@@ -29,7 +29,7 @@ public final class Lease {
     Lease(LockNodes places, List<WaitQueue> lines, LeaseTimer leaseTimer, LockSpec spec) {
         this.places = places;
         this.leaseTimer = leaseTimer;
-        this.fence = Fence.of(places.session(), "the lock of " + spec, places.taken(), places.paths());
+        this.fence = Fence.of(places.session(), "the lock on " + spec, places.taken(), places.paths());
         this.presence = LockNodeMonitor.awaitDeletion(places.session(), lines)
                 .takeUntilOther(leaseTimer.sessionOver())
                 .subscribe(null, ended -> lose(), this::lose);

@@ -90,7 +90,7 @@ public final class LockSpec {
         Set<ZnodePath> paths = new HashSet<>();
         for (Part part : both) {
             if (!paths.add(part.path())) {
-                throw new IllegalArgumentException(part.path().value() + " cannot be locked twice at once");
+                throw new IllegalArgumentException("a multi-lock must not contain the same path twice: " + part.path().value());
             }
         }
         int places = both.stream().mapToInt(Part::permits).sum();
@@ -128,7 +128,7 @@ public final class LockSpec {
 
     private static Duration notNegative(String option, Duration value) {
         if (value.isNegative()) {
-            throw new IllegalArgumentException(option + " must be zero or more, not " + value);
+            throw new IllegalArgumentException("lock option '" + option + "' must be zero or more, not " + value);
         }
         return value;
     }

@@ -65,7 +65,7 @@ public final class Locks {
         return Flux.usingWhen(
                 acquire(spec),
                 lease -> whileHeld(
-                        lease, spec, OverrunDetector.monitor("the lock of " + spec, () -> work.apply(lease.fence()))),
+                        lease, spec, OverrunDetector.monitor("the lock on " + spec, () -> work.apply(lease.fence()))),
                 Lease::release,
                 (lease, failure) -> {
                     Mono<Void> release = lease.release();
@@ -85,7 +85,7 @@ public final class Locks {
         AtomicBoolean lost = new AtomicBoolean();
         return work.takeUntilOther(lease.over().doOnSuccess(over -> lost.set(true)))
                 .concatWith(Mono.defer(() ->
-                        lost.get() ? Mono.error(new LeaseLostException("the lock of " + spec, null)) : Mono.empty()));
+                        lost.get() ? Mono.error(new LeaseLostException("the lock on " + spec, null)) : Mono.empty()));
     }
 
     /**

@@ -43,7 +43,7 @@ public final class Groups {
     public Mono<Membership> join(String path, String name, byte @Nullable [] data) {
         return Mono.from(checked(() -> {
             if (client.sessionTimeout().isZero()) {
-                throw new IllegalArgumentException("a member needs a session; this client has none");
+                throw new IllegalArgumentException("a group member needs a session; this client has none");
             }
             ZnodePath member = ZnodePath.of(path).child(name);
             if (name.isEmpty() || name.indexOf('/') >= 0) {

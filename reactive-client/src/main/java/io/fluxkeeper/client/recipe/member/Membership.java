@@ -138,7 +138,7 @@ public final class Membership {
                 .flatMap(created -> awaitDeletion(here, created))
                 .repeat()
                 .then()
-                .retryWhen(RetryPolicy.of("the member " + path))
+                .retryWhen(RetryPolicy.of("registering the group member " + path))
                 .onErrorComplete(SessionExpiredException.class);
     }
 
@@ -175,7 +175,7 @@ public final class Membership {
         if (before == null || before.data() == data) {
             return false;
         }
-        LOG.warn("{} keeps its previous data because the update was rejected: {}", path, wrong.getMessage());
+        LOG.warn("group member {} keeps its previous data because the update was rejected: {}", path, wrong.getMessage());
         data = before.data();
         return true;
     }

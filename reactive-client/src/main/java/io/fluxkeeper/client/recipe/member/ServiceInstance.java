@@ -28,7 +28,7 @@ public record ServiceInstance(
         @JsonProperty("enabled") @Nullable Boolean enabled) {
     public ServiceInstance {
         if (name == null || id == null || address == null) {
-            throw new IllegalArgumentException("an instance must have a name, an id and an address");
+            throw new IllegalArgumentException("a service instance must have a name, an id and an address");
         }
         enabled = enabled == null || enabled; // absent in older data
     }

@@ -106,7 +106,7 @@ public final class Services {
         try {
             return JSON.writeValueAsBytes(instance);
         } catch (JsonProcessingException unexpected) {
-            throw new IllegalArgumentException("the instance cannot be written as JSON", unexpected);
+            throw new IllegalArgumentException("the service instance cannot be serialized as JSON", unexpected);
         }
     }
 

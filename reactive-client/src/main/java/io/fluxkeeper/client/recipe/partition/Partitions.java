@@ -124,7 +124,7 @@ public final class Partitions {
      */
     public Flux<PartitionEvent> join(FluxkeeperClient client, Worker worker) {
         if (client.sessionTimeout().isZero()) {
-            return Flux.error(new IllegalArgumentException("a worker needs a session; this client has none"));
+            return Flux.error(new IllegalArgumentException("a partition worker needs a session; this client has none"));
         }
         Mono<Void> directory = prepare(client);
         return directory.retryWhen(RetryPolicy.of(this)).thenMany(Flux.create(sink -> {
@@ -202,7 +202,7 @@ public final class Partitions {
         }
         return there == count
                 ? Mono.empty()
-                : Mono.error(new IllegalArgumentException(path + " has " + there + " partitions, not " + count));
+                : Mono.error(new IllegalArgumentException(path + " has " + there + " partitions, not " + count + "; all workers must use the same partition count"));
     }
 
     @Override

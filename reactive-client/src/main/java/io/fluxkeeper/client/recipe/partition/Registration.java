@@ -93,7 +93,7 @@ final class Registration {
                 .then()
                 .onErrorComplete(NodeExistsException.class) // created by an attempt whose response was lost
                 .onErrorResume(NoNodeException.class, deleted -> createDirectory.then(Mono.error(deleted)))
-                .retryWhen(RetryPolicy.of("the worker " + path))
+                .retryWhen(RetryPolicy.of("registering the worker " + path))
                 .thenMany(RetryPolicy.observe(
                         session, ObserveSpec.znode(path.value()).includingData()))
                 .subscribe(

@@ -27,7 +27,7 @@ public final class Worker {
     public static Worker named(String name) {
         if (name.length() > NAME_CHARACTERS_MAX) {
             throw new IllegalArgumentException(
-                    "a name must have at most " + NAME_CHARACTERS_MAX + " characters, not " + name.length());
+                    "a worker name must have at most " + NAME_CHARACTERS_MAX + " characters, not " + name.length());
         }
         return new Worker(name, 1, Integer.MAX_VALUE, Duration.ZERO, Mono.never());
     }
@@ -39,7 +39,7 @@ public final class Worker {
      */
     public Worker weight(int weight) {
         if (weight < 1 || weight > WEIGHT_MAX) {
-            throw new IllegalArgumentException("weight must be 1.." + WEIGHT_MAX + ", not " + weight);
+            throw new IllegalArgumentException("worker weight must be 1.." + WEIGHT_MAX + ", not " + weight);
         }
         return new Worker(name, weight, concurrency, grace, drain);
     }
@@ -50,7 +50,7 @@ public final class Worker {
      */
     public Worker concurrency(int partitions) {
         if (partitions < 1) {
-            throw new IllegalArgumentException("concurrency must be 1 or more, not " + partitions);
+            throw new IllegalArgumentException("worker concurrency must be 1 or more, not " + partitions);
         }
         return new Worker(name, weight, partitions, grace, drain);
     }
@@ -61,7 +61,7 @@ public final class Worker {
      */
     public Worker grace(Duration longest) {
         if (longest.isNegative()) {
-            throw new IllegalArgumentException("grace must be zero or more, not " + longest);
+            throw new IllegalArgumentException("worker grace period must be zero or more, not " + longest);
         }
         return new Worker(name, weight, concurrency, longest, drain);
     }

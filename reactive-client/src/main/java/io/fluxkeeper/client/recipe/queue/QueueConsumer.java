@@ -193,7 +193,7 @@ final class QueueConsumer {
             client.delete(layout.claims().child(name).value())
                     .then()
                     .onErrorComplete(NoNodeException.class)
-                    .retryWhen(RetryPolicy.of("a claim of " + name))
+                    .retryWhen(RetryPolicy.of("releasing the claim on queue element " + name))
                     .subscribe(null, goneWithItsSession -> {});
         }
     }

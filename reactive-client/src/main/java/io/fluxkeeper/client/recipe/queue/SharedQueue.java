@@ -66,7 +66,7 @@ public final class SharedQueue<T> {
      */
     public SharedQueue<T> capacity(int most) {
         if (most < 1) {
-            throw new IllegalArgumentException("capacity must be 1 or more, not " + most);
+            throw new IllegalArgumentException("queue capacity must be 1 or more, not " + most);
         }
         return new SharedQueue<>(layout, elements, most, attempts);
     }
@@ -78,7 +78,7 @@ public final class SharedQueue<T> {
      */
     public SharedQueue<T> attempts(int most) {
         if (most < 1) {
-            throw new IllegalArgumentException("attempts must be 1 or more, not " + most);
+            throw new IllegalArgumentException("the number of attempts per queue element must be 1 or more, not " + most);
         }
         return new SharedQueue<>(layout, elements, capacity, most);
     }
@@ -97,7 +97,7 @@ public final class SharedQueue<T> {
     public Mono<Void> put(FluxkeeperClient client, T value, int priority, Duration delay) {
         if (priority < 0 || priority > PRIORITY_MAX) {
             return Mono.error(
-                    new IllegalArgumentException("priority must be 0.." + PRIORITY_MAX + ", not " + priority));
+                    new IllegalArgumentException("queue element priority must be 0.." + PRIORITY_MAX + ", not " + priority));
         }
         return Mono.defer(() -> {
             byte[] data = elements.write(value);
@@ -177,10 +177,10 @@ public final class SharedQueue<T> {
     public <R> Flux<R> consume(
             FluxkeeperClient client, int concurrency, Function<? super T, ? extends Publisher<? extends R>> work) {
         if (concurrency < 1) {
-            return Flux.error(new IllegalArgumentException("concurrency must be 1 or more, not " + concurrency));
+            return Flux.error(new IllegalArgumentException("queue consumer concurrency must be 1 or more, not " + concurrency));
         }
         if (client.sessionTimeout().isZero()) {
-            return Flux.error(new IllegalArgumentException("a consumer needs a session; this client has none"));
+            return Flux.error(new IllegalArgumentException("a queue consumer needs a session; this client has none"));
         }
         return Flux.defer(() -> {
             QueueConsumer consumer = new QueueConsumer(client, layout, prepare(client), attempts);

@@ -62,7 +62,7 @@ public final class OverrunDetector {
             Throwable where = new IllegalStateException("stack trace of the blocked thread");
             where.setStackTrace(blocked.getStackTrace());
             LOG.error(
-                    "{} has ended, but its work is still running: it blocks thread {} and cannot be cancelled",
+                    "{} is no longer held, but its work is still running: it blocks thread {} and cannot be cancelled",
                     description,
                     blocked.getName(),
                     where);

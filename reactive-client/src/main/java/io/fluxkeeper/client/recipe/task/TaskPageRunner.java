@@ -155,7 +155,7 @@ final class TaskPageRunner<I, R> {
     private PageState withoutPoison(PageState after) {
         PageState now = after;
         for (Integer next = nextOf(now); next != null && now.begun(next) >= BEGUN_MAX; next = nextOf(now)) {
-            now = now.givingUp(next, "it was started " + BEGUN_MAX + " times but never finished");
+            now = now.givingUp(next, "the task was started " + BEGUN_MAX + " times but never finished");
         }
         return now;
     }

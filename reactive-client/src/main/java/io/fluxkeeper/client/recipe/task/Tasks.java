@@ -82,7 +82,7 @@ public final class Tasks<I, R> {
     /** Returns a copy that submits runs with this maximum number of attempts per task; 3 by default. */
     public Tasks<I, R> attempts(int most) {
         if (most < 1) {
-            throw new IllegalArgumentException("attempts must be 1 or more, not " + most);
+            throw new IllegalArgumentException("the number of attempts per task must be 1 or more, not " + most);
         }
         return new Tasks<>(layout.run(), inputs, results, most);
     }
@@ -96,7 +96,7 @@ public final class Tasks<I, R> {
         return Mono.defer(() -> {
             if (tasks.isEmpty() || tasks.size() > TASKS_MAX) {
                 return Mono.error(new IllegalArgumentException(
-                        "a run must have 1.." + TASKS_MAX + " tasks, not " + tasks.size()));
+                        "a batch of tasks must have 1.." + TASKS_MAX + " tasks, not " + tasks.size()));
             }
             String submission = Long.toHexString(RandomSource.current().nextLong());
             Plan plan = new Plan(tasks.size(), Math.min(tasks.size(), PAGES_MAX), attempts, submission);
