@@ -43,7 +43,7 @@ class IncompatibleLibrariesIT {
                     .succeedsWithin(PATIENCE)
                     .asString()
                     .isEqualTo(ClientClosedException.class.getName()
-                            + ": the client cannot work: the libraries on the class path do not match: "
+                            + ": the client is unusable because libraries on the class path are missing or incompatible: "
                             + "java.lang.NoClassDefFoundError: " + missing.replace('.', '/'));
         }
     }

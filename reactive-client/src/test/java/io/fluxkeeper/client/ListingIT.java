@@ -134,7 +134,7 @@ class ListingIT {
         FluxkeeperClient client = scene.connect();
         assertThatThrownBy(() -> get(call(client.children("/p", "\ud800", 10))))
                 .isInstanceOf(BadRequestException.class)
-                .hasMessageStartingWith("BAD_ARGUMENTS: a znode.children cannot be encoded: ");
+                .hasMessageStartingWith("BAD_ARGUMENTS: a znode.children request cannot be encoded: ");
         CompletableFuture<?> behindIt = call(client.children("/p"));
         server.expect(Children.class).reply(page(false, null, "a"));
         get(behindIt);

@@ -329,7 +329,7 @@ class ReadsIT {
                 .isInstanceOf(BadRequestException.class)
                 .hasMessage("BAD_ARGUMENTS: a path must not be empty; use / for the root");
         assertThatThrownBy(() -> get(call(client.multi().commit())))
-                .hasMessage("BAD_ARGUMENTS: a multi must have 1..1000 operations, not 0");
+                .hasMessage("BAD_ARGUMENTS: a multi transaction must have 1..1000 operations, not 0");
         assertThatThrownBy(() -> get(call(client.watch("a").next()))).isInstanceOf(BadRequestException.class);
         server.expectNothing();
     }

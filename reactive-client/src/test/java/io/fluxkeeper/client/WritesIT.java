@@ -416,6 +416,6 @@ class WritesIT {
         assertThatThrownBy(() -> get(call(call)))
                 .isInstanceOf(BadRequestException.class)
                 .hasMessageMatching("TOO_LARGE: a " + route
-                        + " of 157[0-9]{5} bytes was not sent: the maximum request size is 15727616");
+                        + " request of 157[0-9]{5} bytes was not sent: the maximum request size is 15727616");
     }
 }

@@ -614,7 +614,7 @@ public abstract class AtomicBroadcastContract {
     private static boolean wasOutrun(BroadcastHost leader) {
         return leader.traced(Effect.Disconnect.class).stream()
                 .anyMatch(closed ->
-                        closed.reason().equals("snapshot transfer aborted: the log retained for it grew too large"));
+                        closed.reason().equals("snapshot transfer aborted: the log written during the transfer grew too large to retain"));
     }
 
     /** A follower is partitioned while ten writes are committed, and needs a snapshot when it returns. */
@@ -730,7 +730,7 @@ public abstract class AtomicBroadcastContract {
         assertThat(leader.broadcast().whyNoLeaderTransfer(leader.id()))
                 .isEqualTo("peer " + leader.id() + " leads already");
         assertThat(leader.broadcast().whyNoLeaderTransfer(new PeerId(9)))
-                .startsWith("there is no peer 9; the others are ");
+                .startsWith("there is no peer 9 in the ensemble; the other peers are ");
         assertThat(serving(1).leader().broadcast().whyNoLeaderTransfer(null)).isEqualTo("there is no other peer");
         cluster.crash(gone);
         cluster.settle();
@@ -1025,7 +1025,7 @@ public abstract class AtomicBroadcastContract {
         cluster.founders = Set.of(new PeerId(2));
 
         assertThatThrownBy(() -> cluster.host(2).start())
-                .hasMessageContaining("founders [2] must be a quorum of [1, 2, 3]");
+                .hasMessageContaining("the bootstrapping peers [2] (--found) must be a quorum of the ensemble [1, 2, 3]");
     }
 
     private static List<Membership> marks(BroadcastHost host) {

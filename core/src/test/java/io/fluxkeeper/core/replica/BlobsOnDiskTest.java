@@ -276,7 +276,7 @@ class BlobsOnDiskTest {
         }
 
         assertThatThrownBy(() -> receiver.finish(pin.meta()))
-                .hasMessageStartingWith("the received state is missing the 1000 bytes");
+                .hasMessageStartingWith("the received snapshot is missing a large value: the 1000 bytes");
         receiver.abort();
         assertThat(other.files.list()).isEqualTo(before);
     }

@@ -88,7 +88,7 @@ class ChangeSettingsTest {
         assertThatThrownBy(() -> state.apply(change("semanticsVersion", NEWEST + 1)))
                 .isInstanceOf(UnknownFormatException.class)
                 .hasMessage("The log entry at 1:1 has a format that this version cannot read (semantics version "
-                        + (NEWEST + 1) + " is not known): start a newer version.");
+                        + (NEWEST + 1) + " is not supported): start a newer version.");
     }
 
     @Test
@@ -151,7 +151,7 @@ class ChangeSettingsTest {
                 "early",
                 change("ephemeralsMax", 5),
                 "changing settings requires semantics version 2, but this ensemble is at version 1: `fluxkeeper settings"
-                        + " semanticsVersion=2` raises it irreversibly: older releases can then no longer read"
+                        + " semanticsVersion=2` raises the version irreversibly: older releases can then no longer read"
                         + " the data");
     }
 
@@ -165,8 +165,8 @@ class ChangeSettingsTest {
                         ServerReply.Refused.class,
                         refused -> assertThat(refused.message())
                                 .isEqualTo(
-                                        "the leader, peer 2, runs a version that cannot change settings: start a newer"
-                                                + " one there"));
+                                        "the leader, peer 2, runs a release that cannot change settings:"
+                                                + " upgrade that peer"));
     }
 
     @Test

@@ -144,7 +144,7 @@ class ReplicaTest {
         assertRefused(
                 ticks(WAIT_TICKS),
                 ErrorCode.READ_TIMEOUT,
-                "this peer did not catch up in time (it is at " + Zxid.ZERO + "); try another peer");
+                "the read timed out waiting for this peer to catch up (last applied zxid " + Zxid.ZERO + "); try another peer");
     }
 
     @Test
@@ -318,7 +318,7 @@ class ReplicaTest {
 
         ServerReply reply = ask(create("/a", new WriteStamp(session, 3, 0)));
 
-        assertRefused(reply, ErrorCode.GAP, "cxid 3 came before cxid 1");
+        assertRefused(reply, ErrorCode.GAP, "out-of-order write: expected cxid 1, got 3");
         assertThat(((Refused) reply).expected()).isEqualTo(1);
     }
 
@@ -401,8 +401,8 @@ class ReplicaTest {
                                 Refused.of(
                                         Zxid.ZERO,
                                         ErrorCode.LIMIT_REACHED,
-                                        "Too many watches: this peer has 1 of at most 1 (replica.subscriptionsMax), and the last eighth is"
-                                                + " reserved for connections with few watches. Cancel some watches, or try another peer")));
+                                        "Too many watches: this peer has 1, at or near its limit of 1 (replica.subscriptionsMax)."
+                                                + " Cancel some watches, raise the limit, or try another peer")));
     }
 
     @Test

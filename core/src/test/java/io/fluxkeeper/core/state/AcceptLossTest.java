@@ -32,7 +32,7 @@ class AcceptLossTest {
         assertThatThrownBy(() -> start(false))
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageStartingWith("The journal begins at 1:")
-                .hasMessageContaining(", after the state at 1:20");
+                .hasMessageContaining(", but the state file is older, at zxid 1:20");
         requireGoesOnFromState(20);
     }
 

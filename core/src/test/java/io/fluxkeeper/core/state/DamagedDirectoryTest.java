@@ -230,7 +230,7 @@ class DamagedDirectoryTest {
                 .singleElement()
                 .asString()
                 .contains("Recovered up to " + LAST)
-                .endsWith("Lost: no rows of the state");
+                .endsWith("Lost: no checkpoint data");
     }
 
     private static void logHistory(StartedPeer peer) throws IOException {

@@ -27,7 +27,7 @@ class ExactlyOnceTest {
         Refused refused = refused(harness.write(new SessionId(77), 1, 0, create("/a")));
 
         assertThat(refused.code()).isEqualTo(ErrorCode.SESSION_EXPIRED);
-        assertThat(refused.message()).isEqualTo("session s0:77 is over, or this is not its password");
+        assertThat(refused.message()).isEqualTo("session s0:77 has expired or was closed, or the session password is wrong");
         assertThat(refused.zxid()).isEqualTo(harness.zxid);
         assertThat(harness.stat("/a")).isNull();
     }
@@ -40,7 +40,7 @@ class ExactlyOnceTest {
 
         assertThat(refused.code()).isEqualTo(ErrorCode.SESSION_MOVED);
         assertThat(refused.message())
-                .isEqualTo("session " + session + " was attached again at " + new Zxid(generation));
+                .isEqualTo("session " + session + " has moved: it was reattached at zxid " + new Zxid(generation));
         assertThat(lastCxid()).isZero();
         assertThat(harness.apply(stamped(session, generation, 1, 0, create("/a")))
                         .reply())
@@ -71,8 +71,9 @@ class ExactlyOnceTest {
 
         assertThat(refused.code()).isEqualTo(ErrorCode.BAD_ARGUMENTS);
         assertThat(refused.message())
-                .isEqualTo("write 1 of session " + session
-                        + " was executed and its reply is gone, since replies up to 1 were acknowledged");
+                .isEqualTo("the write with cxid 1 of session " + session
+                        + " was already applied, and its reply was discarded because the client acknowledged replies"
+                        + " up to cxid 1");
         assertThat(harness.table(StateTable.REPLIES)).hasSize(1);
     }
 
@@ -83,7 +84,7 @@ class ExactlyOnceTest {
         Refused refused = refused(harness.write(session, 3, 0, create("/c")));
 
         assertThat(refused.code()).isEqualTo(ErrorCode.GAP);
-        assertThat(refused.message()).isEqualTo("write 3 of session " + session + " came before write 2");
+        assertThat(refused.message()).isEqualTo("out-of-order write in session " + session + ": expected cxid 2, got 3");
         assertThat(refused.expected()).isEqualTo(2);
         assertThat(refused.actual()).isEqualTo(3);
         assertThat(lastCxid()).isEqualTo(1);
@@ -102,7 +103,8 @@ class ExactlyOnceTest {
         assertThat(refused.code()).isEqualTo(ErrorCode.WINDOW_FULL);
         assertThat(refused.message())
                 .isEqualTo("session " + session
-                        + " has 1024 replies not acknowledged, of 1024 writes or 4194304 bytes allowed");
+                        + " has 1024 unacknowledged replies (the limit is 1024 replies or 4194304 bytes);"
+                        + " acknowledge replies before sending more writes");
         assertThat(lastCxid()).isEqualTo(window);
         assertThat(harness.write(session, window + 1, 1, set("/", "x", -1)).reply())
                 .isInstanceOf(ServerReply.DataSet.class);

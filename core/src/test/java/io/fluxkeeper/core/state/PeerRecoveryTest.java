@@ -101,7 +101,7 @@ class PeerRecoveryTest {
             assertThatThrownBy(this::start)
                     .isInstanceOf(DataDirectoryException.class)
                     .hasMessage("The data directory memory is in use by another process:"
-                            + " stop that one, or give this peer a directory of its own.");
+                            + " stop that process, or use a different data directory.");
         }
         start().close();
     }

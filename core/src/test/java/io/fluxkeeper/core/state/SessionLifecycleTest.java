@@ -63,7 +63,7 @@ class SessionLifecycleTest {
                 .isEqualTo(Refused.of(
                         harness.zxid,
                         ErrorCode.LIMIT_REACHED,
-                        "there are " + most + " sessions, and " + most + " is the limit"));
+                        "too many sessions: " + most + " are open, and the limit (sessionsMax) is " + most));
         assertThat(oneMore.attached()).isNull();
         SessionId first = harness.state.sessions().iterator().next().id();
         harness.apply(new Transaction.ExpireSession(first, first.value()));
@@ -98,7 +98,7 @@ class SessionLifecycleTest {
 
         Refused refused = (Refused) wrong.reply();
         assertThat(refused.code()).isEqualTo(ErrorCode.SESSION_EXPIRED);
-        assertThat(refused.message()).isEqualTo("session " + session + " is over, or this is not its password");
+        assertThat(refused.message()).isEqualTo("session " + session + " has expired or was closed, or the session password is wrong");
         assertThat(wrong.attached()).isNull();
         harness.apply(new Transaction.ExpireSession(session, session.value()));
         Applied over = harness.apply(new Transaction.AttachSession(session, PASSWORD_HASH));

@@ -151,8 +151,8 @@ class StateLoaderTest {
 
         assertThatThrownBy(() -> harness.load(new StateMeta(harness.zxid, 0, 0x1f)))
                 .isInstanceOf(DamagedStateException.class)
-                .hasMessage("the rows have digest " + StateRows.hex(harness.state.digest())
-                        + ", but 000000000000001f was written for 1:1");
+                .hasMessage("state digest mismatch: computed " + StateRows.hex(harness.state.digest())
+                        + ", expected 000000000000001f at zxid 1:1");
     }
 
     @Test
@@ -169,8 +169,8 @@ class StateLoaderTest {
         assertDamaged(
                 StateTable.REPLIES,
                 id + StateRows.hex(2),
-                "reply 3 of session " + session + " is out of order: the previous one was 1");
-        assertDamaged(StateTable.SESSIONS, id, "a reply belongs to session " + session + ", which does not exist");
+                "the stored reply to cxid 3 of session " + session + " is out of order: the previous cxid was 1");
+        assertDamaged(StateTable.SESSIONS, id, "a stored write reply belongs to session " + session + ", which does not exist");
         assertDamaged(StateTable.SETTINGS, "lastTimeMillis", "setting lastTimeMillis is missing");
         harness.table(StateTable.REPLIES).clear();
         assertDamaged(StateTable.SESSIONS, id, "session " + session + " owns ephemeral znodes but does not exist");
@@ -183,7 +183,7 @@ class StateLoaderTest {
 
         assertThatThrownBy(() -> harness.load(new StateMeta(harness.zxid, 0, digestOfRows())))
                 .isInstanceOf(UnsupportedStateVersionException.class)
-                .hasMessage("has settings that this version does not know: [later]");
+                .hasMessage("has settings that this release does not support: [later]");
     }
 
     @Test
@@ -195,7 +195,7 @@ class StateLoaderTest {
 
         assertThatThrownBy(() -> harness.load(new StateMeta(harness.zxid, 0, digestOfRows())))
                 .isInstanceOf(UnsupportedStateVersionException.class)
-                .hasMessage("has semantics version 9; this version knows up to " + SemanticsVersion.known());
+                .hasMessage("has semantics version 9, but this release supports only up to " + SemanticsVersion.known());
     }
 
     @Test

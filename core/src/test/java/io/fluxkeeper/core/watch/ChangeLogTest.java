@@ -124,21 +124,21 @@ class ChangeLogTest {
         String first = rows.firstKey();
         String second = rows.higherKey(first);
         byte[] value = rows.get(first);
-        assertRefused("the block key does not match its first zxid 1:1", second, value);
+        assertRefused("the key of a change log block does not match its first zxid 1:1", second, value);
         assertRefused("wanted 8 bytes, 7 are left", first, Arrays.copyOf(value, 7));
-        assertRefused("the block is empty", first, Arrays.copyOf(value, 8));
+        assertRefused("a change log block has no transactions", first, Arrays.copyOf(value, 8));
         assertRefused(
-                "count 101 is invalid for the 100 remaining bytes", first, Arrays.copyOf(value, value.length - 1));
+                "invalid element count 101: it is negative or too large for the 100 bytes left in the input", first, Arrays.copyOf(value, value.length - 1));
         byte[] tooMany = Arrays.copyOf(value, value.length + rows.get(second).length);
         System.arraycopy(rows.get(second), 8, tooMany, value.length, rows.get(second).length - 8);
-        assertRefused("the block continues after it is full", first, tooMany);
+        assertRefused("a change log block has transactions beyond its size limit", first, tooMany);
 
         ChangeLog log = new ChangeLog(32, 1 << 24);
         log.restore(first, value, WatchFixture.NO_HASH);
         String third = rows.higherKey(second);
         assertThatThrownBy(() -> log.restore(third, rows.get(third), WatchFixture.NO_HASH))
                 .isInstanceOf(MalformedBytesException.class)
-                .hasMessage("the block follows 1:4, but the previous block ends at 1:2");
+                .hasMessage("gap in the change log: a block starts after zxid 1:4, but the previous block ends at 1:2");
     }
 
     private static void assertRefused(String message, String key, byte[] value) {

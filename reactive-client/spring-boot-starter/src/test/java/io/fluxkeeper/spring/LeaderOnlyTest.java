@@ -201,6 +201,6 @@ class LeaderOnlyTest {
     void aMethodThatCannotBeGuardedStopsTheStart(Class<?> bean) {
         assertThatThrownBy(() -> stage.start(bean))
                 .rootCause()
-                .hasMessageContaining("cannot guard " + bean.getName() + ".run");
+                .hasMessageContaining("cannot be applied to " + bean.getName() + ".run");
     }
 }

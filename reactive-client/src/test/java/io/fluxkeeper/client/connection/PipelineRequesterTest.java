@@ -268,9 +268,9 @@ class PipelineRequesterTest {
             onLoop(() -> left.request(Routes.ZNODE_SYNC, new ClientRequest.Sync(ReadStamp.NONE), 3, new Ear("a")));
             onLoop(() -> other.answer(wrong));
             onLoop(() -> {});
-            assertThat(heard).containsExactly("a: lost: the peer answered a request that was never made");
+            assertThat(heard).containsExactly("a: lost: protocol violation: the peer sent a malformed response or a response to an unknown request");
             assertThat(other.closed).isTrue();
-            assertThat(left.violation()).hasMessage("the peer answered a request that was never made");
+            assertThat(left.violation()).hasMessage("protocol violation: the peer sent a malformed response or a response to an unknown request");
         }
     }
 
@@ -318,7 +318,7 @@ class PipelineRequesterTest {
         onLoop(() -> second.request(Routes.ZNODE_SYNC, new ClientRequest.Sync(ReadStamp.NONE), 3, new Ear("b")));
         onLoop(() -> other.incoming.tryEmitComplete());
         onLoop(() -> {});
-        assertThat(heard).contains("b: lost: the peer ended the pipeline.compact");
+        assertThat(heard).contains("b: lost: the peer unexpectedly closed the request channel pipeline.compact");
         assertThat(other.closed).isTrue();
     }
 

@@ -54,10 +54,10 @@ class ConfigSyntaxTest {
             delimiter = '|',
             value = {
                 "data: ${NOWHERE}/x | line 2: data: the environment variable NOWHERE is not set",
-                "data: ${data.dir} | line 2: data: ${data.dir} is not a variable; write ${NAME} or ${NAME:default}",
-                "data: | line 2: data: \"\" is not allowed; use a directory",
-                "data: null | line 2: data: \"\" is not allowed; use a directory",
-                "webSocketPort: no | line 2: webSocketPort: \"no\" is not allowed; use off or a port from 0 to 65535",
+                "data: ${data.dir} | line 2: data: ${data.dir} is not a valid environment variable reference; write ${NAME} or ${NAME:default}",
+                "data: | line 2: data: \"\" is not allowed; use the path of a directory",
+                "data: null | line 2: data: \"\" is not allowed; use the path of a directory",
+                "webSocketPort: no | line 2: webSocketPort: \"no\" is not allowed; use a port from 0 to 65535, or off to disable the port",
                 "ID: 3 | line 2: id is set twice",
             })
     void whatIsWrongIsSaidWithItsLine(String line, String message) {

@@ -83,12 +83,12 @@ class ServerConfigTest {
                 "mailbox: {clientInputMax: 3} | file.yaml: line 1: unknown key \"mailbox.clientInputMax\"; did you mean \"mailbox.clientInputsMax\"?",
                 "dat: x | file.yaml: line 1: unknown key \"dat\"; did you mean \"data\"?",
                 "id: one | file.yaml: line 1: id: \"one\" is not allowed; use a whole number from 1 to 255",
-                "data: [a, b] | file.yaml: line 1: data: one value is expected: a directory",
+                "data: [a, b] | file.yaml: line 1: data: expected a single value, not a list or a map; use the path of a directory",
                 "just text | file.yaml: line 1: expected key-value pairs, such as \"id: 1\"",
                 "mailbox: 7 | file.yaml: line 1: expected key-value pairs, such as \"id: 1\"",
-                "store: {commitBytes: 8 parsecs} | file.yaml: line 1: store.commitBytes: \"8 parsecs\" is not allowed; use auto or a size such as 512KiB, 8MiB or 1GiB",
-                "store: {commitInterval: 3} | file.yaml: line 1: store.commitInterval: \"3\" is not allowed; use a time such as 50ms, 10s or 2m, 8760h at most",
-                "replica: {readWait: 3000000h} | file.yaml: line 1: replica.readWait: \"3000000h\" is not allowed; use a time such as 50ms, 10s or 2m, 8760h at most",
+                "store: {commitBytes: 8 parsecs} | file.yaml: line 1: store.commitBytes: \"8 parsecs\" is not allowed; use a size such as 512KiB, 8MiB or 1GiB, or auto to derive it from the heap size",
+                "store: {commitInterval: 3} | file.yaml: line 1: store.commitInterval: \"3\" is not allowed; use a duration with a unit, such as 50ms, 10s or 2m, up to 8760h",
+                "replica: {readWait: 3000000h} | file.yaml: line 1: replica.readWait: \"3000000h\" is not allowed; use a duration with a unit, such as 50ms, 10s or 2m, up to 8760h",
                 "mailbox: {laneQuota: 0} | file.yaml: line 1: mailbox.laneQuota: \"0\" is not allowed; use a whole number, 1 or more",
                 "replica: {replyBytesMax: 3MiB} | file.yaml: line 1: replica.replyBytesMax: \"3MiB\" is not allowed; use a size from 64KiB to 2MiB",
                 "consensus: raft | file.yaml: line 1: consensus: \"raft\" is not allowed; use zab or multi-paxos",
@@ -173,7 +173,7 @@ class ServerConfigTest {
         assertThat(of("zookeeper:\n  words: off").zooKeeperWords()).isEmpty();
         assertThatThrownBy(() -> of("zookeeper:\n  words: ruok,kill"))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("use off, or a comma-separated list of: ruok, srvr");
+                .hasMessageContaining("use off to disable the four-letter commands, or a comma-separated list of: ruok, srvr");
     }
 
     /** The manual has one row per key, with its default, in declaration order. */

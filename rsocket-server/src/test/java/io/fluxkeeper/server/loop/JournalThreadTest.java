@@ -148,7 +148,7 @@ class JournalThreadTest {
         assertThat(journal.calls).contains("distrust").noneMatch(call -> call.startsWith("append"));
         assertThat(failures)
                 .containsExactly(
-                        "fluxkeeper-journal: its state at 1:128 differs from that of a quorum; restart this peer"
+                        "fluxkeeper-journal: this peer's state at 1:128 differs from that of a quorum; restart this peer"
                                 + " to fetch a snapshot from the others. Please report this");
     }
 

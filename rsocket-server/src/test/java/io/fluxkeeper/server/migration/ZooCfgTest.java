@@ -56,7 +56,7 @@ class ZooCfgTest {
                         "# peer 3 was an observer: once all peers are up, run `fluxkeeper ensemble 3=zoo3:2888:7400:observer`",
                         "# session timeouts were 4000 to 40000 ms: once the ensemble is up, run `fluxkeeper settings"
                                 + " sessionTimeoutMillisMin=4000 sessionTimeoutMillisMax=40000`",
-                        "# flux.capacitor: has no counterpart",
+                        "# flux.capacitor: has no equivalent in Fluxkeeper",
                         "# autopurge.purgeInterval: not needed; old files are deleted automatically");
     }
 

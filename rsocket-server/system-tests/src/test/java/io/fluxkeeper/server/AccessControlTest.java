@@ -125,7 +125,7 @@ class AccessControlTest {
                 .extracting(child -> child.name() + " " + (child.data() == null ? "-" : child.data().length))
                 .containsExactly("mine -", "open 1", "zookeeper 0");
         assertThatThrownBy(() -> client().list(one.asOfOneMoment(), true).blockLast(SOON))
-                .hasMessageContaining("only names");
+                .hasMessageContaining("only child names");
     }
 
     @Test

@@ -48,7 +48,7 @@ class FluxkeeperServerTest {
 
         assertThatThrownBy(() -> start.block(SOON))
                 .isInstanceOf(StartException.class)
-                .hasMessageContaining("do not match")
+                .hasMessageContaining("incompatible library versions")
                 .hasMessageContaining("org/h2/mvstore/FileStore");
     }
 

@@ -112,15 +112,15 @@ class MainTest {
             quoteCharacter = '\'',
             value = {
                 "--id 300 | id: \"300\" is not allowed; use a whole number from 1 to 255",
-                "--id 4 --ensemble 1=h:1:2,2=h:3:4 | id: \"4\" is not allowed; use an id of the ensemble, one of [1, 2]",
-                "--ensemble 1=h:1:2 | id: is missing; set it to this peer's id in the ensemble, one of [1]",
-                "--id 1 --ensemble 1=h:1 | ensemble: \"1=h:1\" is not allowed; use ID=HOST:PEERPORT:CLIENTPORT for each peer, ids from 1 to 255, ports from 0 to 65535, each id once",
+                "--id 4 --ensemble 1=h:1:2,2=h:3:4 | id: \"4\" is not allowed; use one of the ensemble's peer ids, [1, 2]",
+                "--ensemble 1=h:1:2 | id is not set; set it to this peer's id in the ensemble, one of [1]",
+                "--id 1 --ensemble 1=h:1 | ensemble: \"1=h:1\" is not allowed; use ID=HOST:PEERPORT:CLIENTPORT for each peer, with unique ids from 1 to 255 and ports from 0 to 65535",
                 "--id 1 --ensemble 1=h:1:2,2=h:2:3 | ensemble: h:2 is used twice, by peer 1 and by peer 2; use a different address for each port",
-                "--client 7400 | client: \"7400\" is not allowed; use HOST:PORT, the port from 0 to 65535",
-                "--client h:+40 | client: \"h:+40\" is not allowed; use HOST:PORT, the port from 0 to 65535",
-                "--websocket-port 70000 | webSocketPort: \"70000\" is not allowed; use off or a port from 0 to 65535",
+                "--client 7400 | client: \"7400\" is not allowed; use HOST:PORT with a port from 0 to 65535",
+                "--client h:+40 | client: \"h:+40\" is not allowed; use HOST:PORT with a port from 0 to 65535",
+                "--websocket-port 70000 | webSocketPort: \"70000\" is not allowed; use a port from 0 to 65535, or off to disable the port",
                 "--found 1,9 | found: \"[1, 9]\" is not allowed; list at least 1 of the peer ids [1]",
-                "--config nowhere.yaml | config: there is no file nowhere.yaml",
+                "--config nowhere.yaml | config: the file nowhere.yaml does not exist",
                 "--frobnicate | Unknown option: '--frobnicate' (--help lists all flags)",
             })
     void refusesAWrongFlagInOneLine(String arguments, String message) {
@@ -198,7 +198,7 @@ class MainTest {
             assertThat(text(err))
                     .isEqualTo(
                             "fluxkeeper: The data directory " + directory + " is in use by another process: stop that"
-                                    + " one, or give this peer a directory of its own.\n");
+                                    + " process, or use a different data directory.\n");
         } finally {
             other.kill().block();
         }

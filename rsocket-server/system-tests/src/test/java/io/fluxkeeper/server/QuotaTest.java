@@ -131,7 +131,7 @@ class QuotaTest {
                                 + "\"znodesMax\":null,\"bytesMax\":100}\n",
                         ""));
         assertThat(run("quota", "--bytes", "many", "/app").err())
-                .contains("a limit must be 0 or more, or none, not 'many'");
+                .contains("a quota limit must be 0 or more, or none for no limit, not 'many'");
         assertThat(run("quota", "--delete", "--bytes", "1", "/app").code()).isEqualTo(2);
         assertThat(run("quota", "--delete", "/app")).isEqualTo(new Run(0, "", ""));
         assertThat(run("quota", "/app").code()).isEqualTo(1);

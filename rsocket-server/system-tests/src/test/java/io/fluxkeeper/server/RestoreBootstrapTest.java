@@ -71,7 +71,7 @@ class RestoreBootstrapTest {
             machines.start(2, 1, 2, 3);
             machines.start(3, 1, 2, 3);
             machines.awaitServing(2, 3);
-            machines.awaitRefusal(1, "restored from a backup, but peers [2, 3] belong to an ensemble already");
+            machines.awaitRefusal(1, "restored from a backup, but peers [2, 3] already belong to an ensemble");
             assertThat(machines.names(2)).containsExactly("a", "b");
 
             machines.empty(2, 3);

@@ -406,41 +406,41 @@ class ApiCodecTest {
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
             {"path":"/a","dta":""}                   | MALFORMED     | unknown field "dta"; valid fields: acl, data, mode, options, path, stamp, ttl
             {"path":"/a","stamp":{"session":1,"cxid":1,"aked":1}} | MALFORMED     | unknown field "stamp.aked"; valid fields: acked, cxid, session
-            {}                                       | BAD_ARGUMENTS | path is missing
-            {"path":7}                               | MALFORMED     | path is not a string
+            {}                                       | BAD_ARGUMENTS | required field 'path' is missing
+            {"path":7}                               | MALFORMED     | field 'path' must be a string
             {"path":"a"}                             | BAD_ARGUMENTS | a path must start with /: "a"
-            {"path":"/a","mode":"SOMETIMES"}         | MALFORMED     | mode is not one of PERSISTENT, EPHEMERAL, PERSISTENT_SEQUENTIAL, EPHEMERAL_SEQUENTIAL, CONTAINER
-            {"path":"/a","mode":""}                  | MALFORMED     | mode is not one of PERSISTENT, EPHEMERAL, PERSISTENT_SEQUENTIAL, EPHEMERAL_SEQUENTIAL, CONTAINER
-            {"path":"/a","mode":1}                   | MALFORMED     | mode is not one of PERSISTENT, EPHEMERAL, PERSISTENT_SEQUENTIAL, EPHEMERAL_SEQUENTIAL, CONTAINER
-            {"path":"/a","mode":"EPHEMERAL"}         | BAD_ARGUMENTS | an ephemeral znode needs a session: stamp is missing
-            {"path":"/a","data":"%%%"}               | MALFORMED     | data is not a base64 string
-            {"path":"/a","data":5}                   | MALFORMED     | data is not a base64 string
-            {"path":"/a","data":"abc"}               | MALFORMED     | data is not a base64 string
-            {"path":"/a","stamp":{"session":1,"cxid":"x"}}     | MALFORMED     | stamp.cxid is not a 64-bit integer (a number or a decimal string)
-            {"path":"/a","stamp":{"session":1,"cxid":""}}      | MALFORMED     | stamp.cxid is not a 64-bit integer (a number or a decimal string)
-            {"path":"/a","stamp":{"session":1,"cxid":1.5}}     | MALFORMED     | stamp.cxid is not a 64-bit integer (a number or a decimal string)
-            {"path":"/a","stamp":{"session":1,"cxid":9223372036854775808}} | MALFORMED | stamp.cxid is not a 64-bit integer (a number or a decimal string)
-            {"path":"/a","stamp":{"session":1,"cxid":"9223372036854775808"}} | MALFORMED | stamp.cxid is not a 64-bit integer (a number or a decimal string)
+            {"path":"/a","mode":"SOMETIMES"}         | MALFORMED     | field 'mode' must be one of PERSISTENT, EPHEMERAL, PERSISTENT_SEQUENTIAL, EPHEMERAL_SEQUENTIAL, CONTAINER
+            {"path":"/a","mode":""}                  | MALFORMED     | field 'mode' must be one of PERSISTENT, EPHEMERAL, PERSISTENT_SEQUENTIAL, EPHEMERAL_SEQUENTIAL, CONTAINER
+            {"path":"/a","mode":1}                   | MALFORMED     | field 'mode' must be one of PERSISTENT, EPHEMERAL, PERSISTENT_SEQUENTIAL, EPHEMERAL_SEQUENTIAL, CONTAINER
+            {"path":"/a","mode":"EPHEMERAL"}         | BAD_ARGUMENTS | an ephemeral znode needs a session, but the request has no 'stamp' field to identify one
+            {"path":"/a","data":"%%%"}               | MALFORMED     | field 'data' must be a base64 string
+            {"path":"/a","data":5}                   | MALFORMED     | field 'data' must be a base64 string
+            {"path":"/a","data":"abc"}               | MALFORMED     | field 'data' must be a base64 string
+            {"path":"/a","stamp":{"session":1,"cxid":"x"}}     | MALFORMED     | field 'stamp.cxid' must be a 64-bit integer (a number or a decimal string)
+            {"path":"/a","stamp":{"session":1,"cxid":""}}      | MALFORMED     | field 'stamp.cxid' must be a 64-bit integer (a number or a decimal string)
+            {"path":"/a","stamp":{"session":1,"cxid":1.5}}     | MALFORMED     | field 'stamp.cxid' must be a 64-bit integer (a number or a decimal string)
+            {"path":"/a","stamp":{"session":1,"cxid":9223372036854775808}} | MALFORMED | field 'stamp.cxid' must be a 64-bit integer (a number or a decimal string)
+            {"path":"/a","stamp":{"session":1,"cxid":"9223372036854775808"}} | MALFORMED | field 'stamp.cxid' must be a 64-bit integer (a number or a decimal string)
             {"path":"/a","stamp":{"session":-1,"cxid":1}}      | BAD_ARGUMENTS | stamp.session: a session id must not be negative: -1
-            {"path":"/a","stamp":{"session":1,"cxid":0}}       | BAD_ARGUMENTS | stamp: cxid must be at least 1, not 0
-            {"path":"/a","stamp":{"cxid":1}}         | BAD_ARGUMENTS | stamp: session is missing
-            {"path":"/a","stamp":{"session":1,"cxid":2,"acked":2}}  | BAD_ARGUMENTS | stamp: acked (2) must be at least 0 and less than cxid (2)
-            {"path":"/a","stamp":{"session":1,"cxid":2,"acked":-1}} | BAD_ARGUMENTS | stamp: acked (-1) must be at least 0 and less than cxid (2)
-            {"path":"/a","stamp":7}                  | MALFORMED     | stamp is not an object
-            {"path":"/a","acl":{}}                   | MALFORMED     | acl is not a list
-            {"path":"/a","acl":[null]}               | MALFORMED     | acl[0] is null, which is not allowed there
-            {"path":"/a","acl":[{"permissions":1}]}  | BAD_ARGUMENTS | acl[0]: identity is missing
-            {"path":"/a","acl":[{"permissions":99,"identity":{"scheme":"world","id":"anyone"}}]} | BAD_ARGUMENTS | acl[0]: permissions must be a bit mask from 0 to 31, not 99
-            {"path":"/a","acl":[{"permissions":"1"}]} | MALFORMED     | acl[0].permissions is not a 32-bit integer
-            {"path":"/a"                             | MALFORMED     | the data is not JSON at line 1, column 13
-            {"path":"/a"} x                          | MALFORMED     | the data is not JSON at line 1, column 15
+            {"path":"/a","stamp":{"session":1,"cxid":0}}       | BAD_ARGUMENTS | stamp: write stamp field 'cxid' must be at least 1, not 0
+            {"path":"/a","stamp":{"cxid":1}}         | BAD_ARGUMENTS | stamp: required field 'session' is missing
+            {"path":"/a","stamp":{"session":1,"cxid":2,"acked":2}}  | BAD_ARGUMENTS | stamp: write stamp field 'acked' (2) must be at least 0 and less than 'cxid' (2)
+            {"path":"/a","stamp":{"session":1,"cxid":2,"acked":-1}} | BAD_ARGUMENTS | stamp: write stamp field 'acked' (-1) must be at least 0 and less than 'cxid' (2)
+            {"path":"/a","stamp":7}                  | MALFORMED     | field 'stamp' must be an object
+            {"path":"/a","acl":{}}                   | MALFORMED     | field 'acl' must be a list
+            {"path":"/a","acl":[null]}               | MALFORMED     | field 'acl[0]' must not be null
+            {"path":"/a","acl":[{"permissions":1}]}  | BAD_ARGUMENTS | acl[0]: required field 'identity' is missing
+            {"path":"/a","acl":[{"permissions":99,"identity":{"scheme":"world","id":"anyone"}}]} | BAD_ARGUMENTS | acl[0]: ACL permissions must be a bit mask from 0 to 31, not 99
+            {"path":"/a","acl":[{"permissions":"1"}]} | MALFORMED     | field 'acl[0].permissions' must be a 32-bit integer
+            {"path":"/a"                             | MALFORMED     | the data is not valid JSON at line 1, column 13
+            {"path":"/a"} x                          | MALFORMED     | the data is not valid JSON at line 1, column 15
             {"path":"/a"} {}                         | MALFORMED     | unexpected data after the end of the object
             {"path":"/a","path":"/b"}                | MALFORMED     | duplicate field: 'path'
-            []                                       | MALFORMED     | the data is not an object
-            "x"                                      | MALFORMED     | the data is not an object
-            7                                        | MALFORMED     | the data is not an object
-            null                                     | MALFORMED     | the data is null, not an object
-            [[[[[[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]]]]]] | MALFORMED     | the data is not an object
+            []                                       | MALFORMED     | the data must be an object
+            "x"                                      | MALFORMED     | the data must be an object
+            7                                        | MALFORMED     | the data must be an object
+            null                                     | MALFORMED     | the data must be an object, but is null
+            [[[[[[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]]]]]] | MALFORMED     | the data must be an object
             """)
     void aWrongCreateIsRefusedInWords(String json, ErrorCode code, String sentence) {
         assertRefusal(ClientRequest.Create.class, json, code, sentence);
@@ -464,15 +464,15 @@ class ApiCodecTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
-            {"operations":[{"op":"explode","path":"/a"}]}   | MALFORMED     | operations[0].op "explode" is unknown; valid values: create, set, delete, deleteSubtree, check, setAcl
-            {"operations":[{"path":"/a"}]}                  | MALFORMED     | operations[0].op is missing; valid values: create, set, delete, deleteSubtree, check, setAcl
-            {"operations":[{"op":"check"}]}                 | BAD_ARGUMENTS | operations[0]: path is missing
+            {"operations":[{"op":"explode","path":"/a"}]}   | MALFORMED     | field 'operations[0].op' has the unknown value "explode"; valid values: create, set, delete, deleteSubtree, check, setAcl
+            {"operations":[{"path":"/a"}]}                  | MALFORMED     | field 'operations[0].op' is missing; valid values: create, set, delete, deleteSubtree, check, setAcl
+            {"operations":[{"op":"check"}]}                 | BAD_ARGUMENTS | operations[0]: required field 'path' is missing
             {"operations":[{"path":"/a","op":"check","version":-2}]} | BAD_ARGUMENTS | operations[0]: the expected version must be -1 (any) or more, not -2
             {"operations":[{"op":"check","path":"/a","data":""}]} | MALFORMED | unknown field "operations[0].data"; valid fields: path, version
             {"operations":[{"op":"check","path":"/a/"}]}    | BAD_ARGUMENTS | operations[0].path: a path must not end with /: "/a/"
-            {"operations":[null]}                           | MALFORMED     | operations[0] is null, which is not allowed there
-            {"operations":[]}                               | BAD_ARGUMENTS | a multi must have 1..1000 operations, not 0
-            {"operations":[[[[[[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]]]]]]} | MALFORMED | operations[0] is not an object
+            {"operations":[null]}                           | MALFORMED     | field 'operations[0]' must not be null
+            {"operations":[]}                               | BAD_ARGUMENTS | a multi must have 1 to 1000 operations, not 0
+            {"operations":[[[[[[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]]]]]]} | MALFORMED | field 'operations[0]' must be an object
             """)
     void aWrongMultiIsRefusedInWords(String json, ErrorCode code, String sentence) {
         assertRefusal(ClientRequest.Multi.class, json, code, sentence);
@@ -480,14 +480,14 @@ class ApiCodecTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
-            {}                                        | BAD_ARGUMENTS | exactly one of the fields operations and when must be given
-            {"when":[],"operations":[]}               | BAD_ARGUMENTS | exactly one of the fields operations and when must be given
-            {"operations":[],"then":[]}               | BAD_ARGUMENTS | the fields then and otherwise require the field when
-            {"when":[{"path":"/a"}]}                  | MALFORMED     | when[0].is is missing; valid values: exists, absent, version, czxid, data
-            {"when":[{"is":"version","path":"/a"}]}   | BAD_ARGUMENTS | when[0]: version is missing
-            {"when":[{"is":"version","path":"/a","version":-1}]} | BAD_ARGUMENTS | when[0]: a version must be 0 or more, not -1
+            {}                                        | BAD_ARGUMENTS | a transaction must have exactly one of the fields 'operations' and 'when'
+            {"when":[],"operations":[]}               | BAD_ARGUMENTS | a transaction must have exactly one of the fields 'operations' and 'when'
+            {"operations":[],"then":[]}               | BAD_ARGUMENTS | a transaction with the field 'then' or 'otherwise' must also have the field 'when'
+            {"when":[{"path":"/a"}]}                  | MALFORMED     | field 'when[0].is' is missing; valid values: exists, absent, version, czxid, data
+            {"when":[{"is":"version","path":"/a"}]}   | BAD_ARGUMENTS | when[0]: required field 'version' is missing
+            {"when":[{"is":"version","path":"/a","version":-1}]} | BAD_ARGUMENTS | when[0]: the znode version in a condition must be 0 or more, not -1
             {"operations":[],"stamp":{}}              | MALFORMED     | unknown field "stamp"; valid fields: operations, otherwise, then, when
-            null                                      | MALFORMED     | the data is null, not an object
+            null                                      | MALFORMED     | the data must be an object, but is null
             """)
     void wrongInstructionsAreRefusedInWords(String json, ErrorCode code, String sentence) {
         Throwable refusal = catchThrowable(() -> JSON.readInstructions(json.getBytes(UTF_8)));
@@ -497,26 +497,26 @@ class ApiCodecTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
-            When | {"when":[]}                                         | BAD_ARGUMENTS | when must have 1..1000 conditions, not 0
-            When | {"when":[{"is":"exists","path":"/a"}],"then":[{"op":"create","path":"/b","mode":"EPHEMERAL"}]} | BAD_ARGUMENTS | an ephemeral znode needs a session: stamp is missing
-            OpenSession | {"timeoutMillis":0}                          | BAD_ARGUMENTS | timeoutMillis must be at least 1, not 0
-            OpenSession | {"timeoutMillis":1000,"session":5}           | BAD_ARGUMENTS | session and password must be given together
+            When | {"when":[]}                                         | BAD_ARGUMENTS | field 'when' must have 1 to 1000 conditions, not 0
+            When | {"when":[{"is":"exists","path":"/a"}],"then":[{"op":"create","path":"/b","mode":"EPHEMERAL"}]} | BAD_ARGUMENTS | an ephemeral znode needs a session, but the request has no 'stamp' field to identify one
+            OpenSession | {"timeoutMillis":0}                          | BAD_ARGUMENTS | the session timeout (field 'timeoutMillis') must be at least 1, not 0
+            OpenSession | {"timeoutMillis":1000,"session":5}           | BAD_ARGUMENTS | fields 'session' and 'password' must both be set to reattach a session, or both be omitted to open a new one
             OpenSession | {"timeoutMillis":1000,"atLeast":-1}          | BAD_ARGUMENTS | atLeast: a zxid must not be negative: -1
-            OpenSession | {"timeoutMillis":4294967296}                 | MALFORMED     | timeoutMillis is not a 32-bit integer
-            Heartbeat   | {}                                           | BAD_ARGUMENTS | session is missing
-            GetData     | {"path":"/a","stamp":{"after":1}}             | BAD_ARGUMENTS | stamp: after requires a session
-            GetData     | {"path":"/a","stamp":{"session":1,"after":-1}} | BAD_ARGUMENTS | stamp: after must not be negative: -1
+            OpenSession | {"timeoutMillis":4294967296}                 | MALFORMED     | field 'timeoutMillis' must be a 32-bit integer
+            Heartbeat   | {}                                           | BAD_ARGUMENTS | required field 'session' is missing
+            GetData     | {"path":"/a","stamp":{"after":1}}             | BAD_ARGUMENTS | stamp: read stamp field 'after' must be 0 if field 'session' is not set, but is 1
+            GetData     | {"path":"/a","stamp":{"session":1,"after":-1}} | BAD_ARGUMENTS | stamp: read stamp field 'after' must be at least 0, but is -1
             SetData     | {"path":"/a","version":-2}                   | BAD_ARGUMENTS | the expected version must be -1 (any) or more, not -2
-            Children    | {"path":"/a","limit":0}                      | BAD_ARGUMENTS | limit must be in 1..10000, not 0
-            Children    | {"path":"/a","limit":10001}                  | BAD_ARGUMENTS | limit must be in 1..10000, not 10001
-            ListChildren | {"path":"/a","limit":0}                     | BAD_ARGUMENTS | limit must be in 1..10000, not 0
-            MultiRead   | {"reads":[]}                                 | BAD_ARGUMENTS | the number of reads must be in 1..1000, not 0
-            MultiRead   | {"reads":[{"read":"get"}]}                   | BAD_ARGUMENTS | path is missing
-            MultiRead   | {"reads":[{"read":"explode","path":"/a"}]}   | MALFORMED     | reads[0].read "explode" is unknown; valid values: get, exists, children, acl
-            Watch       | {"path":"/a","scope":"ALL"}                  | MALFORMED     | scope is not one of ZNODE, CHILDREN, SUBTREE
-            Watch       | {"path":"/a","data":1}                       | MALFORMED     | data is not true or false
-            Watch       | {"path":"/a","from":{}}                      | BAD_ARGUMENTS | from: zxid is missing
-            Watch       | {"path":"/a","from":{"zxid":1,"ordinal":-1}} | BAD_ARGUMENTS | from: ordinal must not be negative: -1
+            Children    | {"path":"/a","limit":0}                      | BAD_ARGUMENTS | field 'limit' (the page size) must be between 1 and 10000, not 0
+            Children    | {"path":"/a","limit":10001}                  | BAD_ARGUMENTS | field 'limit' (the page size) must be between 1 and 10000, not 10001
+            ListChildren | {"path":"/a","limit":0}                     | BAD_ARGUMENTS | field 'limit' (the page size) must be between 1 and 10000, not 0
+            MultiRead   | {"reads":[]}                                 | BAD_ARGUMENTS | a multi-read must have 1 to 1000 reads, not 0
+            MultiRead   | {"reads":[{"read":"get"}]}                   | BAD_ARGUMENTS | required field 'path' is missing
+            MultiRead   | {"reads":[{"read":"explode","path":"/a"}]}   | MALFORMED     | field 'reads[0].read' has the unknown value "explode"; valid values: get, exists, children, acl
+            Watch       | {"path":"/a","scope":"ALL"}                  | MALFORMED     | field 'scope' must be one of ZNODE, CHILDREN, SUBTREE
+            Watch       | {"path":"/a","data":1}                       | MALFORMED     | field 'data' must be true or false
+            Watch       | {"path":"/a","from":{}}                      | BAD_ARGUMENTS | from: required field 'zxid' is missing
+            Watch       | {"path":"/a","from":{"zxid":1,"ordinal":-1}} | BAD_ARGUMENTS | from: change position field 'ordinal' must be at least 0, but is -1
             """)
     void aWrongRequestOfAnyOtherRouteIsRefusedInWords(String request, String json, ErrorCode code, String sentence) {
         Class<? extends ClientRequest> type = Routes.ALL.stream()
@@ -527,8 +527,8 @@ class ApiCodecTest {
         assertRefusal(type, json, code, sentence);
     }
 
-    private static final String LIMITS = "the data exceeds a limit: nesting 16, field names of 100 characters, numbers"
-            + " of 20 digits, 15728640 bytes in all";
+    private static final String LIMITS = "the data exceeds a parser limit: nesting depth 16, field names of 100 characters, numbers"
+            + " of 20 digits, 15728640 bytes in total";
 
     private static void assertRefusal(
             Class<? extends ClientRequest> type, String json, ErrorCode code, String sentence) {
@@ -556,10 +556,10 @@ class ApiCodecTest {
     void dataThatAreNoCborAreRefusedWithThePlace() {
         byte[] cut = CBOR.write(new ClientRequest.Heartbeat(SESSION));
         assertThatThrownBy(() -> CBOR.readRequest(ClientRequest.Heartbeat.class, cut, 0, cut.length - 2))
-                .hasMessageMatching("the data is not CBOR( at byte \\d+)?");
+                .hasMessageMatching("the data is not valid CBOR( at byte \\d+)?");
         byte[] noCbor = {(byte) 0xbf, 0x1c};
         assertThatThrownBy(() -> CBOR.readRequest(ClientRequest.Heartbeat.class, noCbor, 0, noCbor.length))
-                .hasMessage("the data is not CBOR at byte 2");
+                .hasMessage("the data is not valid CBOR at byte 2");
     }
 
     @Test
@@ -577,10 +577,10 @@ class ApiCodecTest {
         CBORMapper mapper = new CBORMapper();
         byte[] textData = mapper.writeValueAsBytes(Map.of("path", "/a", "data", "aGk="));
         assertThatThrownBy(() -> CBOR.readRequest(ClientRequest.SetData.class, textData, 0, textData.length))
-                .hasMessage("data is not a byte string");
+                .hasMessage("field 'data' must be a byte string");
         byte[] textNumber = mapper.writeValueAsBytes(Map.of("session", "5"));
         assertThatThrownBy(() -> CBOR.readRequest(ClientRequest.Heartbeat.class, textNumber, 0, textNumber.length))
-                .hasMessage("session is not a 64-bit integer");
+                .hasMessage("field 'session' must be a 64-bit integer");
     }
 
     @ParameterizedTest

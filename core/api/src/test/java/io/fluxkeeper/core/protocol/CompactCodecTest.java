@@ -310,7 +310,7 @@ class CompactCodecTest {
                 "/a", null, CreateMode.PERSISTENT, List.of(new Acl(Acl.READ, new Identity("x", "y"))), null));
         bytes[bytes.length - 1] = (byte) 0xff;
         assertThatThrownBy(() -> COMPACT.readRequest(ClientRequest.Create.class, bytes, 0, bytes.length))
-                .hasMessage("the data is not in the compact format: a string is not valid UTF-8");
+                .hasMessage("the data is not in the compact format: an encoded string is not valid UTF-8");
     }
 
     @ParameterizedTest
@@ -360,12 +360,12 @@ class CompactCodecTest {
     void theOperationIsThatOfTheRoute() throws Exception {
         byte[] bytes = COMPACT.write(new ClientRequest.Delete(ZnodePath.of("/a"), -1, null));
         assertThatThrownBy(() -> COMPACT.readRequest(ClientRequest.SetData.class, bytes, 0, bytes.length))
-                .hasMessage("the data is not in the compact format: the operation does not match the route");
+                .hasMessage("the data is not in the compact format: the operation type in the request does not match the request's route");
     }
 
     @Test
     void streamsHaveNoCompactForm() {
-        String why = "streams have no compact encoding; use the connection's format";
+        String why = "streams have no compact encoding; use the connection's format (JSON or CBOR)";
         assertThatThrownBy(() -> COMPACT.readRequest(ClientRequest.Watch.class, new byte[8], 0, 8))
                 .isInstanceOf(MalformedRequestException.class)
                 .hasMessage(why);
@@ -382,7 +382,7 @@ class CompactCodecTest {
         byte[] bytes = COMPACT.write(new ServerReply.Deleted(Zxid.of(1, 2)));
         assertThatThrownBy(() -> COMPACT.readReply(ServerReply.DataSet.class, bytes, 0, bytes.length))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageStartingWith("not a DataSet: ");
+                .hasMessageStartingWith("cannot decode the reply as DataSet: ");
     }
 
     @Test

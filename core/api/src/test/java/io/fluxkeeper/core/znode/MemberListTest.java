@@ -33,12 +33,12 @@ class MemberListTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "'' | no voter would be left",
-                "1=h:1:2:observer | no voter would be left",
+                "'' | the ensemble must keep at least one voting member",
+                "1=h:1:2:observer | the ensemble must keep at least one voting member",
                 "1=0.0.0.0:1:2 | 0.0.0.0 is a wildcard address: give an address at which others can reach peer 1",
                 "1=[::]:1:2 | [::] is a wildcard address: give an address at which others can reach peer 1",
-                "1=h:1:2;2=h:1:3 | peers 1 and 2 cannot both be at h:1",
-                "1=h:1:2;1=i:1:3 | peer 1 is listed twice",
+                "1=h:1:2;2=h:1:3 | peers 1 and 2 cannot both have the address h:1",
+                "1=h:1:2;1=i:1:3 | peer 1 is listed twice in the member list",
                 "1=h:0:2 | a port must be 1 to 65535, not 0",
                 "1=h:1:65536 | a port must be 1 to 65535, not 65536",
                 "1=h:1 | a member must be ID=HOST:PEERPORT:CLIENTPORT, followed by :observer if it does not vote, not 1=h:1",

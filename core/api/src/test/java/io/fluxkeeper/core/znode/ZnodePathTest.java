@@ -14,10 +14,10 @@ class ZnodePathTest {
             ~~        | a path must not be empty; use / for the root
             a/b       | a path must start with /: "a/b"
             /a/       | a path must not end with /: "/a/"
-            //        | empty segment at 1 in "//"
-            /a//b     | empty segment at 3 in "/a//b"
-            /.        | relative segment at 1 in "/."
-            /a/../b   | relative segment at 3 in "/a/../b"
+            //        | a path must not have an empty segment (//): found at index 1 in "//"
+            /a//b     | a path must not have an empty segment (//): found at index 3 in "/a//b"
+            /.        | a path must not have a relative segment (. or ..): found at index 1 in "/."
+            /a/../b   | a path must not have a relative segment (. or ..): found at index 3 in "/a/../b"
             """)
     void isCanonical(String path, String sentence) {
         assertThatThrownBy(() -> ZnodePath.of(path))
@@ -30,7 +30,7 @@ class ZnodePathTest {
     void hasNoCharacterThatZooKeeperForbids() {
         for (char forbidden : new char[] {0, 1, 0x1f, 0x7f, 0x9f, 0xd800, 0xdfff, 0xe000, 0xf8ff, 0xfff0, 0xffff}) {
             assertThatThrownBy(() -> ZnodePath.of("/ab" + forbidden))
-                    .hasMessage(String.format("character U+%04X at 3 is not allowed in a path", (int) forbidden));
+                    .hasMessage(String.format("character U+%04X at index 3 is not allowed in a path", (int) forbidden));
         }
         for (char allowed : new char[] {0x20, 0x7e, 0xa0, 0xd7ff, 0xf900, 0xffef}) {
             assertThat(ZnodePath.of("/" + allowed).name()).isEqualTo(String.valueOf(allowed));

@@ -401,7 +401,7 @@ class PaxosRulesTest {
         assertThat(peer.host.applied()).isEmpty();
         assertThat(peer.host.traced(Effect.Disconnect.class))
                 .extracting(Effect.Disconnect::reason)
-                .containsExactly("gap: decided up to 0:1, but accepted up to 0:0");
+                .containsExactly("gap in the log: the leader decided slots up to 0:1, but this peer has accepted only up to 0:0");
     }
 
     @Test
@@ -425,7 +425,7 @@ class PaxosRulesTest {
 
         assertThatThrownBy(() -> log.decide(slot(1), B2))
                 .isInstanceOf(Invariant.Broken.class)
-                .hasMessageContaining("slot 0:1 is decided by ballot 2.2, but this peer accepted 0:1@257");
+                .hasMessageContaining("slot 0:1 was decided in ballot 2.2, but this peer accepted a proposal of another ballot: 0:1@257");
     }
 
     @Test
@@ -440,7 +440,7 @@ class PaxosRulesTest {
     @Test
     void timingAndLimitsThatContradictThemselvesAreRefusedInWords() {
         assertThatThrownBy(() -> new PaxosTiming(5, 3, 10, 20, 20, 200, 20))
-                .hasMessage("syncTicks (10) must exceed two pingTicks (5)");
+                .hasMessage("syncTicks (10) must be more than twice pingTicks (5)");
         assertThatThrownBy(() -> new PaxosLimits(100, 100, 1, 0, 10, 5, 1, 1))
                 .hasMessage("historyBytesPinnedMax (5) must be at least historyBytesKept (10)");
     }

@@ -218,7 +218,7 @@ class ZabRulesTest {
 
         assertThat(follower.host.traced(Effect.Disconnect.class))
                 .singleElement()
-                .satisfies(effect -> assertThat(effect.reason()).isEqualTo("gap: 1:4 does not continue 1:2"));
+                .satisfies(effect -> assertThat(effect.reason()).isEqualTo("gap in the log: received entry 1:4 does not follow the last entry 1:2"));
         assertThat(follower.host.role()).isEqualTo(Role.LOOKING);
     }
 
@@ -252,7 +252,7 @@ class ZabRulesTest {
 
         assertThat(follower.host.traced(Effect.Disconnect.class))
                 .singleElement()
-                .satisfies(effect -> assertThat(effect.reason()).isEqualTo("gap: COMMIT of 2:1 after 1:2"));
+                .satisfies(effect -> assertThat(effect.reason()).isEqualTo("gap in the log: received a COMMIT for zxid 2:1, but this peer's log ends at 1:2"));
     }
 
     @Test
@@ -260,7 +260,7 @@ class ZabRulesTest {
         ReplicatedEntry third = after(HISTORY[1], Zxid.of(1, 3));
         assertThatThrownBy(() -> ZabScript.peer(1, 1, 1, HISTORY[0], third))
                 .isInstanceOf(Invariant.Broken.class)
-                .hasMessageContaining("gap in history");
+                .hasMessageContaining("gap in the log");
     }
 
     @Test

@@ -56,7 +56,7 @@ class PeerFrameCodecTest {
     @Test
     void twoFamiliesWithTheSameTagAreRefused() {
         assertThatThrownBy(() -> new PeerFrameCodec(List.of(new Numbers(5), new Numbers(5))))
-                .hasMessage("tag 5 belongs to two families of peer messages");
+                .hasMessage("peer message tag 5 is claimed by two codecs");
     }
 
     private byte[] written(List<PeerMessage> messages) {

@@ -144,7 +144,7 @@ class PinnedListingsTest {
         assertThat(page("b", 1, pin)).isInstanceOfSatisfying(Refused.class, ended -> {
             assertThat(ended.code()).isEqualTo(ErrorCode.PIN_ENDED);
             assertThat(ended.path()).isEqualTo("/p");
-            assertThat(ended.message()).endsWith("continue without a pin, or with a new one, after b");
+            assertThat(ended.message()).endsWith("Start a new listing after child 'b'");
         });
         assertThat(((ChildNames) page("b", 1, null)).names()).containsExactly("c");
     }

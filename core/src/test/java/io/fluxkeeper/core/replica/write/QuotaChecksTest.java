@@ -91,9 +91,9 @@ class QuotaChecksTest {
                 .isInstanceOfSatisfying(
                         ServerReply.Refused.class,
                         refused -> assertThat(refused.message())
-                                .isEqualTo(LIMITS
+                                .isEqualTo("the quota " + LIMITS
                                         + " is not enforced yet, but semantics version 4 would enforce it on /a:"
-                                        + " delete it, raise the version, then set it again"));
+                                        + " delete the quota, raise the version, then set the quota again"));
 
         write(List.of(StateHarness.delete(LIMITS, -1)));
         assertThat(raise()).isInstanceOf(ServerReply.SettingsChanged.class);

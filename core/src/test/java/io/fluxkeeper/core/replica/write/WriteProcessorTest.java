@@ -216,8 +216,8 @@ class WriteProcessorTest {
             assertThat(refused.code()).isEqualTo(ErrorCode.TOO_BUSY);
             assertThat(refused.message())
                     .isEqualTo(
-                            "the leader has no capacity now, and an earlier attempt may have been applied; retry, and"
-                                    + " for a write use the same cxid");
+                            "the leader is overloaded or low on disk space, and an earlier attempt may have been"
+                                    + " applied; retry the request (a write must keep its cxid)");
         });
         assertThat(peer.replica.view().pendingWrites()).isZero();
     }

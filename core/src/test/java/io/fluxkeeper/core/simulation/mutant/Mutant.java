@@ -16,7 +16,7 @@ public record Mutant(String name, List<String> checkers, List<Edit> edits, long 
     static final String REPLICA = "replica invariant";
 
     private static final String MISSING_REPLY =
-            "throw new Invariant.Broken(\"reply \" + cxid + \" is missing between \" + first + \" and \" + last);";
+            "throw new Invariant.Broken(\"the reply table for cxids \" + first + \" to \" + last + \" lacks cxid \" + cxid);";
 
     /**
      * @param file the path below {@code io/fluxkeeper/core}, without the extension

@@ -182,8 +182,8 @@ public final class Mutants {
                     "a write that is under way gets no second place",
                     "liveness",
                     "replica/write/LeaderSequencer",
-                    "\" came before cxid \" + (last + 1));\n            }\n",
-                    "\" came before cxid \" + (last + 1));\n            }\n            if (cxid <= last && cxid > applied) {\n                return null;\n            }\n"),
+                    "\", got \" + cxid);\n            }\n",
+                    "\", got \" + cxid);\n            }\n            if (cxid <= last && cxid > applied) {\n                return null;\n            }\n"),
             Mutant.of(
                     "a write that finds no room in the tree takes no number",
                     "exactly once, write outcomes, session order, liveness",

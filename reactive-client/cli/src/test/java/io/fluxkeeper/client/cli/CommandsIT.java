@@ -160,7 +160,7 @@ class CommandsIT {
 
         assertThat(run("create", "/a/b/c", "x"))
                 .isEqualTo(new CliResult(
-                        1, "", "fluxkeeper: NO_NODE: /a/b/c cannot be created; --parents creates what is missing\n"));
+                        1, "", "fluxkeeper: NO_NODE: /a/b/c cannot be created; use --parents to create missing parents\n"));
         assertThat(run("create", "--parents", "/a/b/c", "x")).isEqualTo(new CliResult(0, "/a/b/c\n", ""));
         assertThat(there).containsExactly("/", "/a", "/a/b", "/a/b/c");
     }
@@ -696,7 +696,7 @@ class CommandsIT {
 
         assertThat(run.code()).isEqualTo(Cli.USAGE);
         assertThat(run.err())
-                .contains("a change must be NAME=NUMBER, not 'ephemeralsMax=many'")
+                .contains("a setting must be given as NAME=NUMBER, not 'ephemeralsMax=many'")
                 .hasLineCount(1);
     }
 
@@ -729,7 +729,7 @@ class CommandsIT {
         assertThat(run.err().lines())
                 .containsExactly(
                         "fluxkeeper: there is no option --bad (see get --help)",
-                        "fluxkeeper: a quote is not closed: set \"/a",
+                        "fluxkeeper: missing closing quote in command: set \"/a",
                         "fluxkeeper: NOT_EMPTY: it has children (/a)");
         assertThat(run.code()).isEqualTo(Cli.REFUSED);
         assertThat(peer.received(ClientRequest.OpenSession.class)).hasSize(1);
@@ -864,7 +864,7 @@ class CommandsIT {
                 .isEqualTo(new CliResult(
                         1,
                         "/me\n",
-                        "fluxkeeper: SESSION_EXPIRED: the session has ended (EXPIRED), so the znode is deleted\n"));
+                        "fluxkeeper: SESSION_EXPIRED: the session has ended (EXPIRED), so the ephemeral znode is deleted\n"));
     }
 
     @Test

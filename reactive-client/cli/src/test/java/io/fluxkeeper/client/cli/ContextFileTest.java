@@ -65,11 +65,11 @@ class ContextFileTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             `[a]\nconnekt = h:1` | line 2: unknown key 'connekt' in a context; valid keys: connect, tls, ca
             `connect = h:1` | line 1: unknown key 'connect' before the first [NAME]; valid keys: use
-            `[a]\nconnect = h:1\nconnect = h:2` | line 3: connect is set twice
+            `[a]\nconnect = h:1\nconnect = h:2` | line 3: key 'connect' is set twice; remove one of the lines
             `[a]\n\n[a]` | line 3: context a is defined twice
             `[a]\nh:1 h:2` | line 2: unknown key 'h' in a context
             `[a]\nlocalhost` | line 2: expected KEY = VALUE, or [NAME] to begin a context
-            `[a b]` | line 1: a name must have at most 64 letters, digits, '.', '_' and '-', not 'a b'
+            `[a b]` | line 1: a context name must have at most 64 letters, digits, '.', '_' and '-', not 'a b'
             `[a]\ntls = yes` | line 2: tls must be true or false, not 'yes'
             """)
     void whatIsWrongIsSaidWithItsLine(String text, String message) {
@@ -142,7 +142,7 @@ class ContextFileTest {
         assertThat(contexts.get("a").credential(Map.of())).isEqualTo("user:anna:s3cret");
         assertThat(contexts.get("b").credential(Map.of("SECRET", "x"))).isEqualTo("bert:x");
         assertThatThrownBy(() -> contexts.get("b").credential(Map.of()))
-                .hasMessage("context b: the password variable SECRET is not set");
+                .hasMessage("context b: the environment variable SECRET, which must hold the password, is not set");
         assertThatThrownBy(() -> contexts.get("c").credential(Map.of())).hasMessageContaining("password-file");
     }
 

@@ -142,7 +142,7 @@ class RecursiveDeleteIT {
         CliResult run = delete("/a");
 
         assertThat(run.code()).isEqualTo(Cli.REFUSED);
-        assertThat(run.err()).contains("NOT_EMPTY: new znodes keep appearing below /a");
+        assertThat(run.err()).contains("NOT_EMPTY: cannot delete /a: other clients keep creating znodes below it");
         assertThat(tree).contains(ZnodePath.of("/a"));
     }
 

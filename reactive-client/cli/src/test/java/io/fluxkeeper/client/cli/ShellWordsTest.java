@@ -40,6 +40,6 @@ class ShellWordsTest {
     void aQuoteThatIsNotClosedIsRefused() {
         assertThatThrownBy(() -> ShellWords.of("set \"/a"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("a quote is not closed: set \"/a");
+                .hasMessage("missing closing quote in command: set \"/a");
     }
 }

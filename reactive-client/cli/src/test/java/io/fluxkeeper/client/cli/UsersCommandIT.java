@@ -106,12 +106,12 @@ class UsersCommandIT {
 
     @Test
     void whatIsWrongIsSaidInWords() {
-        assertWrong("the action must be add, passwd, token or remove, not 'delete'", "delete", "anna");
+        assertWrong("the users action must be add, passwd, token or remove, not 'delete'", "delete", "anna");
         assertWrong("usage: users add NAME", "add");
         assertWrong("usage: users token NAME PROGRAM", "token", "anna");
         assertWrong("usage: users add NAME", "add", "anna", "secret");
         assertWrong("the password is empty", "add", "anna");
-        assertWrong("--remove requires users token", "remove", "--remove", "anna");
+        assertWrong("--remove is allowed only with 'users token'", "remove", "--remove", "anna");
         assertThat(run("secret", "add", "a/b").err()).contains("64 characters");
     }
 

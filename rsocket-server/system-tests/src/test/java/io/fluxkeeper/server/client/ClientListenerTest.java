@@ -154,7 +154,7 @@ class ClientListenerTest {
                 client,
                 DefaultPayload.create("{}"),
                 ErrorCode.MALFORMED,
-                "the metadata, which names the route, is missing");
+                "the request has no metadata; it must have routing metadata that names the route");
         assertRefused(
                 client,
                 withMetadata(),
@@ -164,16 +164,16 @@ class ClientListenerTest {
                 client,
                 withMetadata(0xfe, 0, 0, 9, 1),
                 ErrorCode.MALFORMED,
-                "the composite metadata ends inside an entry");
+                "the request's composite metadata is truncated in the middle of an entry");
         assertRefused(
-                client, withMetadata(0xfe, 0), ErrorCode.MALFORMED, "the composite metadata ends inside an entry");
+                client, withMetadata(0xfe, 0), ErrorCode.MALFORMED, "the request's composite metadata is truncated in the middle of an entry");
         assertRefused(
-                client, withMetadata(0x7f, 'a'), ErrorCode.MALFORMED, "the composite metadata ends inside an entry");
+                client, withMetadata(0x7f, 'a'), ErrorCode.MALFORMED, "the request's composite metadata is truncated in the middle of an entry");
         assertRefused(
                 client,
                 withMetadata(0xfe, 0, 0, 2, 5, 'a'),
                 ErrorCode.MALFORMED,
-                "the routing metadata ends inside its tag");
+                "the request's routing metadata is truncated in the middle of the route tag");
         assertRefused(
                 client,
                 withMetadata(0xfe, 0, 0, 1, 0),

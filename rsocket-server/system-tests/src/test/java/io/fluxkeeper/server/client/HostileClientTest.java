@@ -112,13 +112,13 @@ class HostileClientTest {
     @Test
     void garbageAfterASetupClosesItsOwnConnectionAndNoOther() throws Exception {
         RSocket neighbour = server.connect();
-        assertClosedWith(frame(), "a frame must have at least 6 bytes, not 0");
+        assertClosedWith(frame(), "an RSocket frame must have at least 6 bytes, not 0");
         assertClosedWith(frame(0, 0, 0, 1, 0x20, 0), "a frame of type REQUEST_N must have 10..4096 bytes, not 6");
         assertClosedWith(frame(0, 0, 0, 0, 0x0c, 0), "a frame of type KEEPALIVE must have 14..256 bytes, not 6");
         assertClosedWith(frame(0, 0, 0, 0, 0x2c, 0), "a frame of type ERROR must have 10..4096 bytes, not 6");
         assertClosedWith(frame(0, 0, 0, 0, 0x04, 0), "a client must not send SETUP after its SETUP");
         assertClosedWith(frame(0, 0, 0, 0, 0x34, 0), "a client must not send RESUME after its SETUP");
-        assertClosedWith(frame(0, 0, 0, 1, 0xf0, 0), "unknown frame type 60");
+        assertClosedWith(frame(0, 0, 0, 1, 0xf0, 0), "unknown RSocket frame type 60");
         assertThat(ask(neighbour, "znode.sync", "{}")).contains("zxid");
         await().until(() -> gauge("connections") == 1);
     }
@@ -158,7 +158,7 @@ class HostileClientTest {
             await().until(() ->
                     !server.mailbox.told(ReplicaInput.Subscribed.class).isEmpty());
             assertThat(client.keepAlive(300).readToTheEnd())
-                    .containsPattern("(?s)MALFORMED.*the initial request n must be positive, not 0");
+                    .containsPattern("(?s)MALFORMED.*the initial request n \\(the demand of a request-stream\\) must be positive, not 0");
         }
     }
 
@@ -178,8 +178,8 @@ class HostileClientTest {
                             .count())
                     .isEqualTo(2);
             assertThat(client.keepAlive(300).readToTheEnd())
-                    .containsPattern("(?s)MALFORMED.*the request ends inside its metadata"
-                            + ".*MALFORMED.*the request ends inside its metadata");
+                    .containsPattern("(?s)MALFORMED.*the request is truncated: it ends inside its metadata"
+                            + ".*MALFORMED.*the request is truncated: it ends inside its metadata");
         }
     }
 
@@ -259,7 +259,7 @@ class HostileClientTest {
         given.forEach(Disposable::dispose);
         ServerReply.Refused refused = refusal(client.requestResponse(request("znode.sync", "{}")));
         assertThat(refused.code()).isEqualTo(ErrorCode.TOO_BUSY);
-        assertThat(refused.message()).isEqualTo("this connection has reached its limit of 5 unanswered requests");
+        assertThat(refused.message()).isEqualTo("this connection has reached its limit of 5 unanswered requests; wait for responses before sending more");
         server.mailbox.drain(out -> server.mailbox
                 .told(ReplicaInput.Requested.class)
                 .forEach(asked -> out.reply(asked.handle(), new ServerReply.Synced(ZXID))));
@@ -304,7 +304,7 @@ class HostileClientTest {
             await().until(() -> congestion().size() == 2);
             assertThat(congestion()).containsExactly(true, false);
             assertThat(client.keepAlive(300).readToTheEnd())
-                    .contains("TOO_BUSY", "this connection has too many unread responses");
+                    .contains("TOO_BUSY", "this connection has too many unread responses; read them before sending more requests");
             assertThat(counter("closed.unsent")).isZero();
         }
     }

@@ -88,7 +88,7 @@ class InvalidWriteTest {
         assertThat(refused.code()).isEqualTo(ErrorCode.MALFORMED);
         assertThat(refused("znode.delete", "{\"path\":\"/none\"," + stamp(2) + "}")
                         .message())
-                .isEqualTo("cxid 2 came before cxid 1");
+                .isEqualTo("out-of-order write: expected cxid 1, got 2");
     }
 
     private void assertNumberTwoIsNext() {

@@ -59,7 +59,7 @@ class WebSocketPortTest {
             assertThat(answer.statusCode()).isEqualTo(426);
             assertThat(answer.headers().firstValue("upgrade")).contains("websocket");
             assertThat(answer.body())
-                    .isEqualTo("This is Fluxkeeper's port for clients: it speaks RSocket over WebSocket.\n");
+                    .isEqualTo("This is a Fluxkeeper client port. It accepts only RSocket over WebSocket.\n");
         }
         await().until(() -> handshakes() == 0); // closed before the deadline
         assertThat(log.list).isEmpty();
@@ -87,8 +87,8 @@ class WebSocketPortTest {
             assertThat(client.send(upgrade(host, "Origin: " + origin + "\r\n")).readToTheEnd())
                     .startsWith("HTTP/1.1 403 Forbidden\r\n")
                     .endsWith(
-                            "Pages of " + origin + " may not use this service: start the peer with --websocket-origins="
-                                    + origin + " (or the key webSocketOrigins) to let it in.\n");
+                            "Web pages from " + origin + " may not use this service: start the peer with --websocket-origins="
+                                    + origin + " (or the key webSocketOrigins) to allow this origin.\n");
         }
         assertThat(log.list).hasSize(1);
     }
@@ -142,7 +142,7 @@ class WebSocketPortTest {
         LeakCollector.requireNoLeak();
         try (RawClient client = new RawClient(server.listening.webSocketAddress()).upgrade()) {
             client.webSocketFrame(0x02, 9 << 20, new byte[9 << 20]).webSocketFrame(0x00, 9 << 20, new byte[9 << 20]);
-            assertThat(client.readToTheEnd()).contains("a message must have at most 16777215 bytes");
+            assertThat(client.readToTheEnd()).contains("a WebSocket message must have at most 16777215 bytes");
         }
         assertThat(server.meters
                         .get("fluxkeeper.client.unfinished.bytes")

@@ -40,7 +40,7 @@ class DivergedStateIT {
 
             assertThat(wrong.exitCode()).isEqualTo(70);
             assertThat(wrong.outputSinceStart())
-                    .contains("fluxkeeper: peer 1 has stopped: its state at ")
+                    .contains("fluxkeeper: peer 1 has stopped: this peer's state at ")
                     .contains("differs from that of a quorum; restart this peer to fetch a snapshot from the others."
                             + " Please report this\n");
             wrong.start();

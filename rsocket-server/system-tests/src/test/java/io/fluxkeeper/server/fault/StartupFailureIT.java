@@ -65,7 +65,7 @@ class StartupFailureIT {
             assertThat(run("--data", data(), "--client", ANYWHERE, "--websocket-port", Integer.toString(port)))
                     .isEqualTo(new Ended(
                             1,
-                            "fluxkeeper: cannot listen for clients by WebSocket at 127.0.0.1:" + port
+                            "fluxkeeper: cannot listen for WebSocket clients at 127.0.0.1:" + port
                                     + ": Address already in use\n"));
         }
     }
@@ -107,7 +107,7 @@ class StartupFailureIT {
                     .isEqualTo(new Ended(
                             1,
                             "fluxkeeper: The data directory " + data() + " is in use by another process: stop that"
-                                    + " one, or give this peer a directory of its own.\n"));
+                                    + " process, or use a different data directory.\n"));
 
             first.terminate();
             assertThat(first.awaitExit(EXIT_TIMEOUT)).isZero();

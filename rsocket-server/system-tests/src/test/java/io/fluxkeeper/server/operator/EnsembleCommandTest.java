@@ -70,9 +70,9 @@ class EnsembleCommandTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "1=none 2=none 3=none | no voter would be left",
+                "1=none 2=none 3=none | the ensemble must keep at least one voting member",
                 "4=0.0.0.0:7501:7401 | 0.0.0.0 is a wildcard address: give an address at which others can reach peer 4",
-                "4=127.0.0.1:1:2 5=127.0.0.1:1:3 | peers 4 and 5 cannot both be at 127.0.0.1:1",
+                "4=127.0.0.1:1:2 5=127.0.0.1:1:3 | peers 4 and 5 cannot both have the address 127.0.0.1:1",
                 "4=127.0.0.1:7501 | ID=HOST:PEERPORT:CLIENTPORT",
                 "four | ID=HOST:PEERPORT:CLIENTPORT or ID=none",
                 "0=none | not 0",

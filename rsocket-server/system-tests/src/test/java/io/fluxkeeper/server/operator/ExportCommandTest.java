@@ -153,7 +153,7 @@ class ExportCommandTest {
     void dataIsNeverDroppedInSilence() {
         assertThat(shell.withInput("{\"path\":\"/n\",\"data\":5}", "import", "-")
                         .err())
-                .contains("data must be a string");
+                .contains("field 'data' must be a JSON string");
         assertThat(shell.withInput("{\"path\":\"/n\"}\n{\"path\":\"/o\",\"Data\":\"5\"}", "import", "-")
                         .err())
                 .contains("line 2", "unknown field \"Data\"", "1 znodes were imported");

@@ -205,7 +205,7 @@ class SnapshotTransferTest {
         assertThat(one.mailbox.of(Input.SnapshotPinned.class)).isEmpty();
         two.transfer(new Effect.FetchSnapshot(new PeerId(1), 99, 6, APPLIED, 0));
         assertThat(two.mailbox.of(Input.SnapshotFetchFailed.class))
-                .containsExactly(new Input.SnapshotFetchFailed(6, "the link to peer 1 is gone"));
+                .containsExactly(new Input.SnapshotFetchFailed(6, "the link to peer 1 is down"));
     }
 
     @Test
@@ -219,7 +219,7 @@ class SnapshotTransferTest {
         assertThat(two.mailbox.of(Input.SnapshotFetchFailed.class))
                 .extracting(Input.SnapshotFetchFailed::reason)
                 .containsExactly(
-                        "transfer 8 was not offered on this link", "transfer 5 is a snapshot at 3:20000, not 3:1");
+                        "snapshot transfer 8 was not offered on this link", "transfer 5 is a snapshot at 3:20000, not 3:1 as requested");
         assertThat(two.stores.files).isEmpty();
     }
 

@@ -186,7 +186,7 @@ class ElectionsTest {
         end.set(true);
         logger.detachAppender(lines);
         assertThat(lines.list.get(0).getFormattedMessage())
-                .startsWith("the lock of /blocked has ended, but its work is still running: it blocks thread ");
+                .startsWith("the lock on /blocked is no longer held, but its work is still running: it blocks thread ");
         assertThat(List.of(lines.list.get(0).getThrowableProxy().getStackTraceElementProxyArray()))
                 .anyMatch(
                         frame -> frame.getStackTraceElement().getClassName().startsWith(ElectionsTest.class.getName()));

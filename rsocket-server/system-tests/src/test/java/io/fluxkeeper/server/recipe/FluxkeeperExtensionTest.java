@@ -63,7 +63,7 @@ class FluxkeeperExtensionTest {
     @Test
     void saysWhatIsWrong() {
         assertThatThrownBy(() -> fluxkeeper.removePeer(new PeerId(9)))
-                .hasMessageStartingWith("there is no peer 9, only [");
+                .hasMessageStartingWith("unknown peer 9; the ensemble has peers [");
         assertThatThrownBy(() -> FluxkeeperExtension.peers(0))
                 .hasMessage("an ensemble must have 1 peer or more, not 0");
         FluxkeeperClient client = fluxkeeper.client();

@@ -228,7 +228,7 @@ class LocksTest {
 
         assertThatThrownBy(() -> work.block(SOON))
                 .isInstanceOf(LeaseLostException.class)
-                .hasMessage("the lock of /cut-off is lost");
+                .hasMessage("the lock on /cut-off is lost");
         assertThat(leftWhenCancelled).hasSize(1).allMatch(left -> left.toMillis() > 0);
         cutOff.close().block(SOON);
     }
@@ -239,12 +239,12 @@ class LocksTest {
                         () -> locks.usingLock("no-slash", fence -> Mono.empty()).blockLast(SOON))
                 .hasMessageContaining("no-slash");
         assertThatThrownBy(() -> LockSpec.exclusive("/a").and(LockSpec.shared("/a")))
-                .hasMessage("/a cannot be locked twice at once");
+                .hasMessage("a multi-lock must not contain the same path twice: /a");
         assertThatThrownBy(() -> LockSpec.permits("/a", 3, 2))
                 .hasMessage("3 permits were requested, but the semaphore has only 2");
         assertThatThrownBy(() -> locks.acquire(LockSpec.exclusive("/a").notice(Duration.ofSeconds(6)))
                         .block(SOON))
-                .hasMessage("notice must be at most half of the session timeout, which is 10000 ms, not 6000 ms");
+                .hasMessage("lock option 'notice' (the safety margin) must be at most half of the session timeout (10000 ms), but is 6000 ms");
         FluxkeeperClient sessionless = FluxkeeperClient.builder()
                 .addresses(scene.server.clientAddress().toString())
                 .withoutSession()

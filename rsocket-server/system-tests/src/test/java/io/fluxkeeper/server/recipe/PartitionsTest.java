@@ -124,9 +124,9 @@ class PartitionsTest {
     void saysWhatIsWrong() {
         FluxkeeperClient client = fluxkeeper.client();
         assertThatThrownBy(() -> Partitions.of("/a", 0)).hasMessage("the partition count must be 1..100000, not 0");
-        assertThatThrownBy(() -> Worker.named("a").weight(0)).hasMessage("weight must be 1..1000, not 0");
+        assertThatThrownBy(() -> Worker.named("a").weight(0)).hasMessage("worker weight must be 1..1000, not 0");
         assertThatThrownBy(() -> Worker.named("a".repeat(1_001)))
-                .hasMessage("a name must have at most 1000 characters, not 1001");
+                .hasMessage("a worker name must have at most 1000 characters, not 1001");
         Disposable ten =
                 Partitions.of("/count", 10).join(client, Worker.named("a")).subscribe();
         Partitions same = Partitions.of("/count", 10);
@@ -135,7 +135,7 @@ class PartitionsTest {
         assertThatThrownBy(() -> Partitions.of("/count", 11)
                         .join(client, Worker.named("b"))
                         .blockLast(SOON))
-                .hasMessage("/count has 10 partitions, not 11");
+                .hasMessage("/count has 10 partitions, not 11; all workers must use the same partition count");
         ten.dispose();
         FluxkeeperClient sessionless = FluxkeeperClient.builder()
                 .addresses(fluxkeeper.ensemble().addresses().get(0).toString())
@@ -143,7 +143,7 @@ class PartitionsTest {
                 .connect()
                 .block(SOON);
         assertThatThrownBy(() -> same.join(sessionless, Worker.named("c")).blockLast(SOON))
-                .hasMessage("a worker needs a session; this client has none");
+                .hasMessage("a partition worker needs a session; this client has none");
         sessionless.close().block(SOON);
     }
 }

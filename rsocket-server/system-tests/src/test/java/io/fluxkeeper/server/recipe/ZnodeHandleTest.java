@@ -107,9 +107,9 @@ class ZnodeHandleTest {
         assertThat(outcome.stat(3).aversion()).isEqualTo(1);
         assertThat(outcome.more(4)).isFalse();
         assertThat(outcome.previous(5).text()).isEqualTo("second");
-        assertThatThrownBy(() -> outcome.stat(5)).hasMessage("operation 5 is not a create, set or setAcl");
+        assertThatThrownBy(() -> outcome.stat(5)).hasMessage("operation 5 of the transaction is not a create, set or setAcl");
         assertThatThrownBy(() -> outcome.path(6))
-                .hasMessage("there is no operation 6: 6 were applied, numbered from 0");
+                .hasMessage("operation index 6 is out of range: the transaction applied 6 operations, numbered from 0");
     }
 
     @Test

@@ -29,16 +29,16 @@ class BenchmarkTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             --keys 5 | Missing required option: '--workload=NAME'
-            --workload get --connections 0 | --connections is 1 or more, not 0
-            --workload get --connections 8 --in-flight 7 | --in-flight is --connections (8) or more, not 7
-            --workload get --value-bytes -1 | --value-bytes is 0 to 1000000, not -1
-            --workload get --keys 0 | --keys is 1 or more, not 0
-            --workload get --seconds 0 | --seconds is 1 or more, not 0
-            --workload get --warmup-seconds -1 | --warmup-seconds is 0 or more, not -1
-            --workload get --server-heap lots | --server-heap is a size as -Xmx takes it, like 512m, not 'lots'
-            --workload get --against zookeeper --launches 0 | --launches is 1 or more, not 0
-            --workload echo --against zookeeper | --against starts the peers that it compares; it goes with no --connect, and not with --workload echo
-            --workload get --consensus raft | --consensus is one of [zab, multi-paxos], not 'raft'
+            --workload get --connections 0 | --connections must be at least 1, not 0
+            --workload get --connections 8 --in-flight 7 | --in-flight must be at least --connections (8), not 7
+            --workload get --value-bytes -1 | --value-bytes must be 0 to 1000000, not -1
+            --workload get --keys 0 | --keys must be at least 1, not 0
+            --workload get --seconds 0 | --seconds must be at least 1, not 0
+            --workload get --warmup-seconds -1 | --warmup-seconds must be at least 0, not -1
+            --workload get --server-heap lots | --server-heap must be a size in -Xmx syntax, such as 512m, not 'lots'
+            --workload get --against zookeeper --launches 0 | --launches must be at least 1, not 0
+            --workload echo --against zookeeper | --against cannot be combined with --connect or --workload echo
+            --workload get --consensus raft | --consensus must be one of [zab, multi-paxos], not 'raft'
             """)
     void aWrongOptionIsRefusedInOneLineWithCodeTwo(String args, String message) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();

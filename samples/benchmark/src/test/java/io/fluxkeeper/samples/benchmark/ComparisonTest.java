@@ -93,7 +93,7 @@ class ComparisonTest {
 
         assertThat(code).isEqualTo(1);
         assertThat(err.toString(StandardCharsets.UTF_8))
-                .isEqualTo("benchmark: failed: --against is 'zookeeper', 'tls' or the directory of another build of"
-                        + " Fluxkeeper; there is no " + directory + "/rsocket-server/target/fluxkeeper-server.jar\n");
+                .isEqualTo("benchmark: failed: --against must be 'zookeeper', 'tls' or the directory of another"
+                        + " Fluxkeeper build; cannot find " + directory + "/rsocket-server/target/fluxkeeper-server.jar\n");
     }
 }

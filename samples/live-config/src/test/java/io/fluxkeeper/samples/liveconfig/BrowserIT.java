@@ -70,7 +70,7 @@ class BrowserIT {
         browser.awaitText("#values", "limits/connections\n30");
         browser.click(CONNECTIONS + "[type=submit]");
 
-        browser.awaitText(CONNECTIONS + ".said", "Somebody else was faster");
+        browser.awaitText(CONNECTIONS + ".said", "Someone else changed this entry");
         browser.awaitText(CONNECTIONS + ".said", "Now it is “30”");
         assertThat(browser.text("#values")).contains("limits/connections\n30");
         browser.click(CONNECTIONS + "[type=submit]");

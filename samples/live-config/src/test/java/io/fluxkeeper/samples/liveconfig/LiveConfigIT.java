@@ -89,7 +89,7 @@ class LiveConfigIT {
 
         var late = sample.set("limits/connections", seen, "22");
         assertThat(late.statusCode()).isEqualTo(409);
-        assertThat(late.body()).contains("Somebody else was faster", "version " + (seen + 1));
+        assertThat(late.body()).contains("Someone else changed this entry", "version " + (seen + 1));
         assertThat(sample.set("nothing", 0, "x").body()).contains("deleted");
         assertThat(sample.set("../members", -1, "x").statusCode()).isEqualTo(400);
         assertThat(sample.set("greeting", -1, "x".repeat(3_000)).body()).contains("2000");
@@ -168,7 +168,7 @@ class LiveConfigIT {
                 answer = lines(browsers.get(browsers.size() - 1)).readLine();
             }
             assertThat(answer).contains("503");
-            assertThat(sample.ask("GET", "/events", "").body()).contains("500 pages are open");
+            assertThat(sample.ask("GET", "/events", "").body()).contains("limit of 500 open pages");
         } finally {
             for (Socket browser : browsers) {
                 browser.close();
@@ -198,7 +198,7 @@ class LiveConfigIT {
             String addresses = String.join(",", peers.findValuesAsText("address"));
             try (RunningSample second = RunningSample.start(directory, "--connect", addresses, "--name", "second")) {
                 page.next(state -> names(state).contains("second"));
-                assertThat(second.ask("DELETE", "/peers/1", "").body()).contains("elsewhere");
+                assertThat(second.ask("DELETE", "/peers/1", "").body()).contains("given with --connect");
                 second.end();
             }
             page.next(state -> !names(state).contains("second"));

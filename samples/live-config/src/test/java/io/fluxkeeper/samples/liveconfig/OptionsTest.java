@@ -18,12 +18,12 @@ class OptionsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "--port=http, '--port takes 0 to 65535, not http'",
-        "--port=70000, '--port takes 0 to 65535, not 70000'",
+        "--port=http, '--port must be 0 to 65535, not http'",
+        "--port=70000, '--port must be 0 to 65535, not 70000'",
         "--port, --port needs a value",
-        "--connect=here, '--connect takes HOST:PORT,..., not here'",
-        "--name=a/b, 'takes a name without a slash, not \"a/b\"'",
-        "--prot=1, there is no option --prot",
+        "--connect=here, '--connect must be HOST:PORT,..., not here'",
+        "--name=a/b, 'must be a name without a slash, not \"a/b\"'",
+        "--prot=1, unknown option --prot",
     })
     void saysWhatIsWrong(String argument, String words) {
         assertThatThrownBy(() -> Options.of(argument)).hasMessageContaining(words);

@@ -163,7 +163,7 @@ class ImportTest {
                 ByteBuffer damaged = ByteBuffer.wrap(whole.clone()).putInt(at + 8, length);
                 Files.write(log, (at == first ? damaged.putLong(at, 7) : damaged).array());
                 assertThatThrownBy(() -> importing(log.getParent(), "--dry-run"))
-                        .hasMessageContaining("the length of a transaction is wrong");
+                        .hasMessageContaining("the length field of a transaction is corrupt");
             }
         }
     }
@@ -203,7 +203,7 @@ class ImportTest {
         Path logs = Files.createDirectory(directory.resolve("logs"));
         Path backup = directory.resolve("backup");
         Files.move(files.resolve("log.1"), logs.resolve("log.3"));
-        assertThatThrownBy(() -> importing(files, "--dry-run")).hasMessageContaining("name the dataLogDir");
+        assertThatThrownBy(() -> importing(files, "--dry-run")).hasMessageContaining("pass the dataLogDir");
         assertThatThrownBy(() -> importing(files, "--logs", logs, "--dry-run"))
                 .hasMessageContaining("after 0x0 up to 0x2 are missing from the logs");
         Files.move(logs.resolve("log.3"), files.resolve("log.1"));
