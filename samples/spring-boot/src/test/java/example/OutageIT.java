@@ -45,7 +45,7 @@ class OutageIT {
     }
 
     @Test
-    void startsRecoversAndStopsWithTheServiceAway() throws Exception {
+    void startsRecoversAndStopsWhileTheServiceIsDown() throws Exception {
         service.kill(PEER).block(PATIENCE);
         start();
         eventually(() -> assertThat(log()).contains("Starting without fluxkeeper:/config/greeter", "Started Greeter"));

@@ -16,7 +16,7 @@ class ArchitectureTest {
             .importPackages("io.fluxkeeper.core");
 
     @Test
-    void theClassesAreThere() {
+    void coreClassesAreImported() {
         assertThat(CORE.size()).isGreaterThan(100);
         assertThat(CORE.contain("io.fluxkeeper.core.replica.Replica")).isTrue();
     }
@@ -77,7 +77,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void consensusKnowsNothingOfZnodesSessionsAndClients() {
+    void consensusDoesNotDependOnZnodesSessionsOrClients() {
         noClasses()
                 .that()
                 .resideInAPackage("io.fluxkeeper.core.consensus..")
@@ -97,7 +97,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void onlyTheStoreKnowsMvStore() {
+    void onlyTheStorePackageDependsOnMvStore() {
         noClasses()
                 .that()
                 .resideOutsideOfPackage("io.fluxkeeper.core.store..")
@@ -108,7 +108,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void whatClientsSeeKnowsNothingOfWhatServesThem() {
+    void clientProtocolDoesNotDependOnServerInternals() {
         noClasses()
                 .that()
                 .resideInAPackage("io.fluxkeeper.core.protocol..")
@@ -128,7 +128,7 @@ class ArchitectureTest {
 
     /** The order is the one listed in core/docs/internals/architecture.md. */
     @Test
-    void eachPackageStandsOnThoseBeforeIt() {
+    void packagesDependOnlyOnLowerLayers() {
         List<String> order = List.of(
                 "memory",
                 "binary",
@@ -165,7 +165,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void theReplicatedStateKnowsNeitherClientsNorDesks() {
+    void statePackageDoesNotDependOnReplica() {
         noClasses()
                 .that()
                 .resideInAPackage("io.fluxkeeper.core.state..")
@@ -176,7 +176,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void theContractKnowsNoDesk() {
+    void replicaContractDoesNotDependOnItsImplementation() {
         noClasses()
                 .that()
                 .resideInAPackage("io.fluxkeeper.core.replica.contract")

@@ -26,7 +26,7 @@ class CitationsTest {
             Pattern.compile("(?m)^\\s*(?:\\*|//|/\\*\\*).*?(\\(\\d+\\.\\d+[,)][^\\n]*|\\bdecision \\d+)");
 
     @Test
-    void linksOfPagesLeadSomewhere() throws IOException {
+    void markdownLinksResolve() throws IOException {
         List<String> broken = new ArrayList<>();
         for (Path page : files(".md")) {
             Matcher links = LINK.matcher(CODE.matcher(Files.readString(page)).replaceAll(""));
@@ -41,7 +41,7 @@ class CitationsTest {
     }
 
     @Test
-    void commentsCitePagesThatAreThere() throws IOException {
+    void pagesCitedInCommentsExist() throws IOException {
         List<String> broken = new ArrayList<>();
         for (Path source : files(".java")) {
             String text = Files.readString(source);

@@ -30,7 +30,7 @@ class ChunkedReadIT {
     }
 
     @Test
-    void aGetThatDoesNotFitOneReplyIsPutTogetherFromPartsOfOneVersion() {
+    void largeValueIsAssembledFromChunksOfOneVersion() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<ServerReply.Data> read = call(client.get("/a", Freshness.linearizable()));
         server.expect(GetData.class).refuse(refused(ErrorCode.REPLY_TOO_LARGE, 3));
@@ -47,7 +47,7 @@ class ChunkedReadIT {
     }
 
     @Test
-    void dataReplacedMeanwhileAreReadAnew() {
+    void readRestartsIfTheValueChangesBetweenChunks() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<ServerReply.Data> read = call(client.get("/a"));
         server.expect(GetData.class).refuse(refused(ErrorCode.REPLY_TOO_LARGE, 3));
@@ -60,7 +60,7 @@ class ChunkedReadIT {
     }
 
     @Test
-    void partsComeAtTheSubscribersDemand() {
+    void chunksAreFetchedOnDemand() {
         FluxkeeperClient client = scene.connect();
         Flux<Integer> lengths =
                 client.getInParts("/a", 2, Freshness.local()).map(part -> part.data() == null ? 0 : part.data().length);
@@ -84,7 +84,7 @@ class ChunkedReadIT {
     }
 
     @Test
-    void whoeverReadsPartsHearsWhenTheyAreOfAVersionThatIsGone() {
+    void getInPartsFailsIfTheValueChangesBetweenChunks() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<?> read =
                 call(client.getInParts("/a", 2, Freshness.local()).collectList());

@@ -58,7 +58,7 @@ class ClientOptionsTest {
     }
 
     @Test
-    void addressesInOneTextAreAList() {
+    void addressStringIsSplitIntoAList() {
         assertThat(FluxkeeperClient.builder()
                         .addresses("a:1, b:2,[::1]:3", "c:4")
                         .options()

@@ -41,7 +41,7 @@ class DeadlineIT {
     }
 
     @Test
-    void aSilentPeerIsPassedLongBeforeItsConnectTimeout() {
+    void unresponsivePeerIsSkippedWellBeforeTheConnectTimeout() {
         CompletableFuture<FluxkeeperClient> connecting = silentFirst()
                 .requestTimeout(Duration.ofSeconds(1))
                 .connectTimeout(Duration.ofSeconds(20))
@@ -53,7 +53,7 @@ class DeadlineIT {
     }
 
     @Test
-    void thereIsOneSearchForPeersAtATimeAndNothingIsLeftOfIt() {
+    void onlyOneConnectAttemptRunsAtATimeAndCancelLeavesNoTimers() {
         CompletableFuture<FluxkeeperClient> connecting = silentFirst().connect().toFuture();
         scene.timer.fire(HEAD_START);
         server.expect(OpenSession.class);
@@ -63,7 +63,7 @@ class DeadlineIT {
     }
 
     @Test
-    void aPeersStatusMayTakeAsLongAsTheCallerWaits() {
+    void peerStatusUsesTheCallersTimeout() {
         CompletableFuture<List<PeerStatus>> asked = silentFirst()
                 .connectTimeout(Duration.ofSeconds(1))
                 .statusOfAllPeers(Duration.ofSeconds(9))
@@ -80,7 +80,7 @@ class DeadlineIT {
 
     /** Blocking the event loop simulates a backlog of ten thousand calls. */
     @Test
-    void theStatusOfAllPeersDoesNotWaitBehindTheClientsOwnCalls() {
+    void statusOfAllPeersIsNotQueuedBehindOtherCalls() {
         FluxkeeperClient client = scene.connect();
         AtomicBoolean answered = new AtomicBoolean();
         AtomicBoolean busy = new AtomicBoolean();
@@ -102,7 +102,7 @@ class DeadlineIT {
     }
 
     @Test
-    void aTimeoutIsLongerThanZero() {
+    void timeoutMustBePositive() {
         assertThatThrownBy(() -> silentFirst().statusOfAllPeers(Duration.ZERO))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("timeout must be positive and at most 365 days, not PT0S");

@@ -53,7 +53,7 @@ class ListingIT {
     }
 
     @Test
-    void aSubscriberThatTakesNothingHasNoMoreThanTwoPagesFetched() {
+    void prefetchesAtMostTwoPagesWithoutDemand() {
         FluxkeeperClient client = scene.connect();
         StepVerifier.create(client.childNames(ChildrenSpec.of("/p").pageSize(2)), 0)
                 .then(() -> server.expect(Children.class).reply(page(true, null, "a", "b")))
@@ -73,7 +73,7 @@ class ListingIT {
     }
 
     @Test
-    void aListingGoesOnAtTheNextPeer() {
+    void listingResumesOnTheNextPeer() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<List<String>> listing =
                 call(client.childNames(ChildrenSpec.of("/p").after("0")).collectList());
@@ -90,7 +90,7 @@ class ListingIT {
     }
 
     @Test
-    void aPinnedListingCarriesItsPinAndSaysWhereToGoOnWhenItIsOver() {
+    void pinnedListingSendsItsPinAndReportsTheResumeNameWhenThePinEnds() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<List<String>> listing =
                 call(client.childNames(ChildrenSpec.of("/p").asOfOneMoment()).collectList());
@@ -108,7 +108,7 @@ class ListingIT {
 
     /** The error says where to resume, so all earlier names must be delivered before it. */
     @Test
-    void theEndOfAPinnedListingComesBehindTheNamesBeforeIt() {
+    void pinEndedErrorIsDeliveredAfterAllEarlierNames() {
         FluxkeeperClient client = scene.connect();
         StepVerifier.create(client.childNames(ChildrenSpec.of("/p").pageSize(2).asOfOneMoment()), 1)
                 .then(() -> server.expect(Children.class).reply(page(true, 77L, "a", "b")))
@@ -130,7 +130,7 @@ class ListingIT {
     }
 
     @Test
-    void aNameThatIsNoTextIsRefusedAndTheClientGoesOn() {
+    void malformedUnicodeNameIsRejectedAndTheClientStaysUsable() {
         FluxkeeperClient client = scene.connect();
         assertThatThrownBy(() -> get(call(client.children("/p", "\ud800", 10))))
                 .isInstanceOf(BadRequestException.class)
@@ -141,7 +141,7 @@ class ListingIT {
     }
 
     @Test
-    void whoeverTakesNoMoreLetsThePinGo() {
+    void cancellingAListingReleasesItsPin() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<List<String>> listing = call(
                 client.childNames(ChildrenSpec.of("/p").asOfOneMoment()).take(1).collectList());

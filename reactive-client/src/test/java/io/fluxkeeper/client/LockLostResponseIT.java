@@ -69,7 +69,7 @@ class LockLostResponseIT {
     }
 
     @Test
-    void itIsFoundAndTheLockIsHeld() {
+    void lockNodeIsRecoveredAfterALostResponseAndTheLockIsAcquired() {
         loseTheAnswer();
         String name = ZnodePath.of(path()).name();
         scene.server
@@ -85,14 +85,14 @@ class LockLostResponseIT {
     }
 
     @Test
-    void itIsFoundAndDeletedWhenNobodyWantsItAnyMore() {
+    void lockNodeIsDeletedAfterALostResponseIfAcquireWasCancelled() {
         call.dispose();
         loseTheAnswer();
         expectDeletion();
     }
 
     @Test
-    void itIsDeletedWhenTheAnswerComesTooLate() {
+    void lockNodeIsDeletedIfTheResponseArrivesAfterCancellation() {
         call.dispose();
         taking.reply(new ServerReply.MultiDone(
                 zxid(2), List.of(new OperationResult.Created(ZnodePath.of(path()), stat(2)))));

@@ -39,7 +39,7 @@ class PreferredPeerReturnIT {
     }
 
     @Test
-    void onceThatServesAgain() {
+    void returnsToThePreferredPeerOnceItServesAgain() {
         TestServer preferred = scene.servers.get(0);
         TestServer other = scene.servers.get(1);
         CompletableFuture<FluxkeeperClient> connecting =

@@ -30,13 +30,13 @@ class ReadmeIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"Configuration.java", "Member.java"})
-    void showsTheSampleAsItIsCompiledHere(String file) throws IOException {
+    void readmeSampleMatchesTheCompiledSource(String file) throws IOException {
         String sample = Files.readString(MODULE.resolve("src/test/java/example").resolve(file));
         assertThat(Files.readString(MODULE.resolve("docs/client.md"))).contains("```java\n" + sample + "```\n");
     }
 
     @Test
-    void theSampleDoesWhatItSays() {
+    void readmeSampleBehavesAsDocumented() {
         try (TestServer server = TestServer.start()) {
             CompletableFuture<Void> sample =
                     CompletableFuture.runAsync(() -> Configuration.main(new String[] {server.address()}));

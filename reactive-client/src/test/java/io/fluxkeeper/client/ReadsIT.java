@@ -71,7 +71,7 @@ class ReadsIT {
     }
 
     @Test
-    void aRefusalRaisesWhatTheNextReadMustHaveSeen() {
+    void errorResponseAdvancesTheMinimumZxidOfLaterReads() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<?> refused = call(client.get("/none"));
         server.expect(GetData.class)
@@ -87,7 +87,7 @@ class ReadsIT {
     }
 
     @Test
-    void aReadCutOffIsAskedAgainAtTheNextPeer() {
+    void readIsRetriedOnTheNextPeerAfterConnectionLoss() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<ServerReply.Data> read = call(client.get("/a"));
         server.expect(GetData.class);
@@ -100,7 +100,7 @@ class ReadsIT {
     }
 
     @Test
-    void aPeerThatCannotServeTheReadIsLeftForTheNext() {
+    void failsOverWhenThePeerCannotServeTheRead() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<ServerReply.Data> read = call(client.get("/a"));
         server.expect(GetData.class).refuse(refused(ErrorCode.READ_TIMEOUT, 4));
@@ -110,7 +110,7 @@ class ReadsIT {
     }
 
     @Test
-    void everyKindOfReadSaysHowFreshItMustBe() {
+    void everyReadTypeSendsItsFreshnessRequirement() {
         FluxkeeperClient client = scene.connect();
         send(client.get("/a", Freshness.linearizable()));
         assertThat(server.expect(GetData.class).request.stamp())
@@ -129,7 +129,7 @@ class ReadsIT {
     }
 
     @Test
-    void whatOneClientHasSeenAnotherOneCanAskFor() {
+    void clientCanReadAtLeastTheZxidSeenByAnotherClient() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<?> read = call(client.get("/a"));
         server.expect(GetData.class).reply(data(6));
@@ -141,7 +141,7 @@ class ReadsIT {
     }
 
     @Test
-    void aZxidThatNoPeerReachesFailsTheReadAndNotTheConnection() {
+    void unreachedZxidFailsTheReadButKeepsTheConnection() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<?> read = call(client.get("/a", Freshness.atLeast(zxid(99))));
         server.expect(GetData.class).refuse(refused(ErrorCode.READ_TIMEOUT, 4));
@@ -154,7 +154,7 @@ class ReadsIT {
     }
 
     @Test
-    void aPeerTooBusyIsAskedAgainLaterAndTheCallerHearsSoWhenTheTimeIsOver() {
+    void tooBusyReadIsRetriedAndReportedAtTheTimeout() {
         FluxkeeperClient client = scene.connect(scene.builder().requestTimeout(Duration.ofSeconds(2)), 10);
         CompletableFuture<ServerReply.Data> read = call(client.get("/a"));
         server.expect(GetData.class).refuse(refused(ErrorCode.TOO_BUSY, 4));
@@ -171,7 +171,7 @@ class ReadsIT {
     }
 
     @Test
-    void aReadWithoutAPeerToAskSaysWhyThereIsNone() {
+    void readWithoutAConnectionReportsWhyNoPeerIsAvailable() {
         FluxkeeperClient client = scene.connect(scene.builder().requestTimeout(Duration.ofSeconds(2)), 10);
         scene.servers.forEach(TestServer::stop);
         await().until(() -> scene.timer.delays().contains(ClientFixture.RETRY_MIN));
@@ -186,7 +186,7 @@ class ReadsIT {
     }
 
     @Test
-    void aReadThatNobodyAnswersInTimeWasNotReachable() {
+    void timedOutReadFailsAsNotReachable() {
         FluxkeeperClient client = scene.connect(scene.builder().requestTimeout(Duration.ofSeconds(2)), 10);
         CompletableFuture<ServerReply.Data> read = call(client.get("/a"));
         TestServer.Received<GetData> sent = server.expect(GetData.class);
@@ -202,7 +202,7 @@ class ReadsIT {
     }
 
     @Test
-    void cancellingAReadFreesItsPlaceAndItsAnswerIsPassedOver() {
+    void cancellingAReadFreesItsSlotAndIgnoresItsResponse() {
         FluxkeeperClient client = scene.connect(scene.builder().pendingReadsMax(1), 10);
         Disposable read = client.get("/a").subscribe();
         TestServer.Received<GetData> sent = server.expect(GetData.class);
@@ -257,7 +257,7 @@ class ReadsIT {
     }
 
     @Test
-    void everyOtherOperationGoesThereAndComesBack() {
+    void remainingOperationsRoundTrip() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<ServerReply.Created> created =
                 call(client.create("/a-", new byte[] {1}, CreateMode.EPHEMERAL_SEQUENTIAL));
@@ -306,7 +306,7 @@ class ReadsIT {
     }
 
     @Test
-    void aMultiThatIsRefusedSaysWhichOperationItWas() {
+    void rejectedMultiIdentifiesTheFailedOperation() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<?> multi =
                 call(client.multi().delete("/a", -1).delete("/b", -1).commit());
@@ -320,7 +320,7 @@ class ReadsIT {
     }
 
     @Test
-    void whatIsWrongWithACallIsASignalAndNotSent() {
+    void invalidCallSignalsAnErrorAndIsNotSent() {
         FluxkeeperClient client = scene.connect();
         assertThatThrownBy(() -> get(call(client.get("a"))))
                 .isInstanceOf(BadRequestException.class)

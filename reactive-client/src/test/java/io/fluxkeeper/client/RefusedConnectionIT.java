@@ -29,7 +29,7 @@ class RefusedConnectionIT {
     }
 
     @Test
-    void aRefusedSetupEndsTheConnectingWithWhatThePeerSaid() {
+    void rejectedSetupFailsConnectWithThePeersMessage() {
         CloseableChannel peer = refusing();
         String address = "127.0.0.1:" + peer.address().getPort();
         assertThat(connect(address))
@@ -45,7 +45,7 @@ class RefusedConnectionIT {
     }
 
     @Test
-    void anotherProtocolEndsTheConnectingAndIsCalledSo() {
+    void protocolMismatchFailsConnectAndIsReported() {
         DisposableServer web = TcpServer.create()
                 .host("127.0.0.1")
                 .handle((in, out) -> out.sendString(Mono.just("HTTP/1.1 400 Bad Request\r\n\r\n")))
@@ -67,7 +67,7 @@ class RefusedConnectionIT {
      * {@code connectTimeout}.
      */
     @Test
-    void aConnectionThatIsClosedWithoutAWordIsLeftAtOnce() {
+    void silentlyClosedConnectionFailsOverImmediately() {
         DisposableServer forwarder = TcpServer.create()
                 .host("127.0.0.1")
                 .doOnConnection(DisposableChannel::dispose)
@@ -87,7 +87,7 @@ class RefusedConnectionIT {
     }
 
     @Test
-    void aPeerThatTakesTheClientIsEnough() {
+    void connectSucceedsIfAnyPeerAccepts() {
         CloseableChannel peer = refusing();
         try (ClientFixture scene = new ClientFixture(1)) {
             CompletableFuture<FluxkeeperClient> connecting = scene.builder()

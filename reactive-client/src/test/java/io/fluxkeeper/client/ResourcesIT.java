@@ -45,7 +45,7 @@ class ResourcesIT {
 
     /** Needs {@code -Dio.netty.leakDetection.level=paranoid}, as the build sets it. */
     @Test
-    void everyBufferIsGivenBackWhetherAnsweredRefusedCutOffOrCancelled() {
+    void buffersAreReleasedOnResponseErrorDisconnectAndCancel() {
         assertThat(ResourceLeakDetector.getLevel()).isEqualTo(ResourceLeakDetector.Level.PARANOID);
         List<String> leaks = new CopyOnWriteArrayList<>();
         ByteBufUtil.setLeakListener((type, records) -> leaks.add(type + records));
@@ -94,7 +94,7 @@ class ResourcesIT {
     }
 
     @Test
-    void whoeverBlocksTheClientsLoopIsCaughtInTests() {
+    void blockingTheClientEventLoopIsDetectedInTests() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<?> blocking = call(client.get("/a").map(answer -> {
             try {

@@ -53,7 +53,7 @@ class SessionIT {
     }
 
     @Test
-    void movesToAnotherPeerAtOnceWhenOneDiesAndTakesItsSessionAlong() {
+    void failsOverImmediatelyWhenThePeerDiesAndKeepsItsSession() {
         FluxkeeperClient client = scene.connect();
         List<SessionState> states = new CopyOnWriteArrayList<>();
         client.sessionStates().subscribe(states::add);
@@ -79,7 +79,7 @@ class SessionIT {
     }
 
     @Test
-    void aPeerThatIsBehindOrDoesNotServeIsLeftForTheNextAndAfterEachRoundItWaits() {
+    void skipsLaggingOrNonServingPeersAndBacksOffAfterEachRound() {
         scene.builder().connect().subscribe();
         server.expect(OpenSession.class).refuse(refused(ErrorCode.PEER_BEHIND, 3));
         TestServer.Received<OpenSession> second = other.expect(OpenSession.class);
@@ -93,7 +93,7 @@ class SessionIT {
     }
 
     @Test
-    void aPeerThatDoesNotAnswerIsLeftAfterTheConnectTimeout() {
+    void unresponsivePeerIsSkippedAfterTheConnectTimeout() {
         scene.builder().connectTimeout(Duration.ofSeconds(1)).connect().subscribe();
         server.expect(OpenSession.class);
         scene.timer.fire(Duration.ofSeconds(1));
@@ -101,7 +101,7 @@ class SessionIT {
     }
 
     @Test
-    void saysThatThePeersDoNotAnswerWhenNoneDoes() {
+    void reportsWhenNoPeerResponds() {
         CompletableFuture<FluxkeeperClient> connecting = scene.builder()
                 .connectTimeout(Duration.ofSeconds(1))
                 .requestTimeout(Duration.ofMillis(1_500))
@@ -136,7 +136,7 @@ class SessionIT {
     }
 
     @Test
-    void aRequestRefusedForGoodEndsTheConnecting() {
+    void nonRetryableErrorFailsConnect() {
         CompletableFuture<FluxkeeperClient> connecting =
                 scene.builder().connect().toFuture();
         server.expect(OpenSession.class).refuse(refused(ErrorCode.BAD_ARGUMENTS, 1));
@@ -147,7 +147,7 @@ class SessionIT {
     }
 
     @Test
-    void expiryFailsWhatWasSentTwiceAsUnknownAndWhatWasNotSentAsNotApplied() {
+    void expiryFailsResentWritesAsUnknownAndUnsentWritesAsNotApplied() {
         FluxkeeperClient client = scene.connect(scene.builder(), 2);
         CompletableFuture<?> sent = call(client.set("/sent", null));
         server.expect(SetData.class);
@@ -177,7 +177,7 @@ class SessionIT {
     }
 
     @Test
-    void aWriteSentOnceAndAnsweredExpiredWasCertainlyNotApplied() {
+    void writeSentOnceAndRejectedAsExpiredFailsAsNotApplied() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<?> write = call(client.set("/a", null));
         server.expect(SetData.class).refuse(refused(ErrorCode.SESSION_EXPIRED, 10));
@@ -185,7 +185,7 @@ class SessionIT {
     }
 
     @Test
-    void aReAttachAnsweredExpiredEndsTheClient() {
+    void sessionExpiredOnReattachTerminatesTheClient() {
         FluxkeeperClient client = scene.connect();
         server.stop();
         other.expect(OpenSession.class).refuse(refused(ErrorCode.SESSION_EXPIRED, 10));
@@ -195,7 +195,7 @@ class SessionIT {
     }
 
     @Test
-    void aSuspendedSessionSaysHowLongItCertainlyLivesAndWhenThatIsOver() {
+    void suspendedSessionReportsItsRemainingLeaseAndWhenItRunsOut() {
         FluxkeeperClient client = scene.connect();
         List<SessionState> states = new CopyOnWriteArrayList<>();
         client.sessionStates().subscribe(states::add);
@@ -218,7 +218,7 @@ class SessionIT {
     }
 
     @Test
-    void aSessionAttachedAgainInTimeIsNotSaidToBeInJeopardyAgain() {
+    void timelyReattachCancelsTheLeaseExpiryNotification() {
         FluxkeeperClient client = scene.connect();
         List<SessionState> states = new CopyOnWriteArrayList<>();
         client.sessionStates().subscribe(states::add);
@@ -231,7 +231,7 @@ class SessionIT {
     }
 
     @Test
-    void nothingIsPromisedOfASessionThatIsClosed() {
+    void closedSessionHasNoLeaseLeft() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<Void> closing = call(client.close());
         TestServer.Received<CloseSession> close = server.expect(CloseSession.class);
@@ -242,7 +242,7 @@ class SessionIT {
     }
 
     @Test
-    void aSubscriberThatThrowsAtARefusalDoesNotStopTheCallsBehindIt() {
+    void subscriberThrowingOnARejectionDoesNotBlockLaterCalls() {
         FluxkeeperClient client = scene.connect();
         client.set("/a", new byte[16 << 20]).subscribe(set -> {}, SessionIT::thrown);
         CompletableFuture<?> behindIt = call(client.get("/a"));
@@ -251,7 +251,7 @@ class SessionIT {
     }
 
     @Test
-    void aSubscriberThatThrowsAtItsTimeoutDoesNotStopTheOthers() {
+    void subscriberThrowingOnTimeoutDoesNotAffectOtherCalls() {
         FluxkeeperClient client = scene.connect(scene.builder().requestTimeout(Duration.ofSeconds(2)), 10);
         client.exists("/a").subscribe(there -> {}, SessionIT::thrown);
         server.expect(Exists.class);
@@ -268,7 +268,7 @@ class SessionIT {
     }
 
     @Test
-    void aSubscriberThatThrowsAtTheEndDoesNotStopTheEnd() {
+    void subscriberThrowingDuringShutdownDoesNotBlockShutdown() {
         FluxkeeperClient client = scene.connect();
         client.exists("/a").subscribe(there -> {}, SessionIT::thrown);
         server.expect(Exists.class);
@@ -286,7 +286,7 @@ class SessionIT {
 
     /** The kernel still accepts connections for a suspended process. */
     @Test
-    void withoutASessionAPeerThatSaysNothingIsLeftForTheNext() {
+    void sessionlessClientSkipsAnUnresponsivePeer() {
         CompletableFuture<FluxkeeperClient> connecting = scene.builder()
                 .withoutSession()
                 .connectTimeout(Duration.ofSeconds(1))
@@ -299,7 +299,7 @@ class SessionIT {
     }
 
     @Test
-    void theLeaseRunsFromTheSendingOfTheLastConfirmedHeartbeat() {
+    void leaseStartsWhenTheLastAcknowledgedHeartbeatWasSent() {
         FluxkeeperClient client = scene.connect();
         assertThat(client.leaseLeft()).isEqualTo(ClientFixture.SESSION_TIMEOUT);
         scene.timer.fire(ClientFixture.HEARTBEAT);
@@ -316,7 +316,7 @@ class SessionIT {
     }
 
     @Test
-    void aPeerThatConfirmsNoHeartbeatIsLeftWhileThereIsStillTime() {
+    void failsOverBeforeExpiryWhenHeartbeatsAreNotAcknowledged() {
         FluxkeeperClient client = scene.connect();
         scene.timer.fire(ClientFixture.HEARTBEAT);
         server.expect(Heartbeat.class);
@@ -338,7 +338,7 @@ class SessionIT {
     }
 
     @Test
-    void closeEndsTheSessionBehindTheWritesBeforeIt() {
+    void closeEndsTheSessionAfterPendingWrites() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<?> write = call(client.set("/a", null));
         TestServer.Received<SetData> sent = server.expect(SetData.class);
@@ -360,7 +360,7 @@ class SessionIT {
     }
 
     @Test
-    void closeDoesNotWaitForEverForAPeer() {
+    void closeTimesOutWithoutAPeer() {
         FluxkeeperClient client = scene.connect(scene.builder().requestTimeout(Duration.ofSeconds(7)), 10);
         CompletableFuture<Void> closing = call(client.close());
         server.expect(CloseSession.class);
@@ -369,7 +369,7 @@ class SessionIT {
     }
 
     @Test
-    void cancellingTheConnectingLeavesNoSessionBehind() {
+    void cancellingConnectLeaksNoSession() {
         reactor.core.Disposable connecting = scene.builder().connect().subscribe();
         server.expect(OpenSession.class);
         connecting.dispose();
@@ -378,7 +378,7 @@ class SessionIT {
     }
 
     @Test
-    void aPeerThatSpeaksAnotherProtocolIsLeft() {
+    void failsOverOnAnUndecodableResponse() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<?> read = call(client.get("/a"));
         server.expect(GetData.class).replyBytes(new byte[] {1, 2, 3});
@@ -388,7 +388,7 @@ class SessionIT {
     }
 
     @Test
-    void asksEveryPeerForItsStatusAndSaysWhichDoesNotAnswer() {
+    void queriesEveryPeersStatusAndReportsUnreachablePeers() {
         FluxkeeperClient client = scene.connect();
         other.stop();
         CompletableFuture<List<PeerStatus>> asked =
@@ -404,7 +404,7 @@ class SessionIT {
     }
 
     @Test
-    void saysOfAPeerThatItDidNotAnswerForItsStatusInTime() {
+    void reportsAPeerWhoseStatusRequestTimedOut() {
         FluxkeeperClient client = scene.connect(scene.builder().connectTimeout(Duration.ofSeconds(4)), 10);
         CompletableFuture<PeerStatus> asked = call(client.statusOfAllPeers().next());
         server.expect(EnsembleStatus.class);

@@ -73,7 +73,7 @@ class SessionRenewalIT {
     }
 
     @Test
-    void opensANewSessionWhenTheOldOneIsOverAndSaysSo() {
+    void opensANewSessionAfterExpiryAndNotifiesSubscribers() {
         FluxkeeperClient client = connect();
         List<SessionEvent> events = new CopyOnWriteArrayList<>();
         List<SessionState> states = new CopyOnWriteArrayList<>();
@@ -103,7 +103,7 @@ class SessionRenewalIT {
     }
 
     @Test
-    void aWatchGoesOnBehindTheLastChangeItWasTold() {
+    void watchResumesAfterTheLastDeliveredChange() {
         FluxkeeperClient client = connect();
         List<TreeEvent> events = new CopyOnWriteArrayList<>();
         client.watch("/a").subscribe(events::add);
@@ -123,7 +123,7 @@ class SessionRenewalIT {
     }
 
     @Test
-    void whatWasSentIsNotSentAgainAndWhatWaitedIsSentInTheNewSession() {
+    void sentWritesAreNotResentAndQueuedWritesUseTheNewSession() {
         FluxkeeperClient client = scene.connect(scene.builder().lasting(), 2);
         CompletableFuture<?> sent = call(client.set("/sent", null));
         server.expect(SetData.class);
@@ -150,7 +150,7 @@ class SessionRenewalIT {
     }
 
     @Test
-    void aCallBetweenTwoSessionsIsMadeInTheNext() {
+    void callBetweenSessionsRunsInTheNewSession() {
         FluxkeeperClient client = connect();
         TestServer.Received<OpenSession> open = expire(FIRST);
         CompletableFuture<?> between = call(client.set("/between", null));
@@ -162,7 +162,7 @@ class SessionRenewalIT {
     }
 
     @Test
-    void aWriteThatTheServiceRefusesWithItsSessionWasNotAppliedNorWereThoseBehindIt() {
+    void writeRejectedAsExpiredAndAllLaterWritesFailAsNotApplied() {
         FluxkeeperClient client = connect();
         CompletableFuture<?> first = call(client.set("/a", null));
         CompletableFuture<?> second = call(client.set("/b", null));
@@ -181,7 +181,7 @@ class SessionRenewalIT {
     }
 
     @Test
-    void aWriteBoundToASessionIsNotMadeInTheNext() {
+    void sessionBoundWriteIsNotSentInTheNewSession() {
         FluxkeeperClient client = scene.connect(scene.builder().lasting(), 2);
         FluxkeeperClient bound = client.inSession(FIRST);
         CompletableFuture<?> sent = call(bound.set("/a", null));
@@ -204,7 +204,7 @@ class SessionRenewalIT {
     }
 
     @Test
-    void aCallBetweenTwoSessionsHasItsOwnTime() {
+    void callBetweenSessionsHasItsOwnTimeout() {
         FluxkeeperClient client = scene.connect(scene.builder().lasting().requestTimeout(Duration.ofSeconds(2)), 10);
         expire(FIRST);
         CompletableFuture<?> write = call(client.set("/a", null));
@@ -219,7 +219,7 @@ class SessionRenewalIT {
     }
 
     @Test
-    void aSlowSubscriberHearsThatItsSessionIsLostAndThenOfThePresentOne() {
+    void slowSubscriberSeesSessionLostAndThenTheCurrentSession() {
         FluxkeeperClient client = connect();
         StepVerifier.create(client.sessionEvents(), 1)
                 .expectNext(new SessionEvent.Opened(FIRST, null))
@@ -235,7 +235,7 @@ class SessionRenewalIT {
     }
 
     @Test
-    void closingBetweenTwoSessionsEndsItAtOnce() {
+    void closeBetweenSessionsCompletesImmediately() {
         FluxkeeperClient client = connect();
         List<SessionEvent> events = new CopyOnWriteArrayList<>();
         CompletableFuture<?> watch = client.watch("/a").then().toFuture();
@@ -251,7 +251,7 @@ class SessionRenewalIT {
     }
 
     @Test
-    void closingEndsTheSessionAndTellsThatItIsLost() {
+    void closeEndsTheSessionAndEmitsSessionLost() {
         FluxkeeperClient client = connect();
         CompletableFuture<List<SessionEvent>> events =
                 client.sessionEvents().collectList().toFuture();
@@ -266,7 +266,7 @@ class SessionRenewalIT {
 
     /** Otherwise every read would wait for a zxid that no peer will reach again. */
     @Test
-    void doesNotInsistOnWhatItSawOfAServiceThatHasLostItsData() {
+    void resetsLastSeenZxidWhenTheServiceHasLostItsData() {
         FluxkeeperClient client = connect();
         CompletableFuture<?> read = call(client.get("/a"));
         server.expect(GetData.class).reply(ClientFixture.data(500));
@@ -283,7 +283,7 @@ class SessionRenewalIT {
 
     /** Otherwise the client would retry in a tight loop against a service that expires new sessions at once. */
     @Test
-    void waitsLongerEachTimeASessionEndsAtOnce() {
+    void backsOffWhenNewSessionsExpireImmediately() {
         FluxkeeperClient client = connect();
         SessionId[] sessions = {FIRST, SECOND, THIRD};
         Duration wait = ClientFixture.RETRY_MIN;
@@ -298,7 +298,7 @@ class SessionRenewalIT {
     }
 
     @Test
-    void anOrdinaryClientTellsOfItsOneSession() {
+    void nonRenewingClientEmitsEventsForItsSingleSession() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<List<SessionEvent>> events =
                 client.sessionEvents().collectList().toFuture();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class SingleFileProgramIT {
     @Test
-    void showsTheFailure(@TempDir Path directory) throws IOException {
+    void singleFileProgramPrintsItsUncaughtException(@TempDir Path directory) throws IOException {
         Path program = directory.resolve("Hello.java");
         Files.writeString(program, """
                 public class Hello {
@@ -32,7 +32,7 @@ class SingleFileProgramIT {
     }
 
     @Test
-    void elsewhereThereAreNoFrames() {
+    void exceptionsOtherwiseHaveNoStackTrace() {
         assertThat(new ClientClosedException().getStackTrace()).isEmpty();
     }
 }

@@ -36,7 +36,7 @@ class TreeEventJsonTest {
 
     @ParameterizedTest(name = "{1}")
     @MethodSource("events")
-    void anEventSaysWhichOneItIs(TreeEvent event, String json) throws JsonProcessingException {
+    void eventJsonIncludesItsTypeAndRoundTrips(TreeEvent event, String json) throws JsonProcessingException {
         assertThat(MAPPER.writeValueAsString(event)).isEqualTo(json);
         TreeEvent read = MAPPER.readValue(json, TreeEvent.class);
         assertThat(read).usingRecursiveComparison().isEqualTo(event);
@@ -44,7 +44,7 @@ class TreeEventJsonTest {
 
     @ParameterizedTest(name = "{1}")
     @MethodSource("events")
-    void eventsInAListDoSoToo(TreeEvent event, String json) throws JsonProcessingException {
+    void eventsInAListIncludeTheirType(TreeEvent event, String json) throws JsonProcessingException {
         assertThat(MAPPER.writeValueAsString(List.of(event))).isEqualTo("[" + json + "]");
     }
 }

@@ -62,7 +62,7 @@ class WatchIT {
     }
 
     @Test
-    void asksForWhatTheSpecSaysAndHidesAllButTheChanges() {
+    void sendsTheWatchSpecAndEmitsOnlyChanges() {
         FluxkeeperClient client = scene.connect();
         WatchSpec spec = WatchSpec.subtree("/a").after(zxid(1)).includingData();
         StepVerifier.create(client.watch(spec))
@@ -127,7 +127,7 @@ class WatchIT {
     }
 
     @Test
-    void resumesFromTheStartWhenNothingHasHappenedAndFromTheLastBookmarkInQuietTimes() {
+    void idleWatchResumesFromItsStartPositionOrLastBookmark() {
         FluxkeeperClient client = scene.connect();
         client.watch("/a").subscribe();
         server.expect(Watch.class).send(new WatchItem.Started(zxid(4)));
@@ -166,7 +166,7 @@ class WatchIT {
     }
 
     @Test
-    void theSubscribersDemandYieldsAsManyEventsHoweverManyItemsAreHidden() {
+    void hiddenItemsDoNotConsumeSubscriberDemand() {
         FluxkeeperClient client = scene.connect();
         List<TreeEvent> events = new CopyOnWriteArrayList<>();
         StepVerifier.create(client.watch("/a").doOnNext(events::add), 0)
@@ -195,7 +195,7 @@ class WatchIT {
     }
 
     @Test
-    void boundlessDemandIsPassedOnInPortions() {
+    void unboundedDemandIsForwardedInBatches() {
         FluxkeeperClient client = scene.connect();
         List<TreeEvent> events = new CopyOnWriteArrayList<>();
         client.watch("/a").subscribe(events::add);
@@ -209,7 +209,7 @@ class WatchIT {
     }
 
     @Test
-    void aWatchWhoseChangesAreGoneTellsTheStateAndGoesOnWithItAtTheNextPeer() {
+    void watchPastRetainedHistoryResetsAndContinuesTheStateOnTheNextPeer() {
         FluxkeeperClient client = scene.connect();
         StepVerifier.create(client.watch(WatchSpec.subtree("/a").after(zxid(1))).map(WatchIT::told))
                 .then(() -> {
@@ -251,7 +251,7 @@ class WatchIT {
     }
 
     @Test
-    void anObservationAsksForTheStateAndGoesOnBehindItsEnd() {
+    void observeRequestsTheStateAndResumesAfterItsEnd() {
         FluxkeeperClient client = scene.connect();
         StepVerifier.create(client.observe(ObserveSpec.subtree("/a").downTo(2).includingData())
                         .map(WatchIT::told))
@@ -277,7 +277,7 @@ class WatchIT {
     }
 
     @Test
-    void aSubscriberThatStalledIsToldThePositionBehindWhatItTook() {
+    void stalledSubscriberGetsThePositionAfterItsLastConsumedEvent() {
         FluxkeeperClient client = scene.connect();
         StepVerifier.create(client.watch("/a"), 1)
                 .then(() -> {
@@ -306,7 +306,7 @@ class WatchIT {
     }
 
     @Test
-    void aSubscriberThatStalledAfterAQuietTimeGoesOnBehindThatTime() {
+    void subscriberStalledAfterAnIdlePeriodResumesFromTheBookmark() {
         FluxkeeperClient client = scene.connect();
         StepVerifier.create(client.watch("/a"), 0)
                 .then(() -> {
@@ -324,7 +324,7 @@ class WatchIT {
     }
 
     @Test
-    void aConflatedWatchTellsASlowSubscriberTheNewestOfEachPathAndSkipsNoPathOnResume() {
+    void conflatedWatchDeliversTheLatestPerPathAndSkipsNoPathOnResume() {
         FluxkeeperClient client = scene.connect();
         StepVerifier.create(client.watch(WatchSpec.subtree("/").conflate()).map(WatchIT::told), 0)
                 .then(() -> {
@@ -346,7 +346,7 @@ class WatchIT {
     }
 
     @Test
-    void aConflatedWatchHasNoPositionBeforeTheStateIsTold() {
+    void conflatedWatchHasNoPositionUntilTheStateIsDelivered() {
         FluxkeeperClient client = scene.connect();
         WatchSpec spec = WatchSpec.subtree("/").after(zxid(1)).conflate();
         StepVerifier.create(client.watch(spec).map(WatchIT::told), 0)
@@ -373,7 +373,7 @@ class WatchIT {
     }
 
     @Test
-    void aWatchRefusedForNowIsTriedAgainAndOneRefusedForGoodFails() {
+    void watchRetriesOnTransientErrorsAndFailsOnPermanentOnes() {
         FluxkeeperClient client = scene.connect();
         StepVerifier.create(client.watch("/a"))
                 .then(() -> server.expect(Watch.class).refuse(refused(ErrorCode.TOO_BUSY, 1)))
@@ -385,7 +385,7 @@ class WatchIT {
     }
 
     @Test
-    void aNewWatchThatFindsNoRoomIsToldAtOnce() {
+    void newWatchOverTheLimitFailsImmediately() {
         FluxkeeperClient client = scene.connect();
         StepVerifier.create(client.watch("/a"))
                 .then(() -> server.expect(Watch.class).refuse(refused(ErrorCode.LIMIT_REACHED, 1)))
@@ -398,7 +398,7 @@ class WatchIT {
 
     /** A peer may still count the watches of a closed connection against its limit. */
     @Test
-    void oneThatHadItsRoomWaitsForItAgainButNotForEver() {
+    void resumedWatchOverTheLimitRetriesUntilATimeout() {
         CompletableFuture<FluxkeeperClient> connecting =
                 scene.builder().withoutSession().connect().toFuture();
         server.expect(EnsembleStatus.class).reply(ClientFixture.status(1, zxid(1)));
@@ -426,7 +426,7 @@ class WatchIT {
     }
 
     @Test
-    void aPositionGoesOnWithItsHistoryAndWithoutItWhereThatIsUnknown() {
+    void resumePositionKeepsItsHistoryIdUnlessThePeerDoesNotSupportIt() {
         FluxkeeperClient client = scene.connect();
         StepVerifier.create(client.watch("/a").map(event -> event.position().history()))
                 .then(() -> server.expect(Watch.class)
@@ -450,7 +450,7 @@ class WatchIT {
     }
 
     @Test
-    void whoseWatchIsOfAnotherHistoryIsToldAndReadsWhatThereIs() {
+    void watchOnADivergedHistoryFailsAndTheClientAdoptsTheNewHistory() {
         FluxkeeperClient client = scene.connect();
         StepVerifier.create(client.watch("/a"))
                 .then(() -> server.expect(Watch.class).send(changed(9)))
@@ -473,7 +473,7 @@ class WatchIT {
 
     /** Watches beyond the first 1,000 use the pipeline, where older peers do not support them. */
     @Test
-    void morePeersOfAnEarlierVersionDoNotTakeAndSayNothingOfIt() {
+    void watchBeyondAnOlderPeersLimitFailsWithoutBeingSent() {
         FluxkeeperClient client = scene.connect();
         for (int i = 0; i < 1_000; i++) {
             client.watch("/a").subscribe(event -> {}, failed -> {});

@@ -47,7 +47,7 @@ class WritesIT {
     }
 
     @Test
-    void aWriteIsNumberedWhenItIsHandedToTheConnectionAndNotWhenItIsMade() {
+    void cxidIsAssignedOnSendNotOnCreation() {
         FluxkeeperClient client = scene.connect();
         Mono<ServerReply.DataSet> madeFirst = client.set("/first", null);
         CompletableFuture<?> second = call(client.set("/second", null));
@@ -67,7 +67,7 @@ class WritesIT {
 
     /** Otherwise the peer would wait for the missing cxid forever, and reject every later write. */
     @Test
-    void aNumberThatAnEarlierPeerDoesNotTakeIsTakenByAWriteOfNothing() {
+    void cxidOfAWriteUnknownToAnOlderPeerIsFilledByANoOp() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<?> unknown = call(client.setAcl("/a", null));
         TestServer.Received<SetAcl> sent = server.expect(SetAcl.class);
@@ -112,7 +112,7 @@ class WritesIT {
     }
 
     @Test
-    void afterAReconnectWhatIsUnansweredGoesAgainUnderItsNumbersInOrder() {
+    void unansweredWritesAreResentInOrderWithTheSameCxidsAfterReconnect() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<ServerReply.DataSet> first = call(client.set("/1", null));
         TestServer.Received<SetData> sent = server.expect(SetData.class);
@@ -146,7 +146,7 @@ class WritesIT {
 
     /** The restored session has lost acknowledged writes, although the ensemble's zxids are now higher. */
     @Test
-    void afterARestoreTheNextWriteGoesOnFromWhatTheSessionKnowsThere() {
+    void nextCxidContinuesFromTheRestoredSession() {
         FluxkeeperClient client = scene.connect();
         for (int i = 1; i <= 3; i++) {
             CompletableFuture<ServerReply.DataSet> answered = call(client.set("/1", null));
@@ -162,7 +162,7 @@ class WritesIT {
     }
 
     @Test
-    void aWriteMadeWithoutAConnectionGetsTheNextNumberBehindThoseSentAgain() {
+    void writeWhileDisconnectedGetsTheNextCxidAfterResentWrites() {
         FluxkeeperClient client = scene.connect();
         send(client.set("/1", null));
         server.expect(SetData.class);
@@ -176,7 +176,7 @@ class WritesIT {
     }
 
     @Test
-    void aGapIsFilledAtOnceFromTheExpectedNumberAndOnceOnly() {
+    void cxidGapTriggersOneImmediateResendFromTheExpectedCxid() {
         FluxkeeperClient client = scene.connect();
         List<TestServer.Received<SetData>> sent = new ArrayList<>();
         List<CompletableFuture<?>> answers = new ArrayList<>();
@@ -196,7 +196,7 @@ class WritesIT {
     }
 
     @Test
-    void aGapThatStaysIsFilledAgainOnlyAfterAWait() {
+    void persistentCxidGapIsRetriedOnlyAfterBackoff() {
         FluxkeeperClient client = scene.connect();
         send(client.set("/1", null));
         server.expect(SetData.class);
@@ -210,7 +210,7 @@ class WritesIT {
     }
 
     @Test
-    void aWriteThatFoundThePeerTooBusyKeepsItsNumberAndNoLaterOneOvertakesIt() {
+    void tooBusyWriteKeepsItsCxidAndIsNotOvertaken() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<?> first = call(client.set("/1", null));
         server.expect(SetData.class).refuse(refused(ErrorCode.TOO_BUSY, 0));
@@ -248,7 +248,7 @@ class WritesIT {
     }
 
     @Test
-    void moreWritesThanMayWaitAreTooBusyAndNotSent() {
+    void writesBeyondThePendingLimitFailAsTooBusyAndAreNotSent() {
         FluxkeeperClient client = scene.connect(scene.builder().pendingWritesMax(1), 2);
         send(client.set("/sent", null));
         server.expect(SetData.class);
@@ -259,7 +259,7 @@ class WritesIT {
     }
 
     @Test
-    void cancellingBeforeItHasANumberLeavesTheWriteOut() {
+    void writeCancelledBeforeCxidAssignmentIsNotSent() {
         FluxkeeperClient client = scene.connect(scene.builder(), 2);
         send(client.set("/sent", null));
         TestServer.Received<SetData> sent = server.expect(SetData.class);
@@ -276,7 +276,7 @@ class WritesIT {
 
     /** The client's thread may reach the write before it runs the cancellation task that {@code dispose} queued. */
     @Test
-    void whatWasCancelledIsNotNumberedByWhoeverLooksBeforeTheCancellingIsWorkedOff() {
+    void cancelledWriteGetsNoCxidEvenBeforeTheCancellationTaskRuns() {
         FluxkeeperClient client = scene.connect();
         send(client.set("/sent", null));
         server.expect(SetData.class).refuse(refused(ErrorCode.TOO_BUSY, 0));
@@ -298,7 +298,7 @@ class WritesIT {
     }
 
     @Test
-    void cancellingAfterwardsGivesUpTheAnswerAndNeverTheWrite() {
+    void cancellingAfterCxidAssignmentDropsOnlyTheResponse() {
         FluxkeeperClient client = scene.connect();
         Disposable cancelled = client.set("/cancelled", null).subscribe();
         server.expect(SetData.class);
@@ -317,7 +317,7 @@ class WritesIT {
     }
 
     @Test
-    void whatTheTreeRefusesTakesItsNumberAndTellsInFieldsWhatIsWrong() {
+    void rejectedWriteConsumesItsCxidAndReportsStructuredDetails() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<?> refused = call(client.set("/a", null, 3));
         server.expect(SetData.class)
@@ -335,7 +335,7 @@ class WritesIT {
     }
 
     @Test
-    void aWriteWithoutAnswerInTimeIsOfUnknownOutcomeAndKeepsItsNumber() {
+    void timedOutWriteHasUnknownOutcomeAndKeepsItsCxid() {
         FluxkeeperClient client = scene.connect(scene.builder().requestTimeout(Duration.ofSeconds(2)), 10);
         CompletableFuture<?> slow = call(client.create("/a", null, CreateMode.EPHEMERAL));
         TestServer.Received<Create> sent = server.expect(Create.class);
@@ -355,7 +355,7 @@ class WritesIT {
     }
 
     @Test
-    void withoutASessionAWriteCutOffIsOfUnknownOutcomeAndNotSentAgain() {
+    void sessionlessWriteHasUnknownOutcomeOnDisconnectAndIsNotResent() {
         FluxkeeperClient client = connectedWithoutSession(scene.builder());
         CompletableFuture<?> cut = call(client.set("/a", null));
         assertThat(server.expect(SetData.class).request.stamp()).isNull();
@@ -381,7 +381,7 @@ class WritesIT {
     }
 
     @Test
-    void withoutASessionAWriteWhoseCallerWasToldIsNotSentBehindItsBack() {
+    void sessionlessWriteIsNotRetriedAfterItsCallerTimedOut() {
         FluxkeeperClient client = connectedWithoutSession(scene.builder().requestTimeout(Duration.ofSeconds(2)));
         CompletableFuture<?> slow = call(client.set("/a", null));
         TestServer.Received<SetData> sent = server.expect(SetData.class);
@@ -400,7 +400,7 @@ class WritesIT {
     }
 
     @Test
-    void whatIsTooLongToBeSentIsRefusedAndItsNumberIsTheNextOnes() {
+    void oversizedRequestIsRejectedLocallyAndConsumesNoCxid() {
         FluxkeeperClient client = scene.connect();
         String longPath = "/" + "a".repeat(15 << 20);
 

@@ -23,7 +23,7 @@ class ZnodeCacheIT {
     private final ZnodeCache cache = new ZnodeCache(events.asFlux());
 
     @Test
-    void holdsWhatItWasShownAndEveryChangeSince() {
+    void holdsTheInitialStateAndEveryLaterChange() {
         StepVerifier.create(cache.ready())
                 .then(() -> {
                     reset(5);
@@ -45,7 +45,7 @@ class ZnodeCacheIT {
     }
 
     @Test
-    void showsATransactionOnlyOnceItHasAllOfIt() {
+    void appliesATransactionAtomically() {
         reset(5);
         exact(5);
         events.tryEmitNext(new TreeEvent.Changed(
@@ -62,7 +62,7 @@ class ZnodeCacheIT {
     }
 
     @Test
-    void sweepsWhatItIsNotShownAgain() {
+    void evictsZnodesMissingAfterAReset() {
         reset(5);
         for (String path : List.of("/", "/a", "/a/b", "/a/c", "/b", "/c")) {
             present(5, path, "old");
@@ -83,7 +83,7 @@ class ZnodeCacheIT {
     }
 
     @Test
-    void sweepsAnewWhenAStateBeginsAgainBeforeItWasExact() {
+    void restartsEvictionWhenAResetInterruptsAReset() {
         reset(5);
         present(5, "/a", "old");
         present(5, "/b", "old");
@@ -94,7 +94,7 @@ class ZnodeCacheIT {
     }
 
     @Test
-    void aSlowSubscriberIsToldTheSumOfWhatHappenedToEachZnode() {
+    void slowSubscriberGetsCoalescedChangesPerZnode() {
         reset(1);
         present(1, "/a", "1");
         exact(1);
@@ -118,14 +118,14 @@ class ZnodeCacheIT {
     }
 
     @Test
-    void whatEndedItStaysSaidAfterItIsClosed() {
+    void terminalErrorIsRetainedAfterClose() {
         events.tryEmitError(new IllegalStateException("over"));
         cache.close();
         StepVerifier.create(cache.changes()).verifyErrorMessage("over");
     }
 
     @Test
-    void aSubscriberThatThrowsIsLeftAndTheCacheGoesOn() {
+    void throwingSubscriberIsDroppedAndTheCacheKeepsRunning() {
         reset(5);
         exact(5);
         List<String> told = new ArrayList<>();
@@ -162,7 +162,7 @@ class ZnodeCacheIT {
     }
 
     @Test
-    void failsAsItsObservationDoes() {
+    void failsWhenTheUnderlyingObserveStreamFails() {
         IllegalStateException over = new IllegalStateException("over");
         StepVerifier.create(cache.changes())
                 .then(() -> events.tryEmitError(over))

@@ -21,7 +21,7 @@ class MacIT {
 
     @Test
     @Timeout(60)
-    void nettysLookupOfNamesIsLeftAlone() {
+    void nettyNameResolverIsNeverLoaded() {
         String printed =
                 Launcher.java("-Xlog:class+load:stdout").main(MacIT.class).run().output();
 

@@ -31,12 +31,12 @@ class LogFormatTest {
     }
 
     @Test
-    void aMessageIsALine() {
+    void eachMessageIsOneLine() {
         assertThat(line(null)).endsWith(" WARN  it failed\n").doesNotContain(";");
     }
 
     @Test
-    void whatCausedItIsInTheSameLine() {
+    void causeIsLoggedOnTheSameLine() {
         String line = line(new IllegalStateException("no commit", new IOException("disk on fire")));
         assertThat(line)
                 .contains("it failed; java.lang.IllegalStateException: no commit at io.fluxkeeper.server.LogFormatTest")
@@ -45,7 +45,7 @@ class LogFormatTest {
     }
 
     @Test
-    void quotedTextNeitherBeginsALineNorControlsTheTerminal() {
+    void quotedTextCannotInjectLinesOrTerminalControls() {
         assertThat(line("a\nERROR b\u001b[2J\u202e\u2028", null)).endsWith(" WARN  a?ERROR b?[2J??\n");
         assertThat(line(new IOException("\u001b[2J"))).contains("IOException: ?[2J");
     }

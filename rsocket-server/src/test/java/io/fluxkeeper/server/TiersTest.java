@@ -22,7 +22,7 @@ class TiersTest {
     private static final Pattern LONG_TAG = Pattern.compile("^\\s*@Tag\\(\"long\"\\)", Pattern.MULTILINE);
 
     @Test
-    void everyTestClassIsRunBySomething() throws IOException {
+    void everyTestClassBelongsToATier() throws IOException {
         // The simulation's Maven profile names its test class explicitly.
         String named = Files.readString(ROOT.resolve(".ci/long")) + Files.readString(ROOT.resolve("core/pom.xml"));
         List<Path> sources = testSources();

@@ -10,7 +10,7 @@ import reactor.test.StepVerifier;
 /** JUnit only logs a listener's failure, so all other tests would silently pass without BlockHound. */
 public class FindBlockingTest {
     @Test
-    void waitingOnAThreadThatMustNotIsAnError() {
+    void blockingOnANonBlockingThreadFails() {
         StepVerifier.create(Mono.fromRunnable(() -> LockSupport.parkNanos(1)).subscribeOn(Schedulers.parallel()))
                 .verifyError(BlockingOperationError.class);
     }

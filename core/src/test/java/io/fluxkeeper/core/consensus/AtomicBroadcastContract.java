@@ -88,7 +88,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void aWriteCostsThreeMessagesAFollowerAndOneFsyncAPeer() {
+    void writeCostsThreeMessagesPerFollowerAndOneFsyncPerPeer() {
         for (int peers : List.of(3, 5)) {
             BroadcastCluster cluster = serving(peers);
 
@@ -102,7 +102,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void aHundredWritesOfOneDrainCostWhatOneDoes() {
+    void batchOfHundredWritesCostsTheSameAsOneWrite() {
         BroadcastCluster cluster = serving(3);
         BroadcastHost leader = cluster.leader();
 
@@ -136,7 +136,7 @@ public abstract class AtomicBroadcastContract {
     // ---- order and durability
 
     @Test
-    void threeNewPeersFoundAnEnsembleElectALeaderAndDeliverEverywhere() {
+    void threeNewPeersBootstrapElectALeaderAndDeliverEverywhere() {
         BroadcastCluster cluster = serving(3);
 
         Zxid zxid = cluster.commit("a");
@@ -149,7 +149,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void aOnePeerEnsembleFoundsItselfAndLeads() {
+    void singlePeerBootstrapsAndLeads() {
         BroadcastCluster cluster = serving(1);
 
         Zxid zxid = cluster.commit("a");
@@ -194,7 +194,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void whatAQuorumHoldsIsCommittedBeforeTheLeadersOwnDiskAndDeliveredThereAfterIt() {
+    void quorumCommitsWithoutLeaderFsyncButLeaderDeliversOnlyAfterIt() {
         BroadcastCluster cluster = serving(3);
         BroadcastHost leader = cluster.leader();
         leader.diskHeld = true;
@@ -209,13 +209,13 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void aLongHistoryIsDeliveredInSharesSoThatWhatElseComesIsAnsweredInBetween() {
+    void longLogIsDeliveredInBatchesOfBoundedCount() {
         assertThat(mostDeliveredAtOnceAfterRestart(3 * DeliveryCursor.ENTRIES_MAX + 1, "entry"))
                 .isEqualTo(DeliveryCursor.ENTRIES_MAX);
     }
 
     @Test
-    void largeEntriesAreDeliveredInSharesOfTheirBytes() {
+    void largeEntriesAreDeliveredInBatchesOfBoundedBytes() {
         assertThat(mostDeliveredAtOnceAfterRestart(5, "x".repeat(DeliveryCursor.BYTES_MAX / 2)))
                 .isEqualTo(2);
     }
@@ -239,7 +239,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void aPowerFailureOfAllLosesNothingThatWasDelivered() {
+    void powerFailureOfAllPeersLosesNoDeliveredEntry() {
         BroadcastCluster cluster = serving(3);
         cluster.commit("a");
         cluster.commit("b");
@@ -253,7 +253,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void aProposalThatNobodyElseHasGoesWithItsLeader() {
+    void unreplicatedProposalIsLostWithItsLeader() {
         BroadcastCluster cluster = serving(3);
         BroadcastHost old = cluster.leader();
         cluster.isolate(old);
@@ -272,7 +272,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void theSameStepsGiveTheSameEffects() {
+    void sameInputsProduceTheSameEffects() {
         assertThat(traceOfARun()).isEqualTo(traceOfARun());
     }
 
@@ -307,7 +307,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void fivePeersOutliveTwo() {
+    void fivePeersTolerateTwoCrashes() {
         BroadcastCluster cluster = serving(5);
         cluster.commit("a");
         for (int i = 0; i < 2; i++) {
@@ -324,7 +324,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void aLeaderWithoutAQuorumStepsDownAndItsFollowersGoOn() {
+    void leaderWithoutQuorumStepsDownAndTheOthersKeepServing() {
         BroadcastCluster cluster = serving(3);
         BroadcastHost old = cluster.leader();
         cluster.isolate(old);
@@ -337,7 +337,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void aPeerThatIsCutOffFromTheLeaderAloneDoesNotDeposeIt() {
+    void peerPartitionedOnlyFromTheLeaderDoesNotDeposeIt() {
         BroadcastCluster cluster = serving(3);
         BroadcastHost leader = cluster.leader();
         long epoch = leader.status().epoch();
@@ -351,7 +351,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void aLeaderWhoseDiskStallsGivesUp() {
+    void leaderWithStalledDiskStepsDown() {
         BroadcastCluster cluster = serving(3);
         BroadcastHost old = cluster.leader();
         old.diskHeld = true;
@@ -366,7 +366,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void proposalsAreRefusedWhereNobodyLeadsAndWhenTooMuchIsInFlight() {
+    void proposalIsRejectedOnFollowersAndWhenTooManyAreInFlight() {
         BroadcastCluster cluster = cluster(3, 1000, 2);
         cluster.serve();
         BroadcastHost leader = cluster.leader();
@@ -383,7 +383,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void aLeaderKnowsWhetherAQuorumHasRoomOnItsDisks() {
+    void leaderTracksWhetherAQuorumHasDiskSpace() {
         BroadcastCluster cluster = serving(3);
         BroadcastHost leader = cluster.leader();
         List<BroadcastHost> followers = cluster.followers();
@@ -407,7 +407,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void whoLacksAFollowerCountsTheOtherOnesDisk() {
+    void withOneFollowerDownTheOtherFollowersDiskSpaceDecides() {
         BroadcastCluster cluster = serving(3);
         BroadcastHost leader = cluster.leader();
         List<BroadcastHost> followers = cluster.followers();
@@ -422,7 +422,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void aLeaderWithoutRoomHandsOverWhereTheOthersHaveSome() {
+    void leaderLowOnDiskTransfersLeadershipIfTheOthersHaveSpace() {
         BroadcastCluster cluster = serving(3);
         BroadcastHost old = cluster.leader();
         old.propose("a");
@@ -437,7 +437,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void itHandsOverToOneThatHasRoom() {
+    void leaderTransferPicksAFollowerWithDiskSpace() {
         BroadcastCluster cluster = serving(5);
         BroadcastHost old = cluster.leader();
         BroadcastHost full = cluster.followers().get(3);
@@ -451,7 +451,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void aLeaderWithoutRoomStaysWhereNoQuorumHasSome() {
+    void leaderLowOnDiskStaysIfNoQuorumHasSpace() {
         BroadcastCluster cluster = serving(3);
         BroadcastHost leader = cluster.leader();
         cluster.follower().handle(new Input.DiskSpace(DiskSpaceLevel.LOW));
@@ -467,7 +467,7 @@ public abstract class AtomicBroadcastContract {
 
     /** The follower is then useless to its leader, but a full disk would prevent it from even restarting. */
     @Test
-    void aFollowerWithoutRoomTakesNothingUntilThereIsSome() {
+    void followerWithFullDiskAppendsNothingUntilSpaceIsFreed() {
         BroadcastCluster cluster = serving(3);
         cluster.commit("a");
         BroadcastHost full = cluster.follower();
@@ -498,7 +498,7 @@ public abstract class AtomicBroadcastContract {
 
     /** The snapshot would be written to the same disk. */
     @Test
-    void aFollowerWithoutRoomFetchesNoStateUntilThereIsSome() {
+    void followerWithFullDiskFetchesNoSnapshotUntilSpaceIsFreed() {
         BroadcastCluster cluster = cluster(3, 2, 1000);
         cluster.serve();
         BroadcastHost away = leftBehindTheHistory(cluster);
@@ -521,7 +521,7 @@ public abstract class AtomicBroadcastContract {
 
     /** The cause of the failure is likely to persist for a while. */
     @Test
-    void afterATransferThatFailedAFollowerRests() {
+    void followerBacksOffAfterAFailedSnapshotTransfer() {
         BroadcastCluster cluster = cluster(3, 2, 1000);
         cluster.serve();
         BroadcastHost away = leftBehindTheHistory(cluster);
@@ -539,7 +539,7 @@ public abstract class AtomicBroadcastContract {
 
     /** Otherwise writes that outran one snapshot transfer would outrun every retry. */
     @Test
-    void writesWaitForAStateTransferThatTheyOutranBefore() {
+    void writesAreThrottledAfterOutrunningASnapshotTransfer() {
         BroadcastCluster cluster = cluster(3, 2, 1000);
         cluster.serve();
         BroadcastHost away = leftBehindTheHistory(cluster);
@@ -578,7 +578,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void writesNeverWaitForTheStateTransferOfAnObserver() {
+    void writesAreNeverThrottledForAnObserversSnapshotTransfer() {
         BroadcastCluster cluster = cluster(3, 2, 1000);
         cluster.greets = true;
         cluster.serve();
@@ -620,7 +620,7 @@ public abstract class AtomicBroadcastContract {
     /** A follower is partitioned while ten writes are committed, and needs a snapshot when it returns. */
     @ParameterizedTest
     @CsvSource({"CONSISTENT, false, false", "UNKNOWN, false, true", "CONSISTENT, true, true"})
-    void anOldStateIsKeptUnlessNothingCanHaveBeenLost(Lineage found, boolean lossAccepted, boolean kept) {
+    void stateReplacedByASnapshotIsKeptOnlyIfDataMayHaveBeenLost(Lineage found, boolean lossAccepted, boolean kept) {
         BroadcastCluster cluster = cluster(3, 2, 1000);
         cluster.greets = true;
         cluster.serve();
@@ -667,7 +667,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void handOverGoesToAFollowerThatHoldsEverything() {
+    void leaderTransferPicksACaughtUpFollower() {
         BroadcastCluster cluster = serving(3);
         BroadcastHost old = cluster.leader();
         cluster.commit("a");
@@ -686,7 +686,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void handOverGoesToWhoeverIsNamed() {
+    void leaderTransferGoesToTheNamedPeer() {
         BroadcastCluster cluster = serving(3);
         for (int turn = 0; turn < 3; turn++) {
             BroadcastHost old = cluster.leader();
@@ -703,7 +703,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void handOverTakesAnotherIfTheNamedOneIsNotReadyInTime() {
+    void leaderTransferPicksAnotherPeerIfTheNamedOneLags() {
         BroadcastCluster cluster = serving(3);
         BroadcastHost old = cluster.leader();
         BroadcastHost slow = cluster.followers().get(0);
@@ -720,7 +720,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void whyAPeerCannotTakeOverIsSaid() {
+    void impossibleLeaderTransferReportsTheReason() {
         BroadcastCluster cluster = serving(3);
         BroadcastHost leader = cluster.leader();
         BroadcastHost gone = cluster.follower();
@@ -739,7 +739,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void handOverIsDoneInTimeEvenIfNobodyHoldsEverything() {
+    void leaderTransferEndsInTimeEvenIfNoFollowerCatchesUp() {
         BroadcastCluster cluster = serving(3);
         BroadcastHost old = cluster.leader();
         cluster.followers().forEach(follower -> follower.diskHeld = true);
@@ -753,7 +753,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void handOverOfAFollowerIsDoneAtOnce() {
+    void leaderTransferOnAFollowerCompletesImmediately() {
         BroadcastHost follower = serving(3).follower();
         follower.trace.clear();
 
@@ -763,7 +763,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void handOverOfAPeerThatIsAloneIsDoneAtOnce() {
+    void leaderTransferOnASinglePeerCompletesImmediately() {
         BroadcastHost alone = serving(1).leader();
         alone.trace.clear();
 
@@ -821,7 +821,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void theQuorumsTickStandsStillWhileFollowersAreSilent() {
+    void quorumHeardTickDoesNotAdvanceWhileFollowersAreSilent() {
         BroadcastCluster cluster = serving(3);
         BroadcastHost leader = cluster.leader();
         cluster.ticks(5);
@@ -838,7 +838,7 @@ public abstract class AtomicBroadcastContract {
     // ---- catching up
 
     @Test
-    void aPeerThatWasAwayGetsWhatItLacks() {
+    void restartedPeerCatchesUpFromTheLog() {
         BroadcastCluster cluster = serving(3);
         BroadcastHost away = cluster.follower();
         cluster.crash(away);
@@ -855,7 +855,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void aPeerThatWasAwayTooLongGetsTheState() {
+    void peerBehindTheRetainedLogGetsASnapshot() {
         BroadcastCluster cluster = cluster(3, 0, 1000);
         cluster.serve();
         BroadcastHost away = cluster.follower();
@@ -875,7 +875,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void aStateThatCouldNotBeFetchedIsAskedForAgain() {
+    void failedSnapshotFetchIsRetried() {
         BroadcastCluster cluster = cluster(3, 0, 1000);
         cluster.serve();
         BroadcastHost away = cluster.follower();
@@ -895,7 +895,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void aFetchedStateThatNobodyWaitsForIsThrownAway() {
+    void unexpectedFetchedSnapshotIsDiscarded() {
         BroadcastHost host = serving(3).follower();
         host.disk().writeFile("state-5", BroadcastDisk.State.EMPTY);
         host.trace.clear();
@@ -906,7 +906,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void aPinThatNobodyWaitsForIsReleased() {
+    void unexpectedSnapshotPinIsReleased() {
         BroadcastHost host = serving(3).leader();
         host.trace.clear();
 
@@ -918,7 +918,7 @@ public abstract class AtomicBroadcastContract {
     // ---- bootstrap and data loss
 
     @Test
-    void anEnsembleIsNotFoundedBeforeAllConfiguredPeersHaveAgreed() {
+    void bootstrapWaitsForAllConfiguredPeers() {
         BroadcastCluster cluster = cluster(3);
         cluster.host(1).start();
         cluster.host(2).start();
@@ -933,7 +933,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void theLowestPeersIdBecomesTheEnsembles() {
+    void ensembleIdComesFromTheLowestPeer() {
         BroadcastCluster cluster = serving(3);
 
         assertThat(cluster.hosts()).allSatisfy(host -> {
@@ -943,7 +943,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void foundingIsTwoDurableSteps() {
+    void bootstrapTakesTwoDurableSteps() {
         BroadcastCluster cluster = cluster(3);
         cluster.host(2).diskHeld = true;
         cluster.startAll();
@@ -961,7 +961,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void namedFoundersFoundWithoutTheOthers() {
+    void namedFoundersBootstrapWithoutTheOtherPeers() {
         BroadcastCluster cluster = cluster(3);
         cluster.founders = Set.of(new PeerId(2), new PeerId(3));
         cluster.host(2).start();
@@ -976,7 +976,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void aPeerThatIsNoFounderBecomesALearnerAndThenAVoter() {
+    void nonFounderJoinsAsLearnerAndBecomesAVoter() {
         BroadcastCluster cluster = cluster(3);
         cluster.founders = Set.of(new PeerId(2), new PeerId(3));
         cluster.serve();
@@ -988,7 +988,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void aFounderDoesNotFoundWithoutTheOtherFounders() {
+    void founderDoesNotBootstrapWithoutTheOtherFounders() {
         BroadcastCluster cluster = cluster(3);
         cluster.founders = Set.of(new PeerId(2), new PeerId(3));
         cluster.host(1).start();
@@ -1002,7 +1002,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void aWipedFounderThatMeetsAPeerOfTheEnsembleLearnsThoughItsFellowFoundersAreAway() {
+    void wipedFounderRejoinsAsLearnerWhileTheOtherFoundersAreDown() {
         BroadcastCluster cluster = cluster(3);
         cluster.founders = Set.of(new PeerId(2), new PeerId(3));
         cluster.startAll();
@@ -1037,7 +1037,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void aCrashBetweenTheTwoStepsIsMadeGoodByAPeerThatIsFounded() {
+    void crashBetweenBootstrapStepsIsRecoveredFromABootstrappedPeer() {
         BroadcastCluster cluster = cluster(3);
         BroadcastHost late = cluster.host(3);
         cluster.startAll();
@@ -1108,7 +1108,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void aLearnerIsAdmittedOnlyByARoundThatBeganAfterItHadEverything() {
+    void learnerIsPromotedOnlyByAHeartbeatRoundStartedAfterItCaughtUp() {
         BroadcastCluster cluster = serving(3);
         BroadcastHost wiped = cluster.follower();
         cluster.crash(wiped);
@@ -1125,7 +1125,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void anAdmittedLearnerCounts() {
+    void promotedLearnerCountsTowardsTheQuorum() {
         BroadcastCluster cluster = serving(3);
         BroadcastHost wiped = cluster.follower();
         BroadcastHost other = cluster.followers().get(1);
@@ -1143,7 +1143,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void aSuspectPeerHealsAsALearner() {
+    void peerWithUntrustedDataRecoversAsALearner() {
         BroadcastCluster cluster = serving(3);
         cluster.commit("a");
         BroadcastHost suspect = cluster.follower();
@@ -1158,7 +1158,7 @@ public abstract class AtomicBroadcastContract {
     }
 
     @Test
-    void peersOfDifferentEnsemblesRefuseEachOtherInWords() {
+    void peersOfDifferentEnsemblesDisconnectWithAClearReason() {
         BroadcastCluster cluster = cluster(2);
         cluster.host(1).disk().found(11);
         cluster.host(2).disk().found(22);

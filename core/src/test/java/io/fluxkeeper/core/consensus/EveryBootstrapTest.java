@@ -46,7 +46,7 @@ class EveryBootstrapTest {
     private record Step(int peer, int from) {}
 
     @Test
-    void noOrderLosesABackupOrMakesTwoEnsembles() {
+    void noInterleavingLosesABackupOrBootstrapsTwoEnsembles() {
         for (Directory first : Directory.values()) {
             for (Directory second : Directory.values()) {
                 for (Directory third : Directory.values()) {

@@ -80,7 +80,7 @@ public abstract class MembershipChangeContract {
     }
 
     @Test
-    void nobodyWaitsForTheVoteOfALeaderThatWasRemoved() {
+    void electionDoesNotWaitForARemovedLeadersVote() {
         BroadcastCluster cluster = serving(3, 3);
         BroadcastHost removed = cluster.leader();
         TreeSet<PeerId> others = peers(1, 2, 3);
@@ -122,7 +122,7 @@ public abstract class MembershipChangeContract {
     }
 
     @Test
-    void whoeverIsToReplaceAnotherVotesOnceItHasEverything() {
+    void replacementPeerBecomesAVoterOnceCaughtUp() {
         BroadcastCluster cluster = serving(4, 3);
         commit(cluster, "a");
         write(cluster, peers(1, 2, 4), 1, 2, 3);
@@ -140,7 +140,7 @@ public abstract class MembershipChangeContract {
     }
 
     @Test
-    void aLeaderThatGoesHandsOver() {
+    void removedLeaderTransfersLeadership() {
         BroadcastCluster cluster = serving(3, 3);
         commit(cluster, "a");
         PeerId going = cluster.leader().id();
@@ -160,7 +160,7 @@ public abstract class MembershipChangeContract {
     }
 
     @Test
-    void onePeerBecomesThreeAndServesMeanwhile() {
+    void ensembleGrowsFromOneToThreeWhileServing() {
         BroadcastCluster cluster = serving(3, 1);
         commit(cluster, "a");
         restart(cluster, peers(1, 2, 3), 1);
@@ -177,7 +177,7 @@ public abstract class MembershipChangeContract {
     }
 
     @Test
-    void threeBecomeFiveAndThreeAgainByRestartsOneAfterTheOther() {
+    void rollingRestartsResizeFromThreeToFiveAndBack() {
         BroadcastCluster cluster = serving(5, 3);
         commit(cluster, "a");
         for (int id = 1; id <= 5; id++) {
@@ -206,7 +206,7 @@ public abstract class MembershipChangeContract {
     }
 
     @Test
-    void aFewThatAreConfiguredWithoutTheOthersDecideNothing() {
+    void minorityConfiguredWithoutTheOthersCannotCommit() {
         BroadcastCluster cluster = serving(5, 5);
         restart(cluster, peers(1, 2, 3), 1);
         restart(cluster, peers(1, 2, 3), 2);
@@ -221,7 +221,7 @@ public abstract class MembershipChangeContract {
 
     /** Peers of the first releases remember some of a peer's boots but do not report them to it. */
     @Test
-    void aNewVoteThatPeersOfTheFirstReleasesGaveCountsWhenTheyAreUpgraded() {
+    void promotionByOldReleasePeersStillCountsAfterUpgrade() {
         BroadcastCluster cluster = serving(3, 3);
         cluster.crash(cluster.host(2));
         cluster.host(2).wipe();
@@ -239,7 +239,7 @@ public abstract class MembershipChangeContract {
     }
 
     @Test
-    void anEmptiedDiskHasNoVoteAndGetsANewOne() {
+    void wipedPeerLosesItsVoteAndIsPromotedAgain() {
         BroadcastCluster cluster = serving(3, 3);
         commit(cluster, "a");
         cluster.crash(cluster.host(2));
@@ -258,7 +258,7 @@ public abstract class MembershipChangeContract {
 
     /** Peer 1 lacks entries that 2 and 3 have acknowledged; 3 returns with a disk from before those entries. */
     @Test
-    void aDiskThatWasSetBackDoesNotVote() {
+    void peerWithRolledBackDiskDoesNotVote() {
         BroadcastCluster cluster = serving(3, 3);
         commit(cluster, "a");
         BroadcastDisk yesterday = cluster.host(3).copyOfDisk();
@@ -285,7 +285,7 @@ public abstract class MembershipChangeContract {
 
     /** The directories of 2 and 3 were copied. Peer 1 is connected to the originals and reports that to the copies. */
     @Test
-    void copiesElectNobodyWhileTheOnesTheyWereMadeOfRun() {
+    void clonedPeersElectNoLeaderWhileTheOriginalsRun() {
         BroadcastCluster cluster = serving(3, 3);
         commit(cluster, "a");
         cluster.hosts().forEach(cluster::crash);
@@ -317,7 +317,7 @@ public abstract class MembershipChangeContract {
     }
 
     @Test
-    void whoHasMostGoesOnAloneWhenTheOthersAreLostAndTheOperatorSaysSo() {
+    void acceptLossMakesThePeerWithNewestDataTheOnlyVoter() {
         BroadcastCluster cluster = serving(3, 3);
         commit(cluster, "a");
         cluster.hosts().forEach(cluster::crash);
@@ -338,7 +338,7 @@ public abstract class MembershipChangeContract {
 
     /** The procedure for the first releases, whose data does not record that peer 1 was the only member. */
     @Test
-    void anEmptyPeerWhoseOperatorAcceptsLossLetsTheOneWithDataGoOn() {
+    void acceptLossOnAnEmptyPeerLetsThePeerWithDataServe() {
         BroadcastCluster cluster = serving(3, 1);
         commit(cluster, "a");
         cluster.crash(cluster.host(1));
@@ -356,7 +356,7 @@ public abstract class MembershipChangeContract {
     }
 
     @Test
-    void aWordThatWasLeftInTheUnitFilesCountsOnce() {
+    void acceptLossFlagLeftInTheConfigurationAppliesOnlyOnce() {
         BroadcastCluster cluster = cluster(3);
         cluster.greets = true;
         acceptLoss(cluster, true, 1, 2, 3);
@@ -373,7 +373,7 @@ public abstract class MembershipChangeContract {
     }
 
     @Test
-    void aWordCountsNoMoreOnceThePeerThatGotItHasServed() {
+    void acceptLossExpiresOnceThePeerHasServed() {
         BroadcastCluster cluster = cluster(3);
         cluster.greets = true;
         acceptLoss(cluster, true, 1, 2, 3);
@@ -387,7 +387,7 @@ public abstract class MembershipChangeContract {
     }
 
     @Test
-    void whoWentOnAloneByMistakeGivesWayAndKeepsWhatItHas() {
+    void peerForcedToServeAloneByMistakeYieldsAndKeepsItsData() {
         BroadcastCluster cluster = serving(3, 3);
         commit(cluster, "a");
         cluster.crash(cluster.host(1));
@@ -411,7 +411,7 @@ public abstract class MembershipChangeContract {
     }
 
     @Test
-    void peersOfTheFirstReleasesKeepMembersAsTheyAre() {
+    void oldReleasePeersDoNotChangeMembership() {
         BroadcastCluster cluster = serving(5, 3);
         cluster.greets = false;
         for (int id = 1; id <= 5; id++) {

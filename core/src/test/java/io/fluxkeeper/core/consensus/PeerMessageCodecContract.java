@@ -36,7 +36,7 @@ public abstract class PeerMessageCodecContract {
 
     @ParameterizedTest
     @MethodSource("messages")
-    void everyMessageComesBackAsItWas(PeerMessage message) {
+    void everyMessageRoundTrips(PeerMessage message) {
         assertThat(read(write(message)))
                 .usingRecursiveComparison()
                 .withStrictTypeChecking()
@@ -44,13 +44,13 @@ public abstract class PeerMessageCodecContract {
     }
 
     @Test
-    void theListOfMessagesNamesEveryOne() {
+    void samplesCoverEveryMessageType() {
         assertThat(messages().<Class<?>>map(Object::getClass).toList()).contains(family().getPermittedSubclasses());
     }
 
     @ParameterizedTest
     @MethodSource("messages")
-    void bytesCutShortAreRefused(PeerMessage message) {
+    void truncatedMessageIsRejected(PeerMessage message) {
         byte[] bytes = write(message);
         for (int length = 1; length < bytes.length; length++) {
             byte[] cut = Arrays.copyOf(bytes, length);
@@ -59,7 +59,7 @@ public abstract class PeerMessageCodecContract {
     }
 
     @Test
-    void randomBytesAreAMessageOrRefusedByName() {
+    void randomBytesDecodeOrFailAsMalformed() {
         int tags = (int) messages().map(Object::getClass).distinct().count() + 2;
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 20_000; i++) {
@@ -75,7 +75,7 @@ public abstract class PeerMessageCodecContract {
     }
 
     @Test
-    void messagesOfOtherFamiliesAreLeftAlone() {
+    void codecIgnoresMessagesAndTagsOfOtherCodecs() {
         BinaryWriter out = new BinaryWriter();
 
         assertThat(codec.write(() -> PeerMessage.Lane.LIVE, out)).isFalse();

@@ -26,7 +26,7 @@ class BatchBodyTest {
             new DurableRecord.MembershipMark(Membership.LEARNER, 5));
 
     @Test
-    void everyRecordComesBackAndHasRoom() {
+    void everyRecordRoundTripsWithinItsSizeBound() {
         assertThat(Stream.concat(
                         RECORDS.stream().map(Object::getClass), Stream.of(DurableRecord.MembershipUpdate.class)))
                 .as("all kinds; what is remembered has a file of its own")

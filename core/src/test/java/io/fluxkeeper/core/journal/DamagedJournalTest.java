@@ -45,7 +45,7 @@ class DamagedJournalTest {
 
     @ParameterizedTest
     @EnumSource
-    void nothingAcknowledgedIsMissedInSilenceAndNothingIsMadeUp(Damage damage) throws IOException {
+    void corruptionNeverSilentlyLosesAckedEntriesOrInventsEntries(Damage damage) throws IOException {
         int detected = 0;
         for (int seed = 0; seed < FILES; seed++) {
             SplittableRandom random = new SplittableRandom(seed);

@@ -24,7 +24,7 @@ class DiskJournalIT implements JournalContract {
     }
 
     @Test
-    void nobodyElseMayReadTheDirectoryOrAFileInIt() throws IOException {
+    void dataDirectoryAndFilesAreOwnerOnly() throws IOException {
         FileSystemPort files = files();
         TestJournal.founded(files).close();
         Path data = directory.resolve("data");
@@ -39,7 +39,7 @@ class DiskJournalIT implements JournalContract {
 
     /** At startup the journal is loaded into the heap, at three times its size or more, and must fit in 256 MiB. */
     @Test
-    void littleIsLeftOfWhatTheStateStoreHas() throws IOException {
+    void trimmingFreesMostOfTheCheckpointedJournal() throws IOException {
         FileSystemPort files = files();
         String payload = "x".repeat(100_000);
         try (TestJournal journal = TestJournal.open(files, JournalSettings.DEFAULT)) {
@@ -57,7 +57,7 @@ class DiskJournalIT implements JournalContract {
 
     /** Preallocating zeros would double the disk writes, and large values account for most of them. */
     @Test
-    void largeRecordsAreWrittenOnce() throws IOException {
+    void largeRecordsSkipPreallocation() throws IOException {
         FileSystemPort files = files();
         try (TestJournal journal = TestJournal.open(files, JournalSettings.DEFAULT)) {
             journal.appendEntry("small");
@@ -84,7 +84,7 @@ class DiskJournalIT implements JournalContract {
     }
 
     @Test
-    void aDirectoryIsLockedUntilItIsGivenFree() throws IOException {
+    void directoryStaysLockedUntilReleased() throws IOException {
         FileSystemPort files = files();
         Closeable lock = files.tryLock("peer.lock");
         assertThat(lock).isNotNull();
@@ -97,7 +97,7 @@ class DiskJournalIT implements JournalContract {
 
     /** Closing a second channel on the lock file would make the operating system release the lock. */
     @Test
-    void aLockOutlastsThatThisProcessAsksForItAgain() throws Exception {
+    void lockSurvivesASecondAttemptFromTheSameProcess() throws Exception {
         FileSystemPort files = files();
         try (Closeable lock = files.tryLock("peer.lock")) {
             assertThat(files.tryLock("peer.lock")).isNull();
@@ -110,7 +110,7 @@ class DiskJournalIT implements JournalContract {
 
     /** A new file may reuse the deleted file's inode, and so its identity. */
     @Test
-    void aLockThatWasForgottenLocksNoOtherFile() throws IOException {
+    void leakedLockDoesNotBlockANewFile() throws IOException {
         FileSystemPort files = files();
         for (int i = 0; i < 50; i++) {
             assertThat(files.tryLock("forgotten")).isNotNull();

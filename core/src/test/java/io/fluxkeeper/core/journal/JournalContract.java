@@ -21,7 +21,7 @@ interface JournalContract {
     FileSystemPort files() throws IOException;
 
     @Test
-    default void aNewJournalHoldsNothing() throws IOException {
+    default void newJournalIsEmpty() throws IOException {
         JournalRecovery found = TestJournal.read(files());
         assertThat(found.isNew()).isTrue();
         assertThat(found.membership()).isEqualTo(Membership.NONE);
@@ -57,7 +57,7 @@ interface JournalContract {
     }
 
     @Test
-    default void batchNumbersGoOnAfterARestart() throws IOException {
+    default void batchNumbersContinueAfterARestart() throws IOException {
         FileSystemPort files = files();
         long last;
         try (TestJournal journal = TestJournal.founded(files)) {
@@ -70,7 +70,7 @@ interface JournalContract {
     }
 
     @Test
-    default void aFullSegmentIsFollowedByAnother() throws IOException {
+    default void fullSegmentRollsOver() throws IOException {
         FileSystemPort files = files();
         List<String> written;
         try (TestJournal journal = TestJournal.founded(files)) {
@@ -112,7 +112,7 @@ interface JournalContract {
 
     /** The header is written after the body, overwriting bytes that have already been flushed. */
     @Test
-    default void aBatchWrittenInPiecesIsThereWhole() throws IOException {
+    default void batchWrittenInPiecesIsReadBackWhole() throws IOException {
         FileSystemPort files = files();
         List<String> written;
         try (TestJournal journal = TestJournal.founded(files)) {
@@ -130,7 +130,7 @@ interface JournalContract {
     }
 
     @Test
-    default void aTruncationTakesEntriesAwayForGood() throws IOException {
+    default void truncationRemovesEntriesPermanently() throws IOException {
         FileSystemPort files = files();
         List<String> written;
         try (TestJournal journal = TestJournal.founded(files)) {
@@ -144,7 +144,7 @@ interface JournalContract {
     }
 
     @Test
-    default void anInstalledStateMakesWhatWasBeforeVoid() throws IOException {
+    default void installedSnapshotSupersedesEarlierEntries() throws IOException {
         FileSystemPort files = files();
         List<String> written;
         try (TestJournal journal = TestJournal.founded(files)) {
@@ -196,7 +196,7 @@ interface JournalContract {
     }
 
     @Test
-    default void trimmingNeverTakesTheSegmentWrittenTo() throws IOException {
+    default void trimmingNeverDeletesTheActiveSegment() throws IOException {
         FileSystemPort files = files();
         try (TestJournal journal = TestJournal.founded(files)) {
             journal.appendEntries(100);
@@ -208,7 +208,7 @@ interface JournalContract {
 
     /** A kill between two deletions leaves segments whose first entries are removed by a later truncation. */
     @Test
-    default void whatIsLeftOfATrimThatWasCutShortIsNoBeginning() throws IOException {
+    default void recoveryToleratesSegmentsLeftByAnInterruptedTrim() throws IOException {
         FileSystemPort files = files();
         try (TestJournal journal = TestJournal.founded(files)) {
             journal.appendEntries(6);
@@ -223,7 +223,7 @@ interface JournalContract {
 
     /** The same interrupted trim, where the remaining segment lacks the chain hash that it continues from. */
     @Test
-    default void norIsASegmentThatBeginsRightAfterATruncation() throws IOException {
+    default void recoveryToleratesAFirstSegmentStartingRightAfterATruncation() throws IOException {
         FileSystemPort files = files();
         try (TestJournal journal = TestJournal.founded(files)) {
             journal.appendEntries(6);
@@ -253,7 +253,7 @@ interface JournalContract {
     }
 
     @Test
-    default void anIdleJournalRemembersWhatWasCommitted() throws IOException {
+    default void idleJournalPersistsTheCommittedZxid() throws IOException {
         FileSystemPort files = files();
         try (TestJournal journal = TestJournal.founded(files)) {
             journal.appendEntries(3);
@@ -293,7 +293,7 @@ interface JournalContract {
     }
 
     @Test
-    default void aBatchOutOfTurnIsRefused() throws IOException {
+    default void outOfOrderBatchIsRejected() throws IOException {
         try (TestJournal journal = TestJournal.founded(files())) {
             JournalBatch late = new JournalBatch(journal.journal.lastNumber() + 2, Zxid.ZERO, List.of());
             assertThatThrownBy(() -> journal.append(late)).isInstanceOf(Invariant.Broken.class);

@@ -19,7 +19,7 @@ class JournalCrashTest {
     private static final int SEEDS = 300;
 
     @Test
-    void everythingAcknowledgedSurvivesACrashAndNothingIsHalfThere() throws IOException {
+    void crashKeepsAcknowledgedBatchesAndLeavesNoPartialBatch() throws IOException {
         for (int seed = 0; seed < SEEDS; seed++) {
             new Run(seed).run();
         }

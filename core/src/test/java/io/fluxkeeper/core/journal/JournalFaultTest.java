@@ -27,7 +27,7 @@ class JournalFaultTest {
     private final FaultyFiles files = new FaultyFiles();
 
     @Test
-    void aWriteCutShortAnywhereIsATornTailAndCutInSilence() throws IOException {
+    void partialWriteAtAnyOffsetIsTruncatedSilentlyAsATornTail() throws IOException {
         int batchBytes = 64 + 80;
         for (int kept = 0; kept <= batchBytes; kept++) {
             FaultyFiles torn = new FaultyFiles();
@@ -61,7 +61,7 @@ class JournalFaultTest {
     }
 
     @Test
-    void aTornTailThatWasCutNeverComesBack() throws IOException {
+    void truncatedTornTailNeverReappears() throws IOException {
         long position = writeFiveAndOneUnsynced(files);
         files.flipBit(segments(files).get(0), position + 70, 3);
         TestJournal.open(files).close();
@@ -75,7 +75,7 @@ class JournalFaultTest {
     }
 
     @Test
-    void nothingRestsOnWhatOnlyTheOperatingSystemStillHeld() throws IOException {
+    void recoveryDoesNotRelyOnUnsyncedPageCacheData() throws IOException {
         for (int force = 1; force <= 6; force++) {
             FaultyFiles disk = new FaultyFiles();
             writeFiveAndOneUnsynced(disk);
@@ -90,7 +90,7 @@ class JournalFaultTest {
 
     /** After a kill, the newest slot is only in the page cache, and the next start overwrites the other slot. */
     @Test
-    void aPowerFailureAtTheStartAfterAKillTakesNoVote() throws IOException {
+    void powerFailureDuringRecoveryFromAKillKeepsTheVote() throws IOException {
         for (int force = 1; force <= 7; force++) {
             for (int seed = 0; seed < 50; seed++) {
                 FaultyFiles disk = new FaultyFiles();
@@ -110,7 +110,7 @@ class JournalFaultTest {
     }
 
     @Test
-    void damageOfAnAcknowledgedBatchMakesALearner() throws IOException {
+    void corruptAcknowledgedBatchDemotesThePeerToLearner() throws IOException {
         writeAndDamageTheThirdEntry();
         try (TestJournal journal = TestJournal.open(files)) {
             assertThat(journal.found.membership()).isEqualTo(Membership.LEARNER);
@@ -131,7 +131,7 @@ class JournalFaultTest {
 
     /** A commit position in another leader's history, lost to damage, does not apply to this peer's earlier entries. */
     @Test
-    void whatALostBatchKnewToBeCommittedCountsForNothingEver() throws IOException {
+    void committedZxidBeyondACorruptBatchIsNeverTrusted() throws IOException {
         try (TestJournal journal = TestJournal.founded(files)) {
             journal.appendEntries(3);
             long position = used(files.bytes(segments(files).get(0)));
@@ -151,7 +151,7 @@ class JournalFaultTest {
     }
 
     @Test
-    void damageIsFoundWithoutASidecarSlotByWhatLaterBatchesSay() throws IOException {
+    void laterBatchesRevealCorruptionWhenTheSyncMarkerIsUnreadable() throws IOException {
         writeAndDamageTheThirdEntry();
         damageSlot(0);
         damageSlot(1);
@@ -161,7 +161,7 @@ class JournalFaultTest {
     }
 
     @Test
-    void aLearnerByDamageCanBecomeAVoterAgain() throws IOException {
+    void peerDemotedByCorruptionCanBecomeAVoterAgain() throws IOException {
         writeAndDamageTheThirdEntry();
         try (TestJournal journal = TestJournal.open(files)) {
             journal.install("state-healed.mv", Zxid.of(6, 1), 99);
@@ -174,7 +174,7 @@ class JournalFaultTest {
     }
 
     @Test
-    void aPeerThatIsAloneRefusesToStartOnDamage() throws IOException {
+    void singlePeerRefusesToStartOnCorruption() throws IOException {
         writeAndDamageTheThirdEntry();
         assertThatThrownBy(() -> JournalRecovery.read(files, SELF, true, false))
                 .isInstanceOf(DataDirectoryException.class)
@@ -198,7 +198,7 @@ class JournalFaultTest {
     }
 
     @Test
-    void aVoteLostBeforeComesBackWhenTheOperatorAcceptsTheLoss() throws IOException {
+    void acceptLossRestoresAPreviouslyLostVote() throws IOException {
         writeAndDamageTheThirdEntry();
         TestJournal.open(files).close();
         TestJournal.openAcceptingLoss(files).close();
@@ -207,7 +207,7 @@ class JournalFaultTest {
 
     /** The other peers may be serving and have the lost data. */
     @Test
-    void aPeerOfSeveralHasNoVoteAtFirstThoughTheOperatorAcceptsTheLoss() throws IOException {
+    void acceptLossInAMultiPeerEnsembleStillStartsAsLearner() throws IOException {
         writeAndDamageTheThirdEntry();
         JournalRecovery found = JournalRecovery.read(files, SELF, false, true);
         assertThat(found.membership()).isEqualTo(Membership.LEARNER);
@@ -217,7 +217,7 @@ class JournalFaultTest {
     }
 
     @Test
-    void aCrashInTheMiddleOfDealingWithDamageLeavesItDamaged() throws IOException {
+    void corruptionIsStillDetectedAfterACrashDuringItsHandling() throws IOException {
         for (int force = 1; force <= 6; force++) {
             FaultyFiles damaged = new FaultyFiles();
             writeAndDamageTheThirdEntry(damaged);
@@ -251,7 +251,7 @@ class JournalFaultTest {
     }
 
     @Test
-    void oneDamagedSlotDoesNoHarm() throws IOException {
+    void oneCorruptSyncMarkerSlotIsTolerated() throws IOException {
         for (int slot = 0; slot < 2; slot++) {
             FaultyFiles disk = new FaultyFiles();
             try (TestJournal journal = TestJournal.founded(disk)) {
@@ -264,7 +264,7 @@ class JournalFaultTest {
     }
 
     @Test
-    void withBothSlotsDamagedNobodyKnowsWhatIsMissing() throws IOException {
+    void twoCorruptSyncMarkerSlotsDemoteThePeerToLearner() throws IOException {
         TestJournal.founded(files).close();
         damageSlot(0);
         damageSlot(1);
@@ -276,7 +276,7 @@ class JournalFaultTest {
     }
 
     @Test
-    void aWholeSegmentThatVanishedIsDamage() throws IOException {
+    void missingSegmentIsTreatedAsCorruption() throws IOException {
         try (TestJournal journal = TestJournal.founded(files)) {
             journal.appendEntries(200);
         }
@@ -287,7 +287,7 @@ class JournalFaultTest {
     }
 
     @Test
-    void aFoundedPeerRefusesToStartWithoutItsJournalOrSidecar() throws IOException {
+    void bootstrappedPeerRefusesToStartWithoutJournalOrSyncMarker() throws IOException {
         TestJournal.founded(files).close();
         byte[] sidecar = files.bytes(SyncMarker.NAME);
         files.delete(SyncMarker.NAME);
@@ -326,7 +326,7 @@ class JournalFaultTest {
     }
 
     @Test
-    void aJournalAndASidecarOfTwoEnsemblesAreRefused() throws IOException {
+    void journalAndSyncMarkerOfDifferentEnsemblesAreRejected() throws IOException {
         TestJournal.founded(files).close();
         FaultyFiles other = new FaultyFiles();
         try (TestJournal journal = TestJournal.open(other)) {
@@ -408,7 +408,7 @@ class JournalFaultTest {
     }
 
     @Test
-    void anyFlippedBitIsFoundOrDoesNoHarm() throws IOException {
+    void anyFlippedBitIsDetectedOrHarmless() throws IOException {
         SplittableRandom random = new SplittableRandom(11);
         int found = 0;
         for (int flip = 0; flip < 300; flip++) {

@@ -52,7 +52,7 @@ class SplitDirectoriesTest {
     }
 
     @Test
-    void writesSegmentsTrimsAndPausesWaitForNoFsyncOfTheData() throws IOException {
+    void appendRollTrimAndIdleDoNotWaitForADataDirectoryFsync() throws IOException {
         TestJournal peer = TestJournal.founded(files);
         int before = data.forces();
 
@@ -70,7 +70,7 @@ class SplitDirectoriesTest {
     }
 
     @Test
-    void promisesAndNewFilesOfTheDataAreDurableAtOnce() throws IOException {
+    void promisesAndNewDataDirectoryFilesAreDurableImmediately() throws IOException {
         for (int seed = 0; seed < 10; seed++) {
             FaultyFiles disk = new FaultyFiles();
             FileSystemPort both = new SplitDirectories(disk, new FaultyFiles(), background::add);
@@ -88,7 +88,7 @@ class SplitDirectoriesTest {
     }
 
     @Test
-    void aJournalThatIsSetBackByOneBatchCostsTheVote() throws IOException {
+    void journalRolledBackByOneBatchDemotesThePeerToLearner() throws IOException {
         TestJournal peer = TestJournal.founded(files);
         peer.appendEntries(3);
         FaultyFiles older = journal.copy();
@@ -101,7 +101,7 @@ class SplitDirectoriesTest {
     }
 
     @Test
-    void aSlotThatIsWrittenDuringItsFsyncLeavesTheOtherAlone() throws IOException {
+    void syncMarkerWriteDuringFsyncDoesNotOverwriteTheDurableSlot() throws IOException {
         TestJournal peer = TestJournal.founded(files);
         writeAndRest(peer);
         SyncMarker.Slot safe = slots().get(1);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class MemoryBudgetsTest {
 
     @Test
-    void theBudgetsAddUpToLessThanEveryHeapFromTheSmallestOn() {
+    void budgetsSumToLessThanEverySupportedHeapSize() {
         for (long heap = MemoryBudgets.HEAP_MIN; heap <= 64L << 30; heap += 4 << 20) {
             long sum = new MemoryBudgets(heap)
                     .all().values().stream().mapToLong(Long::longValue).sum();

@@ -21,7 +21,7 @@ class ReleasedDataTest {
         "io.fluxkeeper.core.released.ReleasedData#all",
         "io.fluxkeeper.core.released.ReleasedData#withChangedMembers"
     })
-    void eachPeerFindsWhatTheVersionThatWroteItFound(ReleasedData released, @TempDir Path directory)
+    void eachPeerRecoversTheStateWrittenByAReleasedVersion(ReleasedData released, @TempDir Path directory)
             throws IOException {
         released.unpack(directory);
         for (int id = 1; id <= ReleasedData.PEERS; id++) {

@@ -68,7 +68,7 @@ class StateRebuildTest {
     }
 
     @Test
-    void rowsAndWholePagesComeFromWhicheverPeerHasThem() throws IOException {
+    void corruptRowsAndPagesAreRebuiltFromAnyPeerWithACopy() throws IOException {
         Peer first = peer(1, rows());
         Peer second = peer(1, rows());
         Peer third = peer(1, rows());
@@ -109,7 +109,7 @@ class StateRebuildTest {
     }
 
     @Test
-    void aRowThatHasChangedElsewhereIsNoCopyAndLeavesNoFile() throws IOException {
+    void rebuildFailsAndLeavesNoFileIfTheOnlyOtherCopyOfARowDiffers() throws IOException {
         Peer damaged = peer(1, rows());
         peer(2, rowsWithChanged(10));
         damaged.damageRow(10);
@@ -133,7 +133,7 @@ class StateRebuildTest {
     }
 
     @Test
-    void aTransferThatMeetsDamageIsReportedOnceForTheScrubber() throws IOException {
+    void corruptionFoundByASnapshotTransferIsReportedOnceToTheScrubber() throws IOException {
         Peer peer = peer(1, rows());
         peer.damageRow(2_000);
         assertThat(peer.store.pollDamage()).isFalse();

@@ -71,7 +71,7 @@ class AccessMatrixTest {
             FifoRequest.Close.class);
 
     @Test
-    void everyKindOfRequestAndOperationHasARow() {
+    void matrixCoversEveryRequestAndOperationType() {
         AccessFixture scene = new AccessFixture(List.of(ADDRESS), true);
         AccessRows.all()
                 .forEach(row -> assertThat(row.does().test(scene.with(null, null)))
@@ -95,7 +95,7 @@ class AccessMatrixTest {
     /** The other znode's ACL grants exactly what the row needs there. */
     @ParameterizedTest
     @MethodSource(ROWS)
-    void eachNeedsWhatItsRowSaysAndNothingElse(Row row) {
+    void eachRequestNeedsExactlyThePermissionsInTheMatrix(Row row) {
         List<String> wrong = new ArrayList<>();
         for (Asker asker : ASKERS) {
             AccessFixture scene = new AccessFixture(List.of(asker.proved), true);
@@ -135,14 +135,14 @@ class AccessMatrixTest {
 
     @ParameterizedTest
     @MethodSource(ROWS)
-    void anOperatorNeedsNothing(Row row) {
+    void superUserNeedsNoPermissions(Row row) {
         assertThat(row.does().test(new AccessFixture(List.of(Identity.SUPER), true).with(CLOSED, CLOSED)))
                 .isTrue();
     }
 
     @ParameterizedTest
     @MethodSource(ROWS)
-    void theTrialRefusesNothingAndCountsWhatWouldBe(Row row) {
+    void aclDryRunDeniesNothingAndCountsWouldBeDenials(Row row) {
         AccessFixture scene = new AccessFixture(List.of(ADDRESS), false);
 
         assertThat(row.does().test(scene.with(null, null))).isTrue();

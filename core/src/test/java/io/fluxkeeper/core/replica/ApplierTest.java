@@ -24,7 +24,7 @@ class ApplierTest {
     private final ReplicaHarness peer = new ReplicaHarness().leads();
 
     @Test
-    void whatADrainDeliversIsExecutedByTheNextSoThatItsMessagesLeaveFirst() {
+    void deliveredEntriesAreAppliedInTheNextBatchSoMessagesAreSentFirst() {
         peer.drain(asks("a"));
         peer.broadcastEmits(peer.deliverOldest(), peer.send());
         List<ReplicaEffect> first = new ArrayList<>();
@@ -45,7 +45,7 @@ class ApplierTest {
     }
 
     @Test
-    void aWriteThatIsDeliveredIsAnsweredThoughItsLeaderIsLostInTheSameDrain() {
+    void deliveredWriteIsAnsweredIfTheLeaderIsLostInTheSameBatch() {
         peer.drain(asks("a"));
         peer.broadcastEmits(peer.deliverOldest(), peer.lost());
         peer.drain(tick());
@@ -54,7 +54,7 @@ class ApplierTest {
     }
 
     @Test
-    void soIsOneThatWasDeliveredByTheDrainBefore() {
+    void deliveredWriteIsAnsweredIfTheLeaderIsLostInTheNextBatch() {
         peer.drain(asks("a"));
         peer.broadcastEmits(peer.deliverOldest());
         List<ReplicaEffect> effects = new ArrayList<>();
@@ -73,7 +73,7 @@ class ApplierTest {
     }
 
     @Test
-    void theStoreIsGivenTheChainOfWhatWasExecutedNotOfWhatIsDelivered() {
+    void flushCarriesTheChainHashOfTheLastAppliedNotDeliveredEntry() {
         peer.drain(asks("a"), asks("b"));
         Effect.Deliver first = peer.deliverOldest();
         peer.broadcastEmits(first);
@@ -90,7 +90,7 @@ class ApplierTest {
     }
 
     @Test
-    void theStoreIsToldOfWhatSeveralTicksChangedAtOnce() {
+    void changesOfSeveralTicksAreFlushedTogether() {
         assertThat(foldsOf(asks("a"))).as("nothing was told for long").isEqualTo(1);
         peer.ticks(1);
         assertThat(foldsOf(asks("b"), asks("c"))).isZero();
@@ -107,7 +107,7 @@ class ApplierTest {
     }
 
     @Test
-    void manyRowsWaitLongerAndManyBytesDoNotWait() {
+    void manyDirtyRowsDelayTheFlushButManyBytesDoNot() {
         assertThat(foldsOf(asks("first"))).isEqualTo(1);
         ReplicaInput[] many = new ReplicaInput[CheckpointBounds.DEFAULT.fewRows() + 1];
         Arrays.setAll(many, i -> asks("many-" + i));
@@ -122,7 +122,7 @@ class ApplierTest {
     }
 
     @Test
-    void rowsThatWaitReachTheStoreBeforeItsStateIsPinnedForAnotherPeer() {
+    void dirtyRowsAreFlushedBeforeASnapshotIsPinned() {
         foldsOf(asks("first"));
         ReplicaInput[] many = new ReplicaInput[CheckpointBounds.DEFAULT.fewRows() + 1];
         Arrays.setAll(many, i -> asks("many-" + i));
@@ -142,7 +142,7 @@ class ApplierTest {
     }
 
     @Test
-    void aPeerThatIsToStopKeepsNothingFromItsStore() {
+    void shutdownFlushesAllDirtyRows() {
         foldsOf(asks("a"));
         assertThat(foldsOf(asks("b"))).isZero();
 
@@ -157,7 +157,7 @@ class ApplierTest {
     }
 
     @Test
-    void whatIsDeliveredIsAnsweredBeforeThePeerStops() {
+    void deliveredWritesAreAnsweredBeforeShutdown() {
         peer.drain(asks("a"));
         peer.broadcastEmits(peer.deliverOldest(), new Effect.LeaderTransferDone());
         List<ReplicaEffect> effects = new ArrayList<>();
@@ -169,7 +169,7 @@ class ApplierTest {
     }
 
     @Test
-    void aPeerThatHandsOverForItsDisksSakeGoesOn() {
+    void leaderTransferForLowDiskDoesNotStopThePeer() {
         peer.broadcastEmits(new Effect.LeaderTransferDone());
         List<ReplicaEffect> effects = new ArrayList<>();
         peer.replica.handle(tick(), 0, effects);
@@ -179,7 +179,7 @@ class ApplierTest {
 
     /** An installed snapshot's digest covers exactly its rows, so no earlier rows may be flushed into it. */
     @Test
-    void whatIsDeliveredBeforeAStateIsInstalledIsAnsweredAndNotStoredInIt() {
+    void writeDeliveredBeforeSnapshotInstallIsAnsweredButNotFlushed() {
         StateHarness leaders = new StateHarness();
         leaders.open();
         leaders.open();

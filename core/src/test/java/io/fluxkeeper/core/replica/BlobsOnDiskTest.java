@@ -99,7 +99,7 @@ class BlobsOnDiskTest {
     }
 
     @Test
-    void aValueIsOnTheDiskOnceAndACopyOfTheDirectoryHasIt() throws IOException {
+    void blobIsStoredOnceAndSurvivesCopyingTheDirectory() throws IOException {
         assertThat(filesWith(written.get("/kept-3"))).singleElement().asString().startsWith("values-");
         assertThat(peer.recovered.state().treeBytes()).isLessThan((long) KEPT * VALUE_BYTES);
 
@@ -107,7 +107,7 @@ class BlobsOnDiskTest {
     }
 
     @Test
-    void theCleanerKeepsTheFilesWithinThreeTimesWhatIsNeededAndItsSlack() throws IOException {
+    void compactionKeepsFilesWithinThreeTimesLiveDataPlusSlack() throws IOException {
         overwriteAll();
         long bound = 3L * (KEPT + 16) * VALUE_BYTES + 8 * SinglePeerOnDisk.SEGMENT_BYTES;
         assertThat(retiredBytes()).isGreaterThan(2 * bound);
@@ -119,7 +119,7 @@ class BlobsOnDiskTest {
     }
 
     @Test
-    void thePowerMayFailAtEachFsyncAndEachDeletionOfASweep() throws IOException {
+    void compactionSurvivesPowerFailureAtEveryFsyncAndDeletion() throws IOException {
         int failed = 0;
         for (int seed = 0; seed < 40; seed++) {
             SinglePeerOnDisk sweeping = new SinglePeerOnDisk(files.copy(), false);
@@ -160,7 +160,7 @@ class BlobsOnDiskTest {
     }
 
     @Test
-    void onAFullDiskNothingIsMovedAndWhatNobodyNeedsStillGoes() throws IOException {
+    void onAFullDiskCompactionMovesNothingButStillDeletesGarbage() throws IOException {
         overwriteAll();
         long before = retiredBytes();
         peer.recovered.store().reclaimStep(true);
@@ -175,7 +175,7 @@ class BlobsOnDiskTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"altered", "torn", "lost"})
-    void aPeerThatIsAloneSaysWhichValuesItLacksAndChangesNoFile(String damage) throws IOException {
+    void singlePeerReportsMissingBlobsAndModifiesNoFile(String damage) throws IOException {
         String file = filesWith(written.get("/kept-3")).get(0);
         files.killProcess();
         switch (damage) {
@@ -192,7 +192,7 @@ class BlobsOnDiskTest {
     }
 
     @Test
-    void damageBesideTheValuesCostsNothing() throws IOException {
+    void corruptionOutsideTheBlobsLosesNothing() throws IOException {
         String file = filesWith(written.get("/kept-3")).get(0);
         assertThat(indexOf(written.get("/kept-3"), files.bytes(file)))
                 .as("it is not in the first batch")
@@ -203,7 +203,7 @@ class BlobsOnDiskTest {
     }
 
     @Test
-    void acceptingTheLossOfOneValueKeepsAllElseForGood() throws IOException {
+    void acceptingTheLossOfOneBlobKeepsAllOtherData() throws IOException {
         put("/only-in-the-journal");
         flipABitOf("/kept-3");
         written.remove("/kept-3");
@@ -252,7 +252,7 @@ class BlobsOnDiskTest {
     }
 
     @Test
-    void aPinnedVersionKeepsItsValuesUntilItIsClosed() throws IOException {
+    void pinnedSnapshotKeepsItsBlobsUntilClosed() throws IOException {
         Map<String, byte[]> then = new TreeMap<>(written);
         StateStore.Pin pin = peer.recovered.store().pin();
         overwriteAll();
@@ -264,7 +264,7 @@ class BlobsOnDiskTest {
     }
 
     @Test
-    void aStateThatComesWithoutItsValuesIsRefusedAndLeavesNothing() throws IOException {
+    void snapshotWithoutItsBlobsIsRejectedAndLeavesNoFiles() throws IOException {
         SinglePeerOnDisk other = new SinglePeerOnDisk(new FaultyFiles(), false);
         List<String> before = other.files.list();
         StateStores.StateReceiver receiver = other.recovered.stores().receive();
@@ -282,7 +282,7 @@ class BlobsOnDiskTest {
     }
 
     @Test
-    void aKeptStateKeepsItsValuesUntilTheOperatorDeletesIt() throws IOException {
+    void keptStateFileRetainsItsBlobsUntilTheOperatorDeletesIt() throws IOException {
         List<byte[]> then = List.copyOf(written.values());
         String kept = "kept-" + peer.recovered.store().fileName();
         files.create(kept)
@@ -299,7 +299,7 @@ class BlobsOnDiskTest {
     }
 
     @Test
-    void nothingGoesWhileADamagedStateIsKept() throws IOException {
+    void compactionDeletesNothingWhileADamagedStateFileIsKept() throws IOException {
         files.create("damaged-state-0.mv").close();
         List<String> before = files.list();
 
@@ -309,7 +309,7 @@ class BlobsOnDiskTest {
     }
 
     @Test
-    void aCopyOfTheStateFailsUntilItsDamagedValuesAreRepairedOrGivenUp() throws IOException {
+    void snapshotCopyFailsUntilCorruptBlobsAreRepairedOrMarkedLost() throws IOException {
         flipABitOf("/kept-3");
         flipABitOf("/kept-20");
         DamagedBlobs damage = peer.recovered.values().damage();
@@ -334,7 +334,7 @@ class BlobsOnDiskTest {
     }
 
     @Test
-    void theCleanerKeepsAFileWithADamagedValueAndGoesOn() throws IOException {
+    void compactionSkipsAFileWithACorruptBlobAndContinues() throws IOException {
         List<String> damaged = new ArrayList<>();
         for (int i = 0; i < KEPT / 3; i++) {
             damaged.add(filesWith(written.get("/kept-" + i)).get(0));
@@ -407,7 +407,7 @@ class BlobsOnDiskTest {
     }
 
     @Test
-    void damageToTheJournalCostsNothingIfTheStateHasAllOfIt() throws IOException {
+    void journalCorruptionIsHarmlessIfTheCheckpointCoversIt() throws IOException {
         peer.put("/small", new byte[] {1});
         peer.commit();
         String segment = peer.recovered.values().segments().get(0).name();
@@ -425,7 +425,7 @@ class BlobsOnDiskTest {
 
     /** The sync marker is not fsynced after each batch, so after a power loss it can lag behind the journal. */
     @Test
-    void aSidecarThatIsBehindTheJournalExcusesNoDamage() throws IOException {
+    void staleSyncMarkerDoesNotHideJournalCorruption() throws IOException {
         peer.put("/small", new byte[] {1});
         peer.commit();
         byte[] atCheckpoint = files.bytes("journal.state");
@@ -441,7 +441,7 @@ class BlobsOnDiskTest {
     }
 
     @Test
-    void fromVersionSixOnNoFileLooksLikeALog() throws IOException {
+    void fromVersionSixNoFileHasALogSuffix() throws IOException {
         int older = SemanticsVersion.DATA_SUFFIX - 1;
         FaultyFiles disk = new FaultyFiles();
         peer = new SinglePeerOnDisk(disk, false, older, 0);
@@ -473,7 +473,7 @@ class BlobsOnDiskTest {
     }
 
     @Test
-    void untilTheVersionIsRaisedAnOlderProgramFindsAllItNeeds() throws IOException {
+    void filesStayReadableByOlderReleasesUntilTheVersionIsRaised() throws IOException {
         int older = SemanticsVersion.VALUES_IN_JOURNAL - 1;
         FaultyFiles disk = new FaultyFiles();
         peer = new SinglePeerOnDisk(disk, false, older, 0);

@@ -40,7 +40,7 @@ class ChangeSettingsTest {
     private final ReplicaHarness peer = new ReplicaHarness();
 
     @Test
-    void aChangeCountsFromTheNextTransactionOnAndIsPartOfTheState() throws IOException {
+    void settingChangeIsReplicatedAndAppliesFromTheNextTransaction() throws IOException {
         SessionId session = state.open();
         state.write(session, 1, 0, create("/a", CreateMode.EPHEMERAL));
         state.apply(change("semanticsVersion", NEWEST));
@@ -60,7 +60,7 @@ class ChangeSettingsTest {
     }
 
     @Test
-    void aSessionKeepsTheTimeoutItWasGivenAndTheNextGetsAnother() {
+    void timeoutChangeAffectsOnlyNewSessions() {
         SessionId before = state.open();
         state.apply(change("sessionTimeoutMillisMax", 5_000));
         SessionId after = state.open();
@@ -70,7 +70,7 @@ class ChangeSettingsTest {
     }
 
     @Test
-    void whatIsNotAllowedChangesNothing() {
+    void invalidSettingRejectsTheWholeChange() {
         EnsembleSettings before = state.state.settings();
 
         ServerReply reply = state.apply(
@@ -84,7 +84,7 @@ class ChangeSettingsTest {
     }
 
     @Test
-    void aVersionThatIsNotKnownHereEndsThePeer() {
+    void unknownSemanticsVersionStopsThePeer() {
         assertThatThrownBy(() -> state.apply(change("semanticsVersion", NEWEST + 1)))
                 .isInstanceOf(UnknownFormatException.class)
                 .hasMessage("The log entry at 1:1 has a format that this version cannot read (semantics version "
@@ -92,7 +92,7 @@ class ChangeSettingsTest {
     }
 
     @Test
-    void aLeaderRaisesTheVersionOnceEveryPeerHasSaidThatItKnowsIt() {
+    void leaderRaisesTheVersionOnceEveryPeerSupportsIt() {
         peer.leads();
         assertRefused(
                 "old",
@@ -114,7 +114,7 @@ class ChangeSettingsTest {
     }
 
     @Test
-    void theFirstLeaderOfANewEnsembleRaisesTheVersionAndNoLaterOne() {
+    void onlyTheFirstLeaderOfANewEnsembleRaisesTheVersionAutomatically() {
         ReplicaHarness founder = ReplicaHarness.raisingNew();
         founder.leads().ticks(1);
         assertThat(founder.proposed()).isZero(); // peers 2 and 3 have not reported support for it
@@ -145,7 +145,7 @@ class ChangeSettingsTest {
     }
 
     @Test
-    void nothingIsChangedBeforeTheVersionThatBringsIt() {
+    void changingSettingsRequiresSemanticsVersionTwo() {
         peer.leads();
         assertRefused(
                 "early",
@@ -156,7 +156,7 @@ class ChangeSettingsTest {
     }
 
     @Test
-    void aFollowerDoesNotGiveAnOlderLeaderWhatThatWouldPutIntoTheLogUnread() {
+    void followerDoesNotForwardASettingsChangeToAnOlderLeader() {
         peer.follows().drain(asks(1, "change", request(change("ephemeralsMax", 5))));
 
         assertThat(peer.told(ForwardedRequest.class)).isEmpty();
@@ -170,7 +170,7 @@ class ChangeSettingsTest {
     }
 
     @Test
-    void whoHasTheNewVersionInItsLogHasNoLinkWithAPeerThatDoesNotKnowIt() {
+    void peerWithTheNewVersionInItsLogDisconnectsOlderPeers() {
         peer.consensus(new Input.LinkUp(THIRD, 8, NEWEST));
         byte[] raise = TransactionCodec.encode(StateHarness.transaction(0, change("semanticsVersion", NEWEST)));
         peer.broadcastEmits(
@@ -202,7 +202,7 @@ class ChangeSettingsTest {
     }
 
     @Test
-    void theListSaysWhatIsInForceAndWhoHoldsTheNextVersionBack() {
+    void listSettingsShowsCurrentValuesAndEachPeersSupportedVersion() {
         peer.consensus(new Input.LinkUp(THIRD, 8, NEWEST)).drain(asks(1, "list", new ClientRequest.ListSettings()));
 
         ServerReply.Settings listed = (ServerReply.Settings) peer.reply("list");

@@ -35,7 +35,7 @@ class CheckpointerTest {
     }
 
     @Test
-    void theyCanBeReadButAreNoPartOfAStateThatIsSentOrLoaded() throws IOException {
+    void blocksFlushedAheadAreReadableButExcludedFromSnapshotsAndLoads() throws IOException {
         SinglePeerOnDisk peer = busyPeer(SemanticsVersion.known(), FEW_BYTES);
         StateStore store = peer.recovered.store();
         assertThat(peer.folded).isNotEmpty().allMatch(delta -> delta.ahead() != null);
@@ -57,7 +57,7 @@ class CheckpointerTest {
     }
 
     @Test
-    void noneGoAheadWhileOlderProgramsMayReadTheFile() throws IOException {
+    void noBlocksAreFlushedAheadWhileOlderReleasesMayReadTheFile() throws IOException {
         assertThat(busyPeer(SemanticsVersion.BLOCKS_AHEAD - 1, FEW_BYTES).folded)
                 .isNotEmpty()
                 .allMatch(delta -> delta.ahead() == null);
@@ -65,7 +65,7 @@ class CheckpointerTest {
 
     @ParameterizedTest
     @CsvSource({"20, 1000000", "1000, 2000"})
-    void rowsWaitForNoMoreRowsAndNoMoreJournalThanTheyMay(int rowsMax, long loggedBytesMax) throws IOException {
+    void dirtyRowsAreFlushedAtTheRowLimitOrJournalByteLimit(int rowsMax, long loggedBytesMax) throws IOException {
         assertThat(busyPeer(SemanticsVersion.known(), new CheckpointBounds(0, rowsMax, 1 << 20, loggedBytesMax)).folded)
                 .hasSizeBetween(2, 4);
     }

@@ -43,7 +43,7 @@ class DurabilityGateTest {
     }
 
     @Test
-    void whatMayLeaveAtOnceDoesNotOvertakeWhatWaitsInItsLane() {
+    void immediateMessageDoesNotOvertakeAWaitingOneInItsLane() {
         gate.linkUp(PEER, 1);
         gate.persist(new DurableRecord.Epochs(1, 0));
         gate.send(PEER, 1, said("ack"), When.DURABLE);
@@ -55,7 +55,7 @@ class DurabilityGateTest {
     }
 
     @Test
-    void nothingOfAnOldLinkLeavesByANewOne() {
+    void messagesForAnOldLinkAreNotSentOnANewOne() {
         gate.linkUp(PEER, 1);
         gate.persist(new DurableRecord.Epochs(1, 0));
         gate.send(PEER, 1, said("old"), When.DURABLE);

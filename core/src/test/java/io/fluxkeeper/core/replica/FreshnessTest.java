@@ -32,7 +32,7 @@ class FreshnessTest {
     }
 
     @Test
-    void aReadThatWantsAZxidIsAnsweredFromTheStateAtThatZxid() {
+    void readWithAMinimumZxidWaitsUntilThatZxidIsApplied() {
         harness.follows();
         harness.drain(ask("at least", get(new ReadStamp(null, 0, Zxid.of(ReplicaHarness.EPOCH, 1)))));
         assertThat(harness.reply("at least")).isNull();
@@ -62,7 +62,7 @@ class FreshnessTest {
     }
 
     @Test
-    void aFollowerAsksItsLeaderAndWaitsUntilItHasAppliedTheIndex() {
+    void followerRequestsAReadIndexAndWaitsUntilItIsApplied() {
         harness.follows();
         harness.drain(ask("read", get(linearizable())));
         long token = harness.told(ReadIndexRequest.class).get(0).token();
@@ -88,7 +88,7 @@ class FreshnessTest {
     }
 
     @Test
-    void noReadWaitsLongerThanTheBoundHoweverItsWaitIsMadeUp() {
+    void readTimeoutBoundsTheTotalWaitAcrossAllPhases() {
         harness.follows();
         harness.drain(
                 ask("at least", get(new ReadStamp(null, 0, Zxid.of(9, 9)))),

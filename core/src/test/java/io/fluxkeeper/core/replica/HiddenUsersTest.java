@@ -66,7 +66,7 @@ class HiddenUsersTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, 1})
-    void everyAnswerAndEventIsTheSameForAUserAndForNobody(long enforced) {
+    void repliesAndEventsAreTheSameForExistingAndUnknownUsers(long enforced) {
         List<List<String>> told = new ArrayList<>();
         for (String name : List.of("anna", "bert")) {
             begin(enforced);
@@ -90,7 +90,7 @@ class HiddenUsersTest {
     }
 
     @Test
-    void noConditionTellsWhoIsAUser() {
+    void conditionsDoNotRevealWhichUsersExist() {
         begin(0);
         for (String name : List.of("anna", "bert")) {
             Condition exists = new Condition.Exists(new ZnodePath(Users.pathOf(name)));
@@ -103,7 +103,7 @@ class HiddenUsersTest {
     }
 
     @Test
-    void whatIsNoPathIsAnsweredToo() {
+    void lookupOfAnInvalidPathGetsAnErrorReply() {
         begin(1);
         for (String path : List.of("", "x", "/a/", Users.PATH + "/")) {
             assertThat(answer(new LookUp(FifoRequest.Subject.DESCENDANTS, path)))

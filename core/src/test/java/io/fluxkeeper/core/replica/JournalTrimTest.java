@@ -12,7 +12,7 @@ class JournalTrimTest {
     private final ReplicaHarness harness = new ReplicaHarness();
 
     @Test
-    void theJournalLeadsOnFromTheVersionBeforeTheNewest() {
+    void journalIsTrimmedOnlyToThePreviousCheckpoint() {
         harness.consensus(new Input.Checkpointed(Zxid.of(1, 10)));
         assertThat(harness.asked(ReplicaEffect.TrimJournal.class)).isEmpty();
 

@@ -15,7 +15,7 @@ class NoInformationLeakTest {
     private static final long SEEDS = 400;
 
     @Test
-    void aClientIsToldNothingOfWhatItMayNotRead() {
+    void clientLearnsNothingAboutZnodesItCannotRead() {
         Long only = Long.getLong("leaks.seed");
         long first = only == null ? 1 : only;
         long count = only == null ? Long.getLong("leaks.seeds", SEEDS) : 1;

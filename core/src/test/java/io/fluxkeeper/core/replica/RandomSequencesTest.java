@@ -18,7 +18,7 @@ class RandomSequencesTest {
     private static final long SEEDS = 400;
 
     @Test
-    void aPeerDoesWhatTheNaiveModelDoes() {
+    void replicaMatchesTheReferenceModel() {
         Long only = Long.getLong("sequences.seed");
         long first = only == null ? 1 : only;
         long count = only == null ? Long.getLong("sequences.seeds", SEEDS) : 1;

@@ -60,7 +60,7 @@ class ReplicaTest {
     private static final Handle HANDLE = new Handle(1);
 
     @Test
-    void whatComesToAPeerThatStopsGoesToAnother() {
+    void peerThatIsShuttingDownRejectsRequests() {
         lead();
         input(new ReplicaInput.ShutDown());
         assertThat(effects).contains(new ReplicaEffect.ReadyToStop());
@@ -75,7 +75,7 @@ class ReplicaTest {
     }
 
     @Test
-    void aSessionIsOnlyForTheConnectionItIsAttachedOn() {
+    void sessionIsUsableOnlyOnTheConnectionItIsAttachedTo() {
         lead();
         SessionId session = open();
         String unknown =
@@ -91,7 +91,7 @@ class ReplicaTest {
     }
 
     @Test
-    void aSessionThatIsOverIsSaidToBe() {
+    void writeOnAClosedSessionFailsWithSessionExpired() {
         lead();
         SessionId session = open();
         assertThat(ask(new ClientRequest.CloseSession(new WriteStamp(session, 1, 0))))
@@ -116,7 +116,7 @@ class ReplicaTest {
     }
 
     @Test
-    void aWriteThatNoLeaderWasGivenInTimeWasNotApplied() {
+    void writeThatReachesNoLeaderInTimeFailsAsNotApplied() {
         assertThat(ask(create("/a", null))).isNull();
 
         assertRefused(
@@ -137,7 +137,7 @@ class ReplicaTest {
     }
 
     @Test
-    void aReadThatDoesNotBecomeFreshEnoughGoesElsewhere() {
+    void readTimesOutIfThePeerDoesNotCatchUp() {
         lead();
         assertThat(ask(get("/", new ReadStamp(null, 0, Zxid.of(9, 9))))).isNull();
 
@@ -148,7 +148,7 @@ class ReplicaTest {
     }
 
     @Test
-    void asManyReadsWaitAsMay() {
+    void waitingReadsAreLimited() {
         lead();
         ask(get("/", new ReadStamp(null, 0, Zxid.of(9, 9))));
         String busy = "too many reads are waiting on this peer (1); try again later";
@@ -158,7 +158,7 @@ class ReplicaTest {
     }
 
     @Test
-    void asManyWritesAreUnderWayAsMay() {
+    void pendingWritesAreLimited() {
         ask(create("/a", null));
 
         assertRefused(
@@ -168,7 +168,7 @@ class ReplicaTest {
     }
 
     @Test
-    void aLeaderWithTooMuchUnderWayOrWithItsStoreBehindTakesNothing() {
+    void leaderRejectsWritesWhenTooManyAreInFlightOrTheStoreLags() {
         lead();
         broadcast.availability = Availability.FULL;
         String busy = "too many writes are in flight; nothing was applied, try again later";
@@ -182,7 +182,7 @@ class ReplicaTest {
     }
 
     @Test
-    void aWriteWithoutANumberIsUnknownWhenItsLeaderIsLost() {
+    void writeWithoutCxidHasUnknownOutcomeWhenTheLeaderIsLost() {
         lead();
         broadcast.held = true;
         assertThat(ask(create("/a", null))).isNull();
@@ -195,7 +195,7 @@ class ReplicaTest {
     }
 
     @Test
-    void aLeaderWithoutDiskRoomTakesNoWritesUntilThereIsSome() {
+    void leaderLowOnDiskRejectsWritesUntilSpaceIsFreed() {
         lead();
         SessionId session = open();
         input(new ReplicaInput.DiskSpace(DiskSpaceLevel.LOW));
@@ -214,7 +214,7 @@ class ReplicaTest {
     }
 
     @Test
-    void writesWaitForAStateTransferAndSessionsDoNot() {
+    void snapshotThrottleRejectsWritesButNotNewSessions() {
         lead();
         SessionId session = open();
         broadcast.transferRoom = false;
@@ -229,7 +229,7 @@ class ReplicaTest {
     }
 
     @Test
-    void aLeaderWithAFullDiskRefusesWhatFollowersForward() {
+    void leaderLowOnDiskRejectsForwardedWrites() {
         input(new ReplicaInput.Consensus(new Input.LinkUp(FakeBroadcast.OTHER, FakeBroadcast.LINK)));
         lead();
         input(new ReplicaInput.DiskSpace(DiskSpaceLevel.LOW));
@@ -247,7 +247,7 @@ class ReplicaTest {
     }
 
     @Test
-    void aTreeThatIsAsLargeAsItMayBeTakesWhatMakesItNoLarger() {
+    void fullTreeAcceptsWritesThatDoNotGrowIt() {
         lead();
         SessionId session = open();
         ask(create("/small", new WriteStamp(session, 1, 0)));
@@ -284,7 +284,7 @@ class ReplicaTest {
 
     /** The follower must store the entry no matter which peer received the write. */
     @Test
-    void aFollowerWithAFullDiskLeavesItToItsLeader() {
+    void followerLowOnDiskStillForwardsWrites() {
         input(new ReplicaInput.Consensus(new Input.LinkUp(FakeBroadcast.OTHER, FakeBroadcast.LINK)));
         broadcast.stand(FakeBroadcast.FOLLOWING);
         input(tick());
@@ -298,7 +298,7 @@ class ReplicaTest {
 
     /** The leader's error reaches the follower's client unchanged. */
     @Test
-    void aFollowerPassesOnWhatItsLeaderRefused() {
+    void followerRelaysTheLeadersRejection() {
         input(new ReplicaInput.Consensus(new Input.LinkUp(FakeBroadcast.OTHER, FakeBroadcast.LINK)));
         broadcast.stand(FakeBroadcast.FOLLOWING);
         input(tick());
@@ -312,7 +312,7 @@ class ReplicaTest {
     }
 
     @Test
-    void aWriteThatComesBeforeItsTurnIsTheOneThatIsExpected() {
+    void outOfOrderWriteFailsWithGapAndTheExpectedCxid() {
         lead();
         SessionId session = open();
 
@@ -323,7 +323,7 @@ class ReplicaTest {
     }
 
     @Test
-    void asManyForwardedWritesWaitForANewLeaderAsMay() {
+    void forwardedWritesWaitingForANewLeaderAreLimited() {
         input(new ReplicaInput.Consensus(new Input.LinkUp(FakeBroadcast.OTHER, FakeBroadcast.LINK)));
         lead();
         broadcast.held = true;
@@ -345,7 +345,7 @@ class ReplicaTest {
     }
 
     @Test
-    void theConnectionThatASessionLeavesIsClosedWithTheReason() {
+    void movingASessionClosesItsOldConnectionWithAReason() {
         lead();
         SessionId session = open();
 
@@ -362,7 +362,7 @@ class ReplicaTest {
     }
 
     @Test
-    void nobodyTakesOverTheSessionOfAUserWithItsPasswordAlone() {
+    void sessionPasswordAloneCannotAttachAUsersSession() {
         lead();
         Identity anna = new Identity("user", "anna");
         SessionId session = open(anna);
@@ -378,7 +378,7 @@ class ReplicaTest {
     }
 
     @Test
-    void aWatchIsNoSingleRequest() {
+    void watchSentAsASingleRequestIsRejected() {
         lead();
 
         assertRefused(
@@ -388,7 +388,7 @@ class ReplicaTest {
     }
 
     @Test
-    void thereAreAsManyWatchesAsMayBe() {
+    void watchCountIsLimited() {
         lead();
         input(new ReplicaInput.Subscribed(HERE, 1, watch(), List.of(Identity.ANYONE)));
 
@@ -406,7 +406,7 @@ class ReplicaTest {
     }
 
     @Test
-    void anInvalidWriteKeepsItsNumberAndItsRefusal() {
+    void invalidWriteConsumesItsCxidAndItsRejectionIsRecorded() {
         lead();
         SessionId session = open();
         WriteStamp first = new WriteStamp(session, 1, 0);
@@ -434,7 +434,7 @@ class ReplicaTest {
     }
 
     @Test
-    void whatAStateTransferHasExecutedIsAnsweredOnceFromItsTable() {
+    void writeAppliedViaSnapshotIsAnsweredOnceFromTheReplyTable() {
         input(new ReplicaInput.Consensus(new Input.LinkUp(FakeBroadcast.OTHER, FakeBroadcast.LINK)));
         lead();
         SessionId session = open();

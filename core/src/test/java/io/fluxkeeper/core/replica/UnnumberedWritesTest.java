@@ -31,7 +31,7 @@ class UnnumberedWritesTest {
 
     /** By then the client has been told that the outcome is unknown, and may have acted on a later read. */
     @Test
-    void whatADeadLinkStillCarriesGetsNoPlace() {
+    void writeArrivingOnAClosedLinkIsNotProposed() {
         follower.drain(asks("a"));
         leader.consensus(new Input.LinkDown(ReplicaHarness.OTHER, ReplicaHarness.LINK));
 
@@ -41,7 +41,7 @@ class UnnumberedWritesTest {
     }
 
     @Test
-    void aWriteThatTheOldLeaderGaveNoPlaceGetsOneOfTheNext() {
+    void writeNotProposedByTheOldLeaderIsResubmittedToTheNext() {
         leader.handsOver();
         follower.drain(asks("a"));
         exchange();
@@ -57,7 +57,7 @@ class UnnumberedWritesTest {
     }
 
     @Test
-    void whatFollowsItIsNotEvenSentToTheOldLeader() {
+    void writesAfterABouncedOneAreHeldForTheNextLeader() {
         leader.handsOver();
         follower.drain(asks("a"));
         exchange();
@@ -72,7 +72,7 @@ class UnnumberedWritesTest {
 
     /** The follower may not know yet: under Multi-Paxos, only the next leader would tell it. */
     @Test
-    void aPeerThatLeadsNoMoreSaysSo() {
+    void formerLeaderBouncesAForwardedWriteSoItStaysPending() {
         leader.looks();
         follower.drain(asks("a"));
 
@@ -84,7 +84,7 @@ class UnnumberedWritesTest {
     }
 
     @Test
-    void whatWaitedForALeaderThatNeverGotReadyIsGivenBack() {
+    void writesQueuedAtALeaderThatNeverBecameReadyAreBounced() {
         leader.looks();
         leader.log(new Transaction(
                 0,
@@ -103,7 +103,7 @@ class UnnumberedWritesTest {
     }
 
     @Test
-    void aWriteThatMayHaveAPlaceIsUnknownToItsClient() {
+    void possiblyProposedWriteFailsWithOutcomeUnknown() {
         follower.drain(asks("a"));
         exchange();
         assertThat(leader.proposed()).isEqualTo(1);
@@ -115,7 +115,7 @@ class UnnumberedWritesTest {
     }
 
     @Test
-    void soIsOneWhoseNextLeaderIsLostAsWell() {
+    void resubmittedWriteFailsWithOutcomeUnknownIfTheNextLeaderIsLost() {
         leader.handsOver();
         follower.drain(asks("a"));
         exchange();
@@ -128,7 +128,7 @@ class UnnumberedWritesTest {
     }
 
     @Test
-    void withoutANextLeaderItWasNotApplied() {
+    void bouncedWriteFailsAsNotAppliedIfNoLeaderIsElected() {
         leader.handsOver();
         follower.drain(asks("a"));
         exchange();
@@ -143,7 +143,7 @@ class UnnumberedWritesTest {
     }
 
     @Test
-    void norWasOneThatNoLeaderWasGivenWhenItsPeerStops() {
+    void neverForwardedWriteFailsWithShuttingDownOnShutdown() {
         follower.looks();
         follower.drain(asks("a"));
 

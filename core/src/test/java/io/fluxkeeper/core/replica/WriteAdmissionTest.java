@@ -185,7 +185,7 @@ class WriteAdmissionTest {
     }
 
     @Test
-    void aclsCountTowardsTheTree() {
+    void aclsCountTowardsTheTreeSizeLimit() {
         int created = new Client()
                 .repeatUntil(ErrorCode.TREE_FULL, i -> new Operation.Create("/" + i, null, null, longAcl()));
 
@@ -206,7 +206,7 @@ class WriteAdmissionTest {
     }
 
     @Test
-    void pipelinedWritesCannotOvershootTheTree() {
+    void pipelinedWritesCannotOvershootTheTreeSizeLimit() {
         Client client = new Client();
         peer.drain(IntStream.range(0, 200)
                         .mapToObj(i -> client.input(
@@ -239,7 +239,7 @@ class WriteAdmissionTest {
     }
 
     @Test
-    void aClientThatReconnectsLeavesOtherAddressesRoomForTheirLocks() {
+    void reconnectingClientCannotExhaustOtherAddressesLockReserve() {
         Client first = new Client().opened();
         first.repeatUntil(ErrorCode.TREE_FULL, i -> create("/" + i));
         int created;
@@ -253,7 +253,7 @@ class WriteAdmissionTest {
     }
 
     @Test
-    void inAFullTreeLocksAndAdministrationWorkAndTheLogSaysSo() {
+    void fullTreeIsLoggedAndStillAllowsLocksAndAdministration() {
         Client offender = new Client().opened();
         offender.write(directory("/team"));
         offender.repeatUntil(ErrorCode.TREE_FULL, i -> create("/team/" + i));
@@ -289,7 +289,7 @@ class WriteAdmissionTest {
     }
 
     @Test
-    void theLeaderStopsAFollowerThatDoesNotCheck() {
+    void leaderEnforcesTheTreeSizeLimitOnForwardedWrites() {
         IntStream.range(0, 5).forEach(i -> logUnchecked(create("/" + i + "a".repeat(1_000_000))));
         byte[] write = TransactionCodec.encode(
                 StateHarness.transaction(1, new Transaction.Write(null, 0, false, List.of(create("/a")), List.of())));
@@ -303,7 +303,7 @@ class WriteAdmissionTest {
     }
 
     @Test
-    void neitherOneConnectionNorOneAddressOpensAllSessions() {
+    void oneConnectionOrAddressCannotExhaustTheSessionLimit() {
         peer = new ReplicaHarness(EnsembleSettings.DEFAULT.with(new TreeMap<>(Map.of("sessionsMax", 160L)))).leads();
         Client greedy = new Client();
         IntStream.range(0, 200).forEach(i -> greedy.open());
@@ -332,7 +332,7 @@ class WriteAdmissionTest {
     }
 
     @Test
-    void beforeRepliesCanBeEvictedTheyAreBoundedAndSmallWritesGoOn() {
+    void beforeTheEvictionVersionRepliesAreBoundedAndSmallWritesSucceed() {
         long version = SemanticsVersion.REPLY_EVICTION - 1;
         peer = new ReplicaHarness(
                         EnsembleSettings.DEFAULT.with(new TreeMap<>(Map.of(SemanticsVersion.SETTING, version))))

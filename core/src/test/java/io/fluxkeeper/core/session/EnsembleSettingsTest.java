@@ -17,7 +17,7 @@ class EnsembleSettingsTest {
      * These must match the first release, because a peer that replays a journal from the beginning starts with them.
      */
     @Test
-    void aNewEnsembleBeginsForEverWithWhatTheFirstReleaseBeganWith() {
+    void bootstrapSettingsMatchTheFirstRelease() {
         assertThat(FOUNDING.byName())
                 .isEqualTo(Map.of(
                         "semanticsVersion", 1L,
@@ -33,7 +33,7 @@ class EnsembleSettingsTest {
     }
 
     @Test
-    void someCanBeChangedAndTheOthersStay() {
+    void changingSomeSettingsLeavesTheOthersUnchanged() {
         EnsembleSettings changed = FOUNDING.with(changes("ephemeralsMax", 7, "sessionTimeoutMillisMax", 90_000));
 
         assertThat(changed.ephemeralsMax()).isEqualTo(7);
@@ -56,7 +56,7 @@ class EnsembleSettingsTest {
                         + " sessionTimeoutMillisMax, sessionTimeoutMillisMin, sessionsMax, windowWritesMax]",
                 "semanticsVersion | 0 | the semantics version is 1 and cannot go back to 0"
             })
-    void whatIsNotAllowedIsSaidWithWhatIs(String name, long value, String message) {
+    void invalidSettingIsRejectedWithTheAllowedValues(String name, long value, String message) {
         assertThatThrownBy(() -> FOUNDING.with(changes(name, value)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(message);

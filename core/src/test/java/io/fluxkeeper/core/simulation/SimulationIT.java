@@ -20,12 +20,12 @@ class SimulationIT {
     private static final String CONSENSUS = "zab";
 
     @Test
-    void noSeedBreaksAPromise() throws InterruptedException {
+    void invariantsHoldUnderZab() throws InterruptedException {
         new SimulationRun(CONSENSUS, false, totals -> {}).run(1, 300);
     }
 
     @Test
-    void noSeedBreaksAPromiseOfMultiPaxos() throws InterruptedException {
+    void invariantsHoldUnderMultiPaxos() throws InterruptedException {
         new SimulationRun("multi-paxos", false, totals -> {}).run(1, 50);
     }
 
@@ -35,7 +35,7 @@ class SimulationIT {
      */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    void noSeedBreaksAPromiseOverAnUpgrade(String consensus) throws InterruptedException {
+    void invariantsHoldAcrossAnUpgrade(String consensus) throws InterruptedException {
         long containersDeleted = 0;
         // Only one run in ten lasts long enough after the upgrade to delete a container.
         for (long first = UpgradeOperator.FIRST_SEED + 1;
@@ -51,7 +51,7 @@ class SimulationIT {
     /** Peers are started with incomplete peer lists, or from an old backup. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    void noSeedLosesAnythingByAnOperatorsMistake(String consensus) throws InterruptedException {
+    void operatorMistakesLoseNoData(String consensus) throws InterruptedException {
         SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
                 .run(OperatorMistakes.FIRST_SEED + 1, OperatorMistakes.FIRST_SEED + 30);
         assertThat(totals.memberSets()).isGreaterThan(totals.seeds());
@@ -60,7 +60,7 @@ class SimulationIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    void noSeedLosesMoreThanItsOperatorAccepts(String consensus) throws InterruptedException {
+    void unsafeRecoveryLosesNoMoreThanTheOperatorAccepts(String consensus) throws InterruptedException {
         SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
                 .run(UnsafeRecoveries.FIRST_SEED + 1, UnsafeRecoveries.FIRST_SEED + 5);
         assertThat(totals.wentAlone()).isPositive();
@@ -69,7 +69,7 @@ class SimulationIT {
     /** ACLs change while clients read, and some znodes have a TTL. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    void noSeedShowsWhatWasClosedBefore(String consensus) throws InterruptedException {
+    void revokedAccessNeverExposesData(String consensus) throws InterruptedException {
         SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
                 .run(AclOperator.FIRST_SEED + 1, AclOperator.FIRST_SEED + 15);
         assertThat(totals.denied()).isPositive();
@@ -79,14 +79,14 @@ class SimulationIT {
     /** Clients create parents, delete subtrees and send conditional writes. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    void noSeedBreaksAPromiseWithRichWrites(String consensus) throws InterruptedException {
+    void invariantsHoldWithRichWrites(String consensus) throws InterruptedException {
         new SimulationRun(consensus, false, totals -> {}).run(OperationMix.RICH_SEED + 1, OperationMix.RICH_SEED + 12);
     }
 
     /** An operator removes and adds peers, and moves them. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    void noSeedBreaksAPromiseWhileMembersComeAndGo(String consensus) throws InterruptedException {
+    void invariantsHoldDuringMembershipChanges(String consensus) throws InterruptedException {
         SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
                 .run(MembershipOperator.FIRST_SEED + 1, MembershipOperator.FIRST_SEED + 12);
         assertThat(totals.memberSets()).isGreaterThan(2 * totals.seeds());
@@ -95,7 +95,7 @@ class SimulationIT {
     /** The state files and journals of a majority, or of all peers, are damaged at once. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    void noSeedNeedsAnOperatorWhileEachRowAndEntryHasAnIntactCopy(String consensus) throws InterruptedException {
+    void repairIsAutomaticWhileEachRowAndEntryHasAnIntactCopy(String consensus) throws InterruptedException {
         new SimulationRun(consensus, false, each -> {})
                 .run(MajorityDamage.FIRST_SEED + 1, MajorityDamage.FIRST_SEED + 20);
     }
@@ -103,21 +103,21 @@ class SimulationIT {
     /** The ensemble is bootstrapped from a backup that some of its peers have. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    void noSeedLosesARestoredBackup(String consensus) throws InterruptedException {
+    void restoredBackupIsNeverLost(String consensus) throws InterruptedException {
         new SimulationRun(consensus, false, each -> {}).run(Restores.FIRST_SEED + 1, Restores.FIRST_SEED + 20);
     }
 
     /** An operator renumbers all peers, starts copies at other addresses, and leaves stale flags. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    void noSeedSplitsAnEnsembleWhoseFlagsAndListDisagree(String consensus) throws InterruptedException {
+    void conflictingFlagsAndMemberListNeverSplitTheEnsemble(String consensus) throws InterruptedException {
         new SimulationRun(consensus, false, each -> {}).run(Relocations.FIRST_SEED + 1, Relocations.FIRST_SEED + 12);
     }
 
     /** Repeats the other kinds of run with blobs, which are stored in the journal, read from it and compacted. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    void noSeedLosesALargeValue(String consensus) throws InterruptedException {
+    void largeValuesAreNeverLost(String consensus) throws InterruptedException {
         for (long kind = 0; kind <= MembershipOperator.FIRST_SEED; kind += UpgradeOperator.FIRST_SEED) {
             long first = LargeValues.FIRST_SEED + kind + 1;
             new SimulationRun(consensus, false, each -> {}).run(first, first + 3);
@@ -151,12 +151,12 @@ class SimulationIT {
         "multi-paxos, 13000320",
         "multi-paxos, 13000359"
     })
-    void whatASeedFoundStaysMended(String consensus, long seed) throws InterruptedException {
+    void regressionSeedsPass(String consensus, long seed) throws InterruptedException {
         new SimulationRun(consensus, false, totals -> {}).run(seed, seed);
     }
 
     @Test
-    void anotherProcessComesToTheSame() throws Exception {
+    void separateProcessProducesTheSameDigests() throws Exception {
         ChildProcess.Result other = Launcher.java()
                 .main(Digests.class, CONSENSUS, 1, 10)
                 .separateErrors()

@@ -26,7 +26,7 @@ class AcceptLossTest {
     private final VersionedStateFiles stores = new VersionedStateFiles();
 
     @Test
-    void aStateThatTheJournalBeginsAfterIsWhereHistoryGoesOn() throws IOException {
+    void resumesFromTheCheckpointIfTheJournalStartsAfterIt() throws IOException {
         trimmedPeer();
         stores.loseNewestVersion(STATE);
         assertThatThrownBy(() -> start(false))
@@ -37,7 +37,7 @@ class AcceptLossTest {
     }
 
     @Test
-    void soIsAStateWhoseJournalHasLostItsBeginning() throws IOException {
+    void resumesFromTheCheckpointIfTheJournalLostItsBeginning() throws IOException {
         trimmedPeer();
         files.zero(files.list().get(0), 0, 64);
         assertThatThrownBy(() -> start(false)).isInstanceOf(DataDirectoryException.class);
@@ -45,7 +45,7 @@ class AcceptLossTest {
     }
 
     @Test
-    void soIsAStateThatIsNotOfTheJournalsHistory() throws IOException {
+    void resumesFromTheCheckpointIfTheJournalHasADifferentHistory() throws IOException {
         try (StartedPeer peer = start(false)) {
             peer.found();
             peer.openSessions(30);

@@ -61,7 +61,7 @@ class AccessDetailsTest {
     }
 
     @Test
-    void aRefusalTellsNoMoreThanItsCode() {
+    void errorWithoutReadPermissionRevealsNoVersionOrChildCount() {
         List<Acl> deleteOnly = List.of(new Acl(Acl.DELETE | Acl.WRITE, Identity.ANYONE));
         Scene scene = new Scene(deleteOnly, deleteOnly, List.of(Identity.ANYONE), 1);
         ServerReply.Refused version = (ServerReply.Refused) scene.write(new Operation.Delete(ZNODE, 7));
@@ -74,7 +74,7 @@ class AccessDetailsTest {
     }
 
     @Test
-    void whoMayNotChangeAListSeesNoDigestsInIt() {
+    void aclDigestsAreHiddenWithoutAdminPermission() {
         List<Acl> acl = List.of(new Acl(Acl.READ, Identity.ANYONE), new Acl(Acl.ALL, ANNA));
         ClientRequest.GetAcl get = new ClientRequest.GetAcl(ZNODE, ReadStamp.NONE);
         ServerReply.Access toOthers = (ServerReply.Access) new Scene(null, acl, List.of(Identity.ANYONE), 1).read(get);
@@ -86,7 +86,7 @@ class AccessDetailsTest {
     }
 
     @Test
-    void clientsWriteNowhereWhereClientsAreToldToConnect() {
+    void onlyTheSuperUserCanWriteZookeeperConfig() {
         Scene scene = new Scene(null, null, List.of(Identity.ANYONE), 0);
         ZnodePath config = ZnodePath.of("/zookeeper/config");
         assertThat(isDenied(scene.write(new Operation.SetData(config, null, -1))))
@@ -99,7 +99,7 @@ class AccessDetailsTest {
     }
 
     @Test
-    void aMultiIsCheckedOperationByOperationWithTheListsThatItSetsItself() {
+    void eachMultiOperationIsCheckedAgainstAclsSetEarlierInTheMulti() {
         Scene scene = new Scene(null, null, List.of(Identity.ANYONE, BERT), 1);
         List<Operation> operations = List.of(
                 new Operation.SetAcl(ZNODE, List.of(new Acl(Acl.ALL, ANNA)), -1),

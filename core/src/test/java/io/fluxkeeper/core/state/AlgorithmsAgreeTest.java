@@ -36,7 +36,7 @@ class AlgorithmsAgreeTest {
     private static final int HISTORIES = 1_000;
 
     @Test
-    void aThousandRandomHistoriesComeToTheSameThroughEither() {
+    void zabAndMultiPaxosAgreeOnAThousandRandomHistories() {
         int compared = 0;
         int executed = 0;
         for (long seed = 0; seed < HISTORIES; seed++) {

@@ -75,7 +75,7 @@ class ChangeLogStateTest {
     }
 
     @Test
-    void theLogIsTrimmedAlikeAtAPeerThatExecutedAllOfItAndAtOneThatWasRestarted() throws IOException {
+    void restartedPeerTrimsTheChangeLogLikeARunningOne() throws IOException {
         harness.write(create("/a"));
         StateHarness restarted = harness;
         for (int round = 0; round < 10; round++) {
@@ -97,7 +97,7 @@ class ChangeLogStateTest {
      * Peers restart around the version increase, some from a checkpoint at exactly that point; all must stay identical.
      */
     @Test
-    void whereTransactionsBeginToSayTheirHistoryEveryPeerHasTheSameRows() throws IOException {
+    void peersHaveIdenticalRowsAcrossTheUpgradeToHistoryHashes() throws IOException {
         Operation[] moreThanTheLogKeeps =
                 IntStream.range(0, 17).mapToObj(i -> create("/b" + i)).toArray(Operation[]::new);
         for (int raisedAt = 0; raisedAt < 12; raisedAt++) {
@@ -122,7 +122,7 @@ class ChangeLogStateTest {
 
     /** Older releases execute these transactions too and must produce the same rows. */
     @Test
-    void beforeThatRowsAreWhatTheyWere() {
+    void rowFormatIsUnchangedBeforeTheHistoryHashVersion() {
         StateHarness raised = new StateHarness(new StateMachine(keeping(64)));
         for (int version : new int[] {SemanticsVersion.HISTORY_IN_CHANGES - 1, SemanticsVersion.HISTORY_IN_CHANGES}) {
             StateHarness peer = version < SemanticsVersion.HISTORY_IN_CHANGES ? harness : raised;

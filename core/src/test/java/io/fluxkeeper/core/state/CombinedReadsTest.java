@@ -68,7 +68,7 @@ class CombinedReadsTest {
     }
 
     @Test
-    void whoMayNotReadAChildSeesItsNameAlone() {
+    void unreadableChildIsListedByNameOnly() {
         List<ListedChild> children = page(null, null, false).children();
         assertThat(children).extracting(ListedChild::name).containsExactly("closed", "long", "open");
         assertThat(children).extracting(child -> child.stat() == null).containsExactly(true, false, false);
@@ -103,7 +103,7 @@ class CombinedReadsTest {
     }
 
     @Test
-    void aClosedParentListsNothing() {
+    void listingAnUnreadableParentFailsWithNoAuth() {
         harness.write(new Operation.SetAcl(TOP, CLOSED, -1));
         assertThat(read(new ClientRequest.ListChildren(TOP, null, null, false, ReadStamp.NONE)))
                 .isInstanceOfSatisfying(

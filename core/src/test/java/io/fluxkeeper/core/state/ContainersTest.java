@@ -57,7 +57,7 @@ class ContainersTest {
     }
 
     @Test
-    void isLeftOnceItHasHadChildrenAndHasNoneAnyMore() {
+    void containerIsEmptiedOnceItsLastChildIsDeleted() {
         harness.write(create("/c", CreateMode.CONTAINER));
         harness.write(create("/p"));
         assertThat(left()).isEmpty();
@@ -75,7 +75,7 @@ class ContainersTest {
     }
 
     @Test
-    void isDeletedAsAnyZnodeIs() {
+    void containerDeletionBehavesLikeANormalDelete() {
         createAndLeave("/c");
 
         Applied deleted = harness.apply(deletion("/c"));
@@ -89,7 +89,7 @@ class ContainersTest {
     }
 
     @Test
-    void staysIfAChildHasComeMeanwhileEvenIfItIsGoneAgain() {
+    void staleDeletionIsIgnoredIfAChildWasCreatedMeanwhile() {
         createAndLeave("/c");
         Transaction.DeleteContainer before = deletion("/c");
         harness.write(create("/c/y"));
@@ -104,7 +104,7 @@ class ContainersTest {
 
     /** Otherwise a client that replaces a container with a persistent znode could lose that znode. */
     @Test
-    void whatHasTakenItsPlaceStays() {
+    void staleDeletionDoesNotRemoveARecreatedZnode() {
         createAndLeave("/c");
         Transaction.DeleteContainer before = deletion("/c");
         harness.multi(delete("/c", -1), create("/c"));
@@ -115,7 +115,7 @@ class ContainersTest {
     }
 
     @Test
-    void isAContainerAfterARestartToo() throws IOException {
+    void containerModeSurvivesARestart() throws IOException {
         createAndLeave("/c");
         harness.write(create("/d", CreateMode.CONTAINER));
         harness.write(create("/d/x"));
@@ -133,7 +133,7 @@ class ContainersTest {
     }
 
     @Test
-    void isAPersistentZnodeByteForByteBeforeThereAreContainers() {
+    void containerIsStoredAsPersistentBeforeTheContainerVersion() {
         StateHarness older = new StateHarness();
         StateHarness persistent = new StateHarness();
         older.write(create("/c", CreateMode.CONTAINER));

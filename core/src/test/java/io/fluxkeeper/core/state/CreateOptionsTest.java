@@ -84,7 +84,7 @@ class CreateOptionsTest {
 
     /** The ACL given to the new parents might deny access to their own creator. */
     @Test
-    void parentsNeedCreateOnTheNearestThatIsThereAndNowhereElse() {
+    void creatingParentsNeedsCreateOnlyOnTheNearestExistingAncestor() {
         List<Acl> annas = List.of(new Acl(Acl.ALL, ANNA));
         harness.write(create("/open", null));
         harness.write(create("/open/closed", annas));
@@ -97,7 +97,7 @@ class CreateOptionsTest {
     }
 
     @Test
-    void parentsOfAnEphemeralChainAreRefusedAndNothingIsLeft() {
+    void invalidEphemeralCreateWithParentsIsRejectedAndCreatesNothing() {
         var session = harness.open();
         harness.write(session, 1, 0, StateHarness.create("/e", CreateMode.EPHEMERAL));
         ServerReply.Refused refused = (ServerReply.Refused) harness.write(create("/e/x/y", null, PARENTS));
@@ -154,7 +154,7 @@ class CreateOptionsTest {
     }
 
     @Test
-    void whatIsThereIsTheAnswerToWhoMayReadIt() {
+    void createOrGetReturnsTheExistingZnodeOnlyWithReadPermission() {
         List<Acl> annas = List.of(new Acl(Acl.ALL, ANNA));
         Stat there = ((ServerReply.Created) harness.write(create("/a", annas))).stat();
 
@@ -174,7 +174,7 @@ class CreateOptionsTest {
     }
 
     @Test
-    void longNumbersRiseInOneTransactionAndWhenTheParentIsMadeAnew() {
+    void longSequenceNumbersIncreaseWithinAMultiAndAfterParentRecreation() {
         List<String> names = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
             ServerReply.MultiDone done = (ServerReply.MultiDone)
@@ -191,7 +191,7 @@ class CreateOptionsTest {
     }
 
     @Test
-    void optionsThatMakeNoSenseAreRefusedInWords() {
+    void invalidOptionCombinationsAreRejectedWithAClearMessage() {
         assertThatThrownBy(() -> create("/a", null, LONG_SEQUENCE))
                 .hasMessage("the option LONG_SEQUENCE requires a sequential mode, not PERSISTENT");
         assertThatThrownBy(() ->

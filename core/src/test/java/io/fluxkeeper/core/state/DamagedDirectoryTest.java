@@ -101,7 +101,7 @@ class DamagedDirectoryTest {
     }
 
     @Test
-    void aRepairedPeerVotesWithAllThatItHadAndKeepsLaterPromises() throws IOException {
+    void repairedPeerVotesWithItsFullLogAndKeepsLaterPromises() throws IOException {
         RepairResult repaired =
                 Objects.requireNonNull(repairedWhile(peer -> peer.append(new DurableRecord.Epochs(5, 1))));
 
@@ -117,7 +117,7 @@ class DamagedDirectoryTest {
     }
 
     @Test
-    void aPeerThatHasVotedAgainIsNotRepairedToItsOldPosition() throws IOException {
+    void repairIsNotInstalledIfThePeerWasPromotedMeanwhile() throws IOException {
         assertNotInstalledAfter(memory -> memory.with(memory.boots().withNewVote(0)));
     }
 
@@ -143,12 +143,12 @@ class DamagedDirectoryTest {
     }
 
     @Test
-    void norIsOneThatHasAdoptedOtherMembers() throws IOException {
+    void repairIsNotInstalledIfMembershipChangedMeanwhile() throws IOException {
         assertNotInstalledAfter(memory -> memory.with(JointConfig.initial(List.of(intact.id))));
     }
 
     @Test
-    void aJournalThatEndsBeforeItsSidecarMayHaveGoneFurtherAndIsNotRepaired() throws IOException {
+    void journalEndingBeforeItsSyncMarkerIsNotRepaired() throws IOException {
         damaged.fill();
         List<String> segments = JournalScan.segments(damaged.files);
         damaged.files.cut(segments.get(segments.size() - 1), 10);
@@ -161,7 +161,7 @@ class DamagedDirectoryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aPeerThatAcceptsTheLossAloneKeepsItsIntactRowsAndJournal(boolean wasAlwaysAlone) throws IOException {
+    void acceptLossOnASinglePeerKeepsIntactRowsAndTheJournal(boolean wasAlwaysAlone) throws IOException {
         damaged.members = wasAlwaysAlone ? List.of(damaged.id) : MEMBERS;
         damaged.fill();
         damaged.damage(StateTable.ZNODES, "/a");
@@ -181,7 +181,7 @@ class DamagedDirectoryTest {
     }
 
     @Test
-    void aPeerThatAcceptsTheLossAmongOthersLosesOnlyWhatIsDamagedEverywhere() throws IOException {
+    void acceptLossWithOtherPeersLosesOnlyRowsCorruptEverywhere() throws IOException {
         damaged.fill();
         try (StartedPeer peer = damaged.start(false)) {
             peer.recovered.journal().idle(LAST);

@@ -62,7 +62,7 @@ class DamagedStateFileTest {
 
     @ParameterizedTest
     @EnumSource
-    void whatIsLoadedWasCommittedOrNothingIsLoaded(Damage damage) throws IOException {
+    void corruptFileLoadsACommittedStateOrIsRejected(Damage damage) throws IOException {
         TreeMap<Zxid, Long> committed = new TreeMap<>();
         byte[] sound = Files.readAllBytes(directory.resolve(write(committed)));
         SplittableRandom random = new SplittableRandom(7);

@@ -23,7 +23,7 @@ class DirtyRowsTest {
     private final StateHarness harness = new StateHarness();
 
     @Test
-    void ofRepliesOnlyThoseThatAreThere() {
+    void repliesAcknowledgedBetweenFlushesAreNeverStored() {
         SessionId session = harness.open();
         harness.write(session, 1, 0, create("/a"));
         assertThat(harness.table(StateTable.REPLIES)).hasSize(1);
@@ -46,7 +46,7 @@ class DirtyRowsTest {
     /** Random writes from sessions that open and close, with occasional flushes and reloads. */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void whatItHoldsIsTheStateHoweverSeldomItIsTold(long seed) throws IOException {
+    void storeMatchesTheStateHoweverRarelyRowsAreFlushed(long seed) throws IOException {
         SplittableRandom random = new SplittableRandom(seed);
         harness.tellsEach = false;
         List<Writer> writers = new ArrayList<>();

@@ -13,7 +13,7 @@ class EncodedTransactionTest {
             EncodedTransaction.of(StateHarness.transaction(0, BODY).origin(), BODY);
 
     @Test
-    void aDraftThatIsTakenAgainGivesOtherBytes() {
+    void takingTheBytesAgainReturnsASeparateCopy() {
         byte[] first = draft.take(1_000);
 
         byte[] second = draft.take(2_000);
@@ -24,7 +24,7 @@ class EncodedTransactionTest {
     }
 
     @Test
-    void anotherNumberIsNotThatOfWhatWasTaken() {
+    void renumberingDoesNotChangeBytesAlreadyTaken() {
         long number = draft.decode().origin().number();
         byte[] first = draft.take();
 

@@ -56,7 +56,7 @@ class EnsembleFileTest {
     }
 
     @Test
-    void foundedDataWithoutMembersTakeThemFromTheConfigurationOnce() throws IOException {
+    void bootstrappedPeerWithoutMembersAdoptsTheConfiguredOnesOnce() throws IOException {
         try (StartedPeer peer = start(false, 1, 2, 3)) {
             assertThat(peer.log().memory().members()).isNull();
             peer.found();
@@ -70,7 +70,7 @@ class EnsembleFileTest {
     }
 
     @Test
-    void aPeerDoesNotStartWithTooFewOfItsMembers() throws IOException {
+    void peerRefusesToStartIfConfiguredWithTooFewMembers() throws IOException {
         try (StartedPeer peer = start(false, 1, 2, 3)) {
             peer.found();
         }
@@ -87,7 +87,7 @@ class EnsembleFileTest {
 
     /** The member list has the addresses and is more recent than any command line. */
     @Test
-    void whereMembersAreWrittenAnyFlagIsEnough() throws IOException {
+    void storedMemberListOverridesTheConfiguredPeers() throws IOException {
         try (StartedPeer peer = start(false, 1, 2, 3)) {
             peer.found();
             JointConfig members = new JointConfig(new VoterSet(7, 1, peers(1, 4, 5)), List.of());
@@ -104,7 +104,7 @@ class EnsembleFileTest {
     }
 
     @Test
-    void everythingComesBackAndEachStartIsAnother() throws IOException {
+    void membershipSurvivesRestartAndEachBootIsDistinct() throws IOException {
         PersistedMembership written;
         try (StartedPeer peer = start(false, 1, 2, 3)) {
             peer.found();
@@ -133,7 +133,7 @@ class EnsembleFileTest {
     }
 
     @Test
-    void aDamagedFileCostsThePeerItsVote() throws IOException {
+    void corruptFileDemotesThePeerToLearner() throws IOException {
         try (StartedPeer peer = start(false, 1, 2, 3)) {
             peer.found();
         }

@@ -23,7 +23,7 @@ class ExactlyOnceTest {
     private final SessionId session = harness.open();
 
     @Test
-    void aWriteOfNoSessionThereIsIsExpired() {
+    void writeOfAnUnknownSessionFailsWithSessionExpired() {
         Refused refused = refused(harness.write(new SessionId(77), 1, 0, create("/a")));
 
         assertThat(refused.code()).isEqualTo(ErrorCode.SESSION_EXPIRED);
@@ -33,7 +33,7 @@ class ExactlyOnceTest {
     }
 
     @Test
-    void aWriteOfAnotherGenerationHasMovedAndTakesNoNumber() {
+    void writeOfAStaleGenerationFailsWithSessionMovedAndConsumesNoCxid() {
         long generation = harness.attach(session);
 
         Refused refused = refused(harness.write(session, 1, 0, create("/a")));
@@ -48,7 +48,7 @@ class ExactlyOnceTest {
     }
 
     @Test
-    void aWriteThatComesAgainIsAnsweredAsTheFirstTimeAndChangesNothing() {
+    void retriedWriteGetsTheOriginalReplyAndChangesNothing() {
         ServerReply first = harness.write(session, 1, 0, set("/", "one", -1)).reply();
         harness.write(session, 2, 0, set("/", "two", -1));
         long digest = harness.state.digest();
@@ -63,7 +63,7 @@ class ExactlyOnceTest {
     }
 
     @Test
-    void aWriteThatComesAgainAfterItsAcknowledgementIsToldSo() {
+    void retryOfAnAcknowledgedWriteIsRejected() {
         harness.write(session, 1, 0, create("/a"));
         harness.write(session, 2, 1, create("/b"));
 
@@ -78,7 +78,7 @@ class ExactlyOnceTest {
     }
 
     @Test
-    void aWriteBeforeItsTurnIsAGapAndTakesNoNumber() {
+    void outOfOrderWriteFailsWithGapAndConsumesNoCxid() {
         harness.write(session, 1, 0, create("/a"));
 
         Refused refused = refused(harness.write(session, 3, 0, create("/c")));
@@ -91,7 +91,7 @@ class ExactlyOnceTest {
     }
 
     @Test
-    void aWriteBeyondTheWindowTakesNoNumberAndPassesOnceAnAcknowledgementCame() {
+    void writeBeyondTheWindowConsumesNoCxidAndSucceedsAfterAnAck() {
         int window = EnsembleSettings.DEFAULT.windowWritesMax();
         for (int cxid = 1; cxid <= window; cxid++) {
             assertThat(harness.write(session, cxid, 0, set("/", "x", -1)).reply())
@@ -112,7 +112,7 @@ class ExactlyOnceTest {
     }
 
     @Test
-    void theWindowIsAlsoFullOfBytes() {
+    void windowIsAlsoLimitedByReplyBytes() {
         String longName = "/" + "n".repeat(1 << 20);
         for (int cxid = 1; cxid <= 4; cxid++) {
             harness.write(session, cxid, 0, create(longName + cxid));
@@ -123,7 +123,7 @@ class ExactlyOnceTest {
     }
 
     @Test
-    void aRefusalByTheTreeTakesItsNumberAndIsRecorded() {
+    void writeRejectedByTheTreeConsumesItsCxidAndIsRecorded() {
         Refused first = refused(harness.write(session, 1, 0, check("/", 9)));
         harness.write(session, 2, 0, set("/", "x", -1));
 
@@ -133,7 +133,7 @@ class ExactlyOnceTest {
     }
 
     @Test
-    void aWriteRefusedBeforeTheLogTakesItsNumberAndIsRecorded() {
+    void writeRejectedBeforeLoggingConsumesItsCxidAndIsRecorded() {
         var body = new Transaction.RefusedWrite(
                 new WriteStamp(session, 1, 0), session.value(), ErrorCode.TOO_LARGE, "/a", "too large");
 
@@ -145,7 +145,7 @@ class ExactlyOnceTest {
     }
 
     @Test
-    void aWriteRefusedBeforeTheLogGoesThroughTheGate() {
+    void writeRejectedBeforeLoggingIsStillCheckedForCxidOrder() {
         var body = new Transaction.RefusedWrite(
                 new WriteStamp(session, 2, 0), session.value(), ErrorCode.TOO_LARGE, "", "too large");
 
@@ -160,7 +160,7 @@ class ExactlyOnceTest {
     }
 
     @Test
-    void closingTakesANumberAndItsAnswerIsKeptWithTheOthersAfterTheEnd() {
+    void closeConsumesACxidAndRepliesOutliveTheSession() {
         ServerReply created = harness.write(session, 1, 0, create("/a")).reply();
         var close = new Transaction.CloseSession(new WriteStamp(session, 2, 0), session.value());
         Applied closed = harness.apply(close);
@@ -175,7 +175,7 @@ class ExactlyOnceTest {
     }
 
     @Test
-    void closingBeforeItsTurnIsAGap() {
+    void outOfOrderCloseFailsWithGap() {
         var close = new Transaction.CloseSession(new WriteStamp(session, 2, 0), session.value());
 
         assertThat(refused(harness.apply(close)).code()).isEqualTo(ErrorCode.GAP);
@@ -183,7 +183,7 @@ class ExactlyOnceTest {
     }
 
     @Test
-    void answersAreKeptOfTheLastSessionsThatEndedAndNoMore() {
+    void repliesAreKeptOnlyForTheMostRecentlyEndedSessions() {
         harness.write(session, 1, 0, create("/a"));
         harness.apply(new Transaction.ExpireSession(session, session.value()));
         int kept = EnsembleSettings.DEFAULT.endedSessionsMax();
@@ -201,7 +201,7 @@ class ExactlyOnceTest {
     }
 
     @Test
-    void ofAllThatIsWrongTheGateNamesTheFirst() {
+    void generationThenCxidChecksTakePrecedenceOverTreeErrors() {
         long generation = harness.attach(session);
         harness.apply(stamped(session, generation, 1, 0, create("/a", CreateMode.EPHEMERAL)));
 

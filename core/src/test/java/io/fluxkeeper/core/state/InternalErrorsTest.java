@@ -35,7 +35,7 @@ class InternalErrorsTest {
     private final StateRows rows = new StateRows(0);
 
     @Test
-    void bytesThatAreNoTransactionAreASystemErrorAndTakeTheirPlace() {
+    void undecodableEntryIsASystemErrorAndAdvancesTheAppliedZxid() {
         StateHarness harness = new StateHarness();
 
         Applied applied = harness.applyBytes(new byte[] {1, 2, 3});
@@ -49,7 +49,7 @@ class InternalErrorsTest {
     }
 
     @Test
-    void aFailureOfTheTreeTakesTheNumberOfItsWriteSoThatTheSessionGoesOn() {
+    void internalErrorInTheTreeConsumesTheCxidSoTheSessionContinues() {
         Session session = sessions.opened(Zxid.of(1, 1), 1_000, new byte[32]);
         sessions.put(session, rows);
         List<Operation> broken = Arrays.asList(create("/a"), null);
@@ -68,7 +68,7 @@ class InternalErrorsTest {
     }
 
     @Test
-    void aFailureOfTheGateChangesNothing() {
+    void internalErrorInTheCxidCheckChangesNothing() {
         Session session = new Session(new SessionId(9), 9, 1_000, new byte[32], 10, 1_000);
         sessions.restore(session, 0);
         sessions.restoreReply(session.id(), 1, new byte[] {99}, 0); // not a valid reply
@@ -84,7 +84,7 @@ class InternalErrorsTest {
     }
 
     @Test
-    void whatWasAppliedIsNotAppliedAgain() {
+    void applyingAZxidTwiceViolatesAnInvariant() {
         StateHarness harness = new StateHarness();
         harness.write(create("/a"));
 

@@ -43,7 +43,7 @@ class LineageTest {
     }
 
     @Test
-    void aStateThatWentOnHasEverything() throws IOException {
+    void snapshotThatExtendsTheLocalHistoryIsADescendant() throws IOException {
         create(own, "a", 20);
         create(leaders, "a", 20);
         create(leaders, "b", 20);
@@ -51,26 +51,26 @@ class LineageTest {
     }
 
     @Test
-    void toAPeerWithoutAChangeEveryStateHasEverything() throws IOException {
+    void everySnapshotDescendsFromAnEmptyState() throws IOException {
         create(leaders, "a", 2 * CHANGES_KEPT);
         assertThat(lineage()).isEqualTo(Lineage.GOES_ON);
     }
 
     @Test
-    void aStateThatEndsBeforeLacksChanges() throws IOException {
+    void snapshotBehindTheLocalStateLacksChanges() throws IOException {
         create(own, "a", 20);
         create(leaders, "a", 19);
         assertThat(lineage()).isEqualTo(Lineage.LACKS_CHANGES);
     }
 
     @Test
-    void aStateWithoutAnyChangeLacksThem() throws IOException {
+    void emptySnapshotLacksChanges() throws IOException {
         create(own, "a", 1);
         assertThat(lineage()).isEqualTo(Lineage.LACKS_CHANGES);
     }
 
     @Test
-    void anotherPastUnderTheSameZxidsIsFoundOut() throws IOException {
+    void differentHistoryAtTheSameZxidsIsDetected() throws IOException {
         create(own, "a", 20);
         create(leaders, "a", 18);
         leaders.write(StateHarness.delete("/a0", -1));
@@ -82,7 +82,7 @@ class LineageTest {
 
     /** Deletions leave no timestamp, and the earlier changes are in blocks that are never read. */
     @Test
-    void soItIsWhereOnlyTheSameWasDeletedSince() throws IOException {
+    void differentHistoryIsDetectedEvenAfterIdenticalDeletes() throws IOException {
         StateHarness[] both = {own, leaders};
         for (int i = 0; i < both.length; i++) {
             both[i].apply(new Transaction.ChangeSettings(
@@ -99,7 +99,7 @@ class LineageTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void beyondTheChangeLogTheTreeShowsThatAStateWentOn(boolean changedSince) throws IOException {
+    void beyondTheChangeLogTreeComparisonConfirmsADescendant(boolean changedSince) throws IOException {
         for (StateHarness each : List.of(own, leaders)) {
             create(each, "a", 20);
             create(each, "a19/b", 2);
@@ -118,7 +118,7 @@ class LineageTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"create", "set", "delete"})
-    void beyondTheChangeLogTheTreeShowsALostChange(String lost) throws IOException {
+    void beyondTheChangeLogALostChangeMakesTheLineageUnknown(String lost) throws IOException {
         create(own, "a", 20);
         create(leaders, "a", 20);
         own.write(
@@ -133,7 +133,7 @@ class LineageTest {
     }
 
     @Test
-    void whatThisPeerDidSinceTheStateWasAskedForIsNotKnownThere() throws IOException {
+    void localChangesSinceTheSnapshotRequestMakeTheLineageUnknown() throws IOException {
         create(leaders, "a", 20);
         StateMachine fetched = leaders.reloaded();
         create(own, "a", 20);

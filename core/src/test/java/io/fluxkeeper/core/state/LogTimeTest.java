@@ -34,7 +34,7 @@ class LogTimeTest {
     }
 
     @Test
-    void aClockThatIsALittleBehindStandsStill() {
+    void logTimeHoldsStillIfTheClockIsSlightlyBehind() {
         raise(SemanticsVersion.TIME_FOLLOWS_CLOCK);
         assertThat(timeOfWriteAt(NOW)).isEqualTo(NOW);
         assertThat(timeOfWriteAt(NOW - LogTime.BEHIND_MILLIS_MAX)).isEqualTo(NOW);
@@ -42,14 +42,14 @@ class LogTimeTest {
     }
 
     @Test
-    void afterAClockThatWasFarAheadTimeIsRightAgain() {
+    void logTimeRecoversAfterAClockThatWasFarAhead() {
         raise(SemanticsVersion.TIME_FOLLOWS_CLOCK);
         assertThat(timeOfWriteAt(NOW + TEN_YEARS)).isEqualTo(NOW + TEN_YEARS);
         assertThat(timeOfWriteAt(NOW)).isEqualTo(NOW);
     }
 
     @Test
-    void underTheRulesBeforeItNeverGoesBack() {
+    void logTimeNeverGoesBackUnderOlderSemanticsVersions() {
         raise(SemanticsVersion.CONTAINERS);
         timeOfWriteAt(NOW + TEN_YEARS);
         assertThat(timeOfWriteAt(NOW)).isEqualTo(NOW + TEN_YEARS);

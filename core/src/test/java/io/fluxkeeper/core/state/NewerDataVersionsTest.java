@@ -68,7 +68,7 @@ class NewerDataVersionsTest {
     }
 
     @Test
-    void aTransactionOfANewerKindIsNotExecutedAsARefusal() throws IOException {
+    void transactionOfANewerTypeIsNotAppliedAsARejectedWrite() throws IOException {
         byte[] payload = TransactionCodec.encode(
                 StateHarness.transaction(1_000, new Transaction.OpenSession(4_000, StateHarness.PASSWORD_HASH)));
         payload[Long.BYTES + 1] = 99;
@@ -88,7 +88,7 @@ class NewerDataVersionsTest {
     }
 
     @Test
-    void whatIsDamagedIsKeptUntilThePeerHasHealedAndOnlyOnce() throws IOException {
+    void onlyTheFirstCorruptStateFileIsKeptUntilThePeerRecovers() throws IOException {
         filledPeer();
         damage("state-0000000000000000.mv");
         byte[] damaged = Files.readAllBytes(directory.resolve("state-0000000000000000.mv"));

@@ -32,7 +32,7 @@ class PaxosRecoveryTest {
     private final VersionedStateFiles stores = new VersionedStateFiles();
 
     @Test
-    void promiseAndVotesComeBackTheLastOneForASlotAndGapsStayGaps() throws IOException {
+    void recoveryRestoresThePromiseAndLatestVotePerSlotAndKeepsGaps() throws IOException {
         try (Peer peer = start()) {
             peer.append(new DurableRecord.Promised(LOW), accepted(LOW, 1), accepted(LOW, 2), accepted(LOW, 4));
             peer.append(new DurableRecord.Promised(HIGH), accepted(HIGH, 2));
@@ -47,7 +47,7 @@ class PaxosRecoveryTest {
     }
 
     @Test
-    void whatIsDecidedIsHistoryAndTheRestIsNot() throws IOException {
+    void onlyDecidedSlotsAreRecoveredAsLogEntries() throws IOException {
         try (Peer peer = start()) {
             peer.vote(1, 5);
             peer.decide(3);
@@ -60,7 +60,7 @@ class PaxosRecoveryTest {
     }
 
     @Test
-    void whatAHeaderOrTheSidecarCallsCommittedIsDecidedAndExecuted() throws IOException {
+    void slotsCommittedPerBatchHeaderOrSyncMarkerAreDecidedAndApplied() throws IOException {
         try (Peer peer = start()) {
             peer.vote(1, 5);
             peer.recovered.journal().idle(slot(4));
@@ -80,7 +80,7 @@ class PaxosRecoveryTest {
     }
 
     @Test
-    void aStateBeyondTheLastDecisionOnDiskIsReachedByTheVotesThatLeadThere() throws IOException {
+    void acceptedValuesBridgeTheGapFromLastDecisionToCheckpoint() throws IOException {
         try (Peer peer = start()) {
             peer.vote(1, 5);
             peer.decide(2);
@@ -96,7 +96,7 @@ class PaxosRecoveryTest {
     }
 
     @Test
-    void votesThatDoNotLeadToTheStateCostTheVote() throws IOException {
+    void acceptedValuesConflictingWithTheCheckpointDemoteToLearner() throws IOException {
         try (Peer peer = start()) {
             peer.vote(1, 5);
             peer.decide(2);
@@ -110,7 +110,7 @@ class PaxosRecoveryTest {
     }
 
     @Test
-    void aTrimmedJournalIsCompletedByTheState() throws IOException {
+    void trimmedJournalIsRecoveredTogetherWithTheCheckpoint() throws IOException {
         try (Peer peer = start()) {
             // Each decision comes well after its votes, so that segment boundaries fall between them.
             for (int last = 20; last <= 200; last += 20) {
@@ -138,7 +138,7 @@ class PaxosRecoveryTest {
 
     /** A decision is persisted only with the next write, which may not come for a long time. */
     @Test
-    void trimmingKeepsVotesThatNoRecordCallsDecidedThoughTheStateHasThem() throws IOException {
+    void trimmingKeepsCheckpointedVotesThatLackADecisionRecord() throws IOException {
         try (Peer peer = start()) {
             peer.vote(1, 100);
             peer.decide(40);
@@ -154,7 +154,7 @@ class PaxosRecoveryTest {
     }
 
     @Test
-    void aLearntEntryTakesThePlaceOfAVote() throws IOException {
+    void learnedEntryReplacesTheAcceptedValue() throws IOException {
         ReplicatedEntry learnt = ReplicatedEntry.after(Zxid.ZERO, ChainHash.EMPTY, slot(1), payload(7));
         try (Peer peer = start()) {
             peer.append(accepted(LOW, 1), accepted(LOW, 2));
@@ -167,7 +167,7 @@ class PaxosRecoveryTest {
     }
 
     @Test
-    void aStateThatIsInstalledVoidsVotesButForThoseWrittenBehindIt() throws IOException {
+    void installedSnapshotDiscardsVotesExceptThoseWrittenAfterIt() throws IOException {
         try (Peer peer = start()) {
             peer.vote(1, 9);
             String file = stores.receive().finish(peer.metaAt(5));

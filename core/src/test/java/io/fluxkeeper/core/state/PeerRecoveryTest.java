@@ -48,7 +48,7 @@ class PeerRecoveryTest {
     }
 
     @Test
-    void aRestartExecutesWhatIsKnownCommittedAndNothingElse() throws IOException {
+    void restartAppliesOnlyEntriesKnownToBeCommitted() throws IOException {
         try (StartedPeer peer = start()) {
             peer.found();
             peer.openSessions(5);
@@ -64,7 +64,7 @@ class PeerRecoveryTest {
     }
 
     @Test
-    void whatARestartExecutesReachesTheStoreToo() throws IOException {
+    void entriesReplayedAtRestartAreAlsoStored() throws IOException {
         long digest;
         try (StartedPeer peer = start()) {
             peer.found();
@@ -107,7 +107,7 @@ class PeerRecoveryTest {
     }
 
     @Test
-    void aRefusedStartGivesTheDirectoryFree() throws IOException {
+    void failedStartReleasesTheDirectoryLock() throws IOException {
         start().close();
         PeerRecovery.Options other = new PeerRecovery.Options(
                 new PeerId(2), Algorithm.ZAB, EnsembleSettings.DEFAULT, false, false, TestJournal.SMALL);
@@ -119,7 +119,7 @@ class PeerRecoveryTest {
     }
 
     @Test
-    void aNewDirectorySaysWhichAlgorithmItIsOf() throws IOException {
+    void newDirectoryRecordsItsConsensusAlgorithm() throws IOException {
         PeerRecovery.start(files, stores, with(Algorithm.MULTI_PAXOS)).close();
 
         assertThat(new String(files.bytes("peer.consensus"), StandardCharsets.UTF_8))
@@ -141,7 +141,7 @@ class PeerRecoveryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void ifThatFileIsLostOrDamagedTheJournalTells(boolean damaged) throws IOException {
+    void algorithmIsInferredFromTheJournalIfItsFileIsLostOrCorrupt(boolean damaged) throws IOException {
         try (PeerRecovery.Recovered paxos = PeerRecovery.start(files, stores, with(Algorithm.MULTI_PAXOS))) {
             paxos.journal()
                     .append(List.of(new JournalBatch(
@@ -186,7 +186,7 @@ class PeerRecoveryTest {
     }
 
     @Test
-    void aDamagedStateThatTheJournalCannotRebuildMakesALearnerWithoutHistory() throws IOException {
+    void unrebuildableCorruptStateRestartsThePeerAsAnEmptyLearner() throws IOException {
         trimmedPeer();
         damageState();
         for (String note : List.of("does not vote until it has recovered its data from the others.", "")) {
@@ -202,7 +202,7 @@ class PeerRecoveryTest {
     }
 
     @Test
-    void aPeerThatIsAloneDoesNotStartOnADamagedState() throws IOException {
+    void singlePeerRefusesToStartOnACorruptStateFile() throws IOException {
         trimmedPeer();
         damageState();
         PeerRecovery.Options alone =
@@ -215,7 +215,7 @@ class PeerRecoveryTest {
     }
 
     @Test
-    void aFoundedPeerDoesNotStartWithoutItsStateFile() throws IOException {
+    void bootstrappedPeerRefusesToStartWithoutItsStateFile() throws IOException {
         trimmedPeer();
         stores.delete("state-0000000000000000.mv");
         assertThatThrownBy(this::start)
@@ -224,7 +224,7 @@ class PeerRecoveryTest {
     }
 
     @Test
-    void theStateInstalledLastCountsAndOthersAreDeleted() throws IOException {
+    void lastInstalledSnapshotIsUsedAndOthersAreDeleted() throws IOException {
         String file;
         try (StartedPeer peer = start()) {
             peer.found();
@@ -241,7 +241,7 @@ class PeerRecoveryTest {
     }
 
     @Test
-    void aStateAheadOfADamagedJournalIsWhereTheLearnerBegins() throws IOException {
+    void learnerStartsFromACheckpointAheadOfACorruptJournal() throws IOException {
         try (StartedPeer peer = start()) {
             peer.found();
             peer.openSessions(5);
@@ -275,7 +275,7 @@ class PeerRecoveryTest {
     }
 
     @Test
-    void aPeerOnARealDiskComesBackAsItWas(@TempDir Path directory) throws IOException {
+    void peerRecoversItsStateFromARealDisk(@TempDir Path directory) throws IOException {
         DiskFiles disk = new DiskFiles(directory.resolve("peer-1"));
         long digest;
         try (StartedPeer peer = new StartedPeer(disk, new MvStateStores(disk, SELF), with(Algorithm.ZAB))) {
@@ -294,7 +294,7 @@ class PeerRecoveryTest {
 
     /** Starts from a bootstrapped peer with 60 checkpointed sessions and a fully trimmed journal. */
     @Test
-    void aStateThatIsDistrustedIsGivenUpOnceAndTheVoteWithIt() throws IOException {
+    void distrustedStateIsDiscardedOnceAndThePeerBecomesALearner() throws IOException {
         try (StartedPeer peer = start()) {
             peer.found();
             peer.openSessions(3);

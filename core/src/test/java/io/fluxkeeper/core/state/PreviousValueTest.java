@@ -47,7 +47,7 @@ class PreviousValueTest {
     }
 
     @Test
-    void setAndDeleteReturnWhatWasThereWhereItIsAskedFor() {
+    void setAndDeleteReturnThePreviousValueOnRequest() {
         Stat before = Objects.requireNonNull(harness.stat("/a"));
         ServerReply.DataSet set = (ServerReply.DataSet) harness.write(set("y"));
         assertThat(set.stat().version()).isEqualTo(1);
@@ -63,7 +63,7 @@ class PreviousValueTest {
     }
 
     @Test
-    void inAMultiItIsWhatTheOperationBeforeHasMadeOfIt() {
+    void previousValueInAMultiReflectsEarlierOperations() {
         ServerReply.MultiDone done = (ServerReply.MultiDone)
                 harness.multi(set("y"), set("z"), DELETE).reply();
         assertThat(((OperationResult.DataSet) done.results().get(1)).previous().data())
@@ -73,7 +73,7 @@ class PreviousValueTest {
     }
 
     @Test
-    void whoMayNotReadItDoesNotGetItByWriting() {
+    void previousValueRequiresReadPermission() {
         List<Acl> blind = List.of(new Acl(Acl.ALL - Acl.READ, Identity.ANYONE));
         harness.write(new Operation.SetAcl(A, blind, -1));
         assertRefused(harness.write(set("y")), ErrorCode.NO_AUTH, "READ on /a");
@@ -83,7 +83,7 @@ class PreviousValueTest {
     }
 
     @Test
-    void longDataStayWhereTheyAre() {
+    void oversizedPreviousValueRejectsTheWrite() {
         harness.write(new Operation.SetData(A, new byte[512], -1));
         assertRefused(harness.write(set("y")), ErrorCode.REPLY_TOO_LARGE, "/a has 512 bytes");
         assertRefused(harness.write(DELETE), ErrorCode.REPLY_TOO_LARGE, "/a has 512 bytes");
@@ -94,7 +94,7 @@ class PreviousValueTest {
     }
 
     @Test
-    void noDataAreNotEmptyOnes() {
+    void nullPreviousDataIsReturnedAsNull() {
         harness.write(new Operation.Create("/null", null, CreateMode.PERSISTENT, null));
         Operation delete = new Operation.Delete(ZnodePath.of("/null"), -1, true);
         Previous previous = ((ServerReply.Deleted) harness.write(delete)).previous();

@@ -40,7 +40,7 @@ class QuotaModelTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    void countsAndRefusesAsANaiveCountDoes(long seed) throws IOException {
+    void quotaUsageAndRejectionsMatchTheReferenceModel(long seed) throws IOException {
         SplittableRandom random = new SplittableRandom(seed);
         harness.apply(new Transaction.ChangeSettings(
                 new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.QUOTAS))));

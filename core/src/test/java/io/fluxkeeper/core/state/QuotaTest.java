@@ -85,7 +85,7 @@ class QuotaTest {
     }
 
     @Test
-    void aRefusalSaysWhichQuotaItIsAndWhatThereIs() {
+    void rejectionNamesTheQuotaAndItsUsage() {
         succeed(limit("/app", 2L, 10L), create("/app/a", "678"));
 
         assertThat(refused(ErrorCode.QUOTA_EXCEEDED, create("/app/b", null)).message())
@@ -96,7 +96,7 @@ class QuotaTest {
     }
 
     @Test
-    void whatAMultiHasDoneBeforeCounts() {
+    void earlierOperationsOfAMultiCountTowardsTheQuota() {
         succeed(limit("/app", 2L, null));
         assertThat(refused(ErrorCode.QUOTA_EXCEEDED, create("/app/a", null), create("/app/b", null))
                         .failedOperation())
@@ -106,14 +106,14 @@ class QuotaTest {
     }
 
     @Test
-    void limitsCountFromTheOperationOnThatSetsThem() {
+    void limitTakesEffectFromTheOperationThatSetsIt() {
         refused(ErrorCode.QUOTA_EXCEEDED, create("/app/a", null), limit("/app", 2L, null), create("/app/b", null));
         succeed(limit("/app", 1L, null));
         succeed(delete(QuotaPaths.limits("/app")), create("/app/a", null));
     }
 
     @Test
-    void limitsBelowOthersDoNotLiftThem() {
+    void nestedQuotaDoesNotOverrideItsAncestors() {
         succeed(
                 create("/app/x", null),
                 limit("/app", 4L, null),
@@ -129,7 +129,7 @@ class QuotaTest {
     }
 
     @Test
-    void onceTheRootIsClosedNobodyFillsWhatHasNoQuota() {
+    void readOnlyRootAllowsOnlyAuthorizedQuotaWritesUnderZookeeper() {
         List<Identity> anna = List.of(Identity.ANYONE, ANNA);
         List<Acl> annas = List.of(new Acl(Acl.ALL, ANNA), new Acl(Acl.CREATE, Identity.ANYONE));
         List<Acl> closed = List.of(new Acl(Acl.READ, Identity.ANYONE));
@@ -163,7 +163,7 @@ class QuotaTest {
     }
 
     @Test
-    void theQuotaComesBehindPermissionsAndBeforeTheVersion() {
+    void quotaIsCheckedAfterPermissionsAndBeforeTheVersion() {
         succeed(limit("/app", 1L, 5L));
         refused(ErrorCode.QUOTA_EXCEEDED, set("/app", "123456", 99));
         refused(ErrorCode.BAD_VERSION, set("/app", "1234", 99));
@@ -174,7 +174,7 @@ class QuotaTest {
     }
 
     @Test
-    void beforeTheVersionThatBringsThemQuotasRefuseNothing() {
+    void quotasAreNotEnforcedBeforeTheirSemanticsVersion() {
         StateHarness old = new StateHarness();
         byte[] limits = new QuotaLimits(0L, 0L, 1L, 0L).toBytes();
         old.multi(
@@ -188,7 +188,7 @@ class QuotaTest {
     }
 
     @Test
-    void onlyWhoMayChangeTheAclOfAPathMayLimitIt() {
+    void settingAQuotaRequiresAdminOnThePath() {
         List<Identity> anna = List.of(Identity.ANYONE, ANNA);
         List<Acl> annas = List.of(new Acl(Acl.ALL, ANNA), new Acl(Acl.READ | Acl.WRITE | Acl.CREATE, Identity.ANYONE));
         succeed(new Operation.SetAcl(ZnodePath.of("/app"), annas, -1), create("/zookeeper/quota/app/none", null));
@@ -206,7 +206,7 @@ class QuotaTest {
     }
 
     @Test
-    void whatThereIsIsShownToThoseWhoMayLimitThePath() {
+    void quotaUsageIsVisibleToClientsThatMaySetTheQuota() {
         succeed(limit("/app", 2L, null), create(QuotaPaths.use("/app"), "count=0,bytes=0"), create("/app/a", "678"));
         ServerReply.Data data = (ServerReply.Data) use(ANYONE);
         assertThat(QuotaUse.parse(data.data())).isEqualTo(new QuotaUse(2, 8));
@@ -232,14 +232,14 @@ class QuotaTest {
     }
 
     @Test
-    void whatTheServiceKeepsForItselfHasNoQuota() {
+    void zookeeperSubtreeIsExemptFromQuotas() {
         succeed(create("/zookeeper/quota/zookeeper", null), limit("/zookeeper", 1L, 0L), limit("", 1L, 0L));
         succeed(create("/zookeeper/quota/more", "data"));
         assertThat(harness.state.tree().quotas().isEmpty()).isTrue();
     }
 
     @Test
-    void softLimitsRefuseNothingAndAreSeenToBeExceeded() {
+    void softLimitsRejectNothingButAreReportedAsExceeded() {
         byte[] soft = new QuotaLimits(1L, null, null, null).toBytes();
         succeed(new Operation.Create(QuotaPaths.limits("/app"), soft, CreateMode.PERSISTENT, null));
         assertThat(harness.state.tree().quotas().exceeded()).isEmpty();

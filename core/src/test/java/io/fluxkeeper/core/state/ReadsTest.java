@@ -25,7 +25,7 @@ class ReadsTest {
     private final StateHarness harness = new StateHarness();
 
     @Test
-    void dataComesWithItsStatAndThePositionItWasReadAt() {
+    void getDataReturnsDataStatAndReadZxid() {
         harness.write(create("/a"));
         harness.write(create("/b"));
 
@@ -37,7 +37,7 @@ class ReadsTest {
     }
 
     @Test
-    void aZnodeThatIsNotThereIsARefusalExceptForExists() {
+    void missingZnodeFailsWithNoNodeExceptForExists() {
         ZnodePath path = ZnodePath.of("/none");
         Refused expected = Refused.at(harness.state.applied(), ErrorCode.NO_NODE, "/none", "/none does not exist");
 
@@ -48,7 +48,7 @@ class ReadsTest {
     }
 
     @Test
-    void namesComeInOrder() {
+    void childNamesAreSorted() {
         for (String name : List.of("b", "a", "B", "a0", "ä")) {
             harness.write(create("/" + name));
         }
@@ -67,7 +67,7 @@ class ReadsTest {
     }
 
     @Test
-    void pagesFollowEachOtherWithoutHoleOrDouble() {
+    void pagesHaveNoGapsOrDuplicates() {
         harness.write(create("/p"));
         List<String> all = new ArrayList<>();
         for (int i = 0; i < 25; i++) {
@@ -91,7 +91,7 @@ class ReadsTest {
     }
 
     @Test
-    void aListingThatFitsNoReplyIsRefusedWithoutALimitAndCutWithOne() {
+    void oversizedListingIsRejectedWithoutALimitAndPagedWithOne() {
         harness.write(create("/p"));
         for (int i = 0; i < 10; i++) {
             harness.write(create("/p/name" + i)); // 5 bytes, two quotes and a comma
@@ -114,7 +114,7 @@ class ReadsTest {
     }
 
     @Test
-    void dataThatDoNotFitOneReplyAreRefusedAsAWholeAndReadInPartsOfOneVersion() {
+    void oversizedDataIsRejectedWholeButReadableInPartsOfOneVersion() {
         harness.write(new Operation.Create("/a", StateHarness.bytes("0123456789"), CreateMode.PERSISTENT, null));
         Zxid written = harness.stat("/a").mzxid();
 
@@ -147,7 +147,7 @@ class ReadsTest {
     }
 
     @Test
-    void aSyncSaysHowFarTheStateIs() {
+    void syncReturnsTheAppliedZxid() {
         assertThat(harness.state.read(new ClientRequest.Sync(ReadStamp.NONE)))
                 .isEqualTo(new ServerReply.Synced(harness.state.applied()));
     }

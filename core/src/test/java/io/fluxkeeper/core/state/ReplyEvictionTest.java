@@ -49,7 +49,7 @@ class ReplyEvictionTest {
     }
 
     @Test
-    void theSessionsThatWroteLongestAgoLoseTheirRepliesAndSmallTablesNever() throws IOException {
+    void evictionTakesLeastRecentlyWritingSessionsAndSparesSmallTables() throws IOException {
         raise(peer);
         SessionId modest = peer.open();
         ServerReply created =
@@ -85,7 +85,7 @@ class ReplyEvictionTest {
     }
 
     @Test
-    void raisingTheVersionFreesWhatLiveAndEndedSessionsLeftBehind() throws IOException {
+    void raisingTheVersionEvictsExcessRepliesOfLiveAndEndedSessions() throws IOException {
         SessionId ended = sessionWithRefusals(60);
         peer.apply(new Transaction.ExpireSession(ended, ended.value()));
         sessionWithRefusals(60);

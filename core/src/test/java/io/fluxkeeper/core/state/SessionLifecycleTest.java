@@ -27,7 +27,7 @@ class SessionLifecycleTest {
     private final StateHarness harness = new StateHarness();
 
     @Test
-    void aSessionIsNamedAfterTheTransactionThatOpensIt() {
+    void sessionIdIsTheZxidThatOpenedIt() {
         Applied applied = harness.apply(new Transaction.OpenSession(10_000, PASSWORD_HASH));
 
         SessionId id = new SessionId(harness.zxid.value());
@@ -43,7 +43,7 @@ class SessionLifecycleTest {
     }
 
     @Test
-    void aTimeoutIsBroughtWithinBounds() {
+    void sessionTimeoutIsClamped() {
         assertThat(opened(1).timeoutMillis()).isEqualTo(1_000);
         assertThat(opened(1_000).timeoutMillis()).isEqualTo(1_000);
         assertThat(opened(60_000).timeoutMillis()).isEqualTo(60_000);
@@ -51,7 +51,7 @@ class SessionLifecycleTest {
     }
 
     @Test
-    void thereAreAsManySessionsAsMayBe() {
+    void sessionCountIsLimited() {
         int most = EnsembleSettings.DEFAULT.sessionsMax();
         for (int i = 0; i < most; i++) {
             harness.open();
@@ -71,7 +71,7 @@ class SessionLifecycleTest {
     }
 
     @Test
-    void attachingGivesANewGenerationAndTellsTheLastWrite() {
+    void attachStartsANewGenerationAndReturnsTheLastCxid() {
         SessionId session = harness.open();
         harness.write(session, 1, 0, create("/a"));
 
@@ -89,7 +89,7 @@ class SessionLifecycleTest {
     }
 
     @Test
-    void aWrongPasswordLooksLikeASessionThatIsOver() {
+    void wrongPasswordLooksLikeAnExpiredSession() {
         SessionId session = harness.open();
         byte[] other = PASSWORD_HASH.clone();
         other[0] = 1;
@@ -118,7 +118,7 @@ class SessionLifecycleTest {
     }
 
     @Test
-    void anExpiryOfASessionThatIsOverDoesNothing() {
+    void expiringAnEndedSessionDoesNothing() {
         SessionId session = harness.open();
         harness.apply(new Transaction.ExpireSession(session, session.value()));
 
@@ -129,7 +129,7 @@ class SessionLifecycleTest {
     }
 
     @Test
-    void theEphemeralsOfASessionGoWithItInPathOrderAndOneTransaction() {
+    void closeDeletesEphemeralsInPathOrderInOneTransaction() {
         SessionId session = harness.open();
         harness.write(create("/b"));
         long cxid = 0;
@@ -174,7 +174,7 @@ class SessionLifecycleTest {
     }
 
     @Test
-    void whatAnotherSessionOwnsStays() {
+    void expiryKeepsEphemeralsOfOtherSessions() {
         SessionId one = harness.open();
         SessionId two = harness.open();
         harness.write(one, 1, 0, create("/one", CreateMode.EPHEMERAL));
@@ -187,7 +187,7 @@ class SessionLifecycleTest {
     }
 
     @Test
-    void aSessionOwnsNoMoreEphemeralsThanItMay() {
+    void ephemeralsPerSessionAreLimited() {
         SessionId session = harness.open();
         int most = EnsembleSettings.DEFAULT.ephemeralsMax();
         Operation[] batch = new Operation[1_000];

@@ -22,7 +22,7 @@ class StatRulesTest {
     private final StateHarness harness = new StateHarness();
 
     @Test
-    void theTreeBeginsAsZooKeepersDoes() {
+    void initialTreeMatchesZooKeeper() {
         Stat root = stat("/");
         assertThat(root).isEqualTo(new Stat(Zxid.ZERO, Zxid.ZERO, 0, 0, 0, -1, 0, SessionId.NONE, 0, 1, Zxid.ZERO));
         assertThat(stat("/zookeeper").numChildren()).isEqualTo(2);
@@ -44,7 +44,7 @@ class StatRulesTest {
     }
 
     @Test
-    void anEphemeralNamesItsSession() {
+    void ephemeralOwnerIsTheCreatingSession() {
         SessionId session = harness.open();
 
         harness.write(session, 1, 0, create("/e", CreateMode.EPHEMERAL));
@@ -149,7 +149,7 @@ class StatRulesTest {
     }
 
     @Test
-    void numbersGoOnWithinAMulti() {
+    void sequenceNumbersIncreaseWithinAMulti() {
         ServerReply.MultiDone done = (ServerReply.MultiDone) harness.multi(
                         create("/s-", CreateMode.PERSISTENT_SEQUENTIAL),
                         create("/s-", CreateMode.PERSISTENT_SEQUENTIAL),

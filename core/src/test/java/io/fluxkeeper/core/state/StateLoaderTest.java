@@ -46,7 +46,7 @@ class StateLoaderTest {
     }
 
     @Test
-    void theFirstTransactionBringsTheRowsThatEveryStateBeginsWith() throws IOException {
+    void firstTransactionStoresTheInitialRows() throws IOException {
         harness.write(delete("/none", -1)); // even if the write is rejected
 
         assertThat(harness.table(StateTable.ZNODES).keySet())
@@ -58,7 +58,7 @@ class StateLoaderTest {
     }
 
     @Test
-    void aLoadedStateReadsAndGoesOnAsTheOneThatWasStored() throws IOException {
+    void loadedStateBehavesLikeTheStoredOne() throws IOException {
         RandomHistory history = new RandomHistory(7);
         for (int i = 0; i < 3_000; i++) {
             history.step(harness);
@@ -105,7 +105,7 @@ class StateLoaderTest {
     }
 
     @Test
-    void theDigestDependsOnEachRowAndNotOnTheWayToIt() {
+    void digestDependsOnEveryRowButNotOnOperationOrder() {
         StateHarness other = new StateHarness();
         harness.write(create("/a"));
         harness.write(create("/b"));
@@ -146,7 +146,7 @@ class StateLoaderTest {
     }
 
     @Test
-    void aDigestThatDoesNotFitIsNamed() {
+    void digestMismatchReportsBothDigests() {
         harness.write(create("/a"));
 
         assertThatThrownBy(() -> harness.load(new StateMeta(harness.zxid, 0, 0x1f)))
@@ -156,7 +156,7 @@ class StateLoaderTest {
     }
 
     @Test
-    void rowsThatMakeNoSenseTogetherAreRefusedEvenWithTheirDigest() {
+    void inconsistentRowsAreRejectedEvenWithAMatchingDigest() {
         SessionId session = harness.open();
         harness.write(session, 1, 0, create("/p"));
         harness.write(session, 2, 0, create("/p/e", CreateMode.EPHEMERAL));
@@ -177,7 +177,7 @@ class StateLoaderTest {
     }
 
     @Test
-    void aSettingThatIsNotKnownHereIsRefusedInWords() {
+    void unknownSettingIsRejectedWithAClearMessage() {
         harness.write(create("/a"));
         harness.table(StateTable.SETTINGS).put("later", new byte[8]);
 
@@ -187,7 +187,7 @@ class StateLoaderTest {
     }
 
     @Test
-    void aStateOfANewerSemanticsVersionIsNotDamagedWhateverItsRowsAre() {
+    void stateOfANewerSemanticsVersionIsUnsupportedNotCorrupt() {
         harness.write(create("/a"));
         harness.table(StateTable.SETTINGS).put("later", new byte[8]);
         harness.table(StateTable.SETTINGS).put("semanticsVersion", new byte[] {0, 0, 0, 0, 0, 0, 0, 9});
@@ -211,7 +211,7 @@ class StateLoaderTest {
     }
 
     @Test
-    void howFarASessionHasComeFollowsFromItsReplies() throws IOException {
+    void lastCxidIsDerivedFromRecordedReplies() throws IOException {
         SessionId session = harness.open();
         SessionId silent = harness.open();
         byte[] row = Objects.requireNonNull(harness.table(StateTable.SESSIONS).get(StateRows.hex(session.value())));
@@ -234,7 +234,7 @@ class StateLoaderTest {
     }
 
     @Test
-    void theDigestFollowsManyRepliesThatAreAcknowledgedAtOnce() {
+    void digestStaysCorrectWhenManyRepliesAreAcknowledgedAtOnce() {
         SessionId session = harness.open();
         for (int cxid = 1; cxid <= 20; cxid++) {
             harness.write(session, cxid, 0, set("/", "x", -1));

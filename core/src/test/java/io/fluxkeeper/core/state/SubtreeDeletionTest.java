@@ -62,7 +62,7 @@ class SubtreeDeletionTest {
     }
 
     @Test
-    void whatIsBelowGoesFirstWithAnEventEach() {
+    void descendantsAreDeletedFirstWithOneEventEach() {
         create(null, "/a", "/a/b", "/a/b/x", "/a/b!", "/a/c", "/ab");
 
         Applied applied = harness.multi(delete("/a", true));
@@ -78,7 +78,7 @@ class SubtreeDeletionTest {
     }
 
     @Test
-    void aThousandGoAtOnceFromTheEndAndTheAnswerSaysThatMoreIsThere() {
+    void deletesTheLastThousandZnodesAndReportsThatMoreRemain() {
         String prefix = createMany("/a", 1_500);
 
         ServerReply first = harness.write(delete("/a", false));
@@ -93,7 +93,7 @@ class SubtreeDeletionTest {
     }
 
     @Test
-    void aWholeThatIsTooMuchIsRefusedAndStays() {
+    void atomicDeletionOfTooLargeASubtreeIsRejected() {
         createMany("/a", 1_000); // plus the parent
         ServerReply.Refused refused = (ServerReply.Refused) harness.write(delete("/a", true));
         assertThat(refused.code()).isEqualTo(ErrorCode.NOT_EMPTY);
@@ -105,7 +105,7 @@ class SubtreeDeletionTest {
 
     /** The limit is per transaction, because other requests wait for the transaction as a whole. */
     @Test
-    void allSubtreesOfAMultiShareTheThousand() {
+    void subtreesOfAMultiShareTheThousandZnodeLimit() {
         createMany("/a", 700);
         createMany("/b", 700);
         ServerReply.MultiDone done =
@@ -119,7 +119,7 @@ class SubtreeDeletionTest {
     }
 
     @Test
-    void longPathsAreFewerAtOnceAndAnyLengthGoesAlone() {
+    void longPathsShrinkTheBatchButAtLeastOneZnodeIsDeleted() {
         String parent = "/" + "p".repeat(200_000);
         create(null, parent, parent + "/a", parent + "/b");
         for (int left = 2; left >= 0; left--) {
@@ -132,7 +132,7 @@ class SubtreeDeletionTest {
     }
 
     @Test
-    void seesWhatTheTransactionHasDoneBefore() {
+    void deletionSeesEarlierOperationsOfTheTransaction() {
         create(null, "/a", "/a/old", "/a/old/x");
         Applied applied = harness.multi(
                 StateHarness.create("/a/m"),
@@ -172,7 +172,7 @@ class SubtreeDeletionTest {
 
     /** The same rule as for deleting a quota directly; otherwise a limited client could remove its own quota. */
     @Test
-    void limitsGoWithAdminOnWhatTheyLimit() {
+    void deletingAQuotaRequiresAdminOnTheLimitedPath() {
         List<Acl> noAdmin = List.of(new Acl(Acl.ALL - Acl.ADMIN, Identity.ANYONE), new Acl(Acl.ALL, ANNA));
         create(noAdmin, "/a");
         create(null, "/zookeeper/quota/a");
@@ -190,7 +190,7 @@ class SubtreeDeletionTest {
     }
 
     @Test
-    void ephemeralsGoTooAndBuiltInZnodesNever() {
+    void deletesEphemeralsButNeverBuiltInZnodes() {
         SessionId session = harness.open();
         create(null, "/a");
         harness.write(session, 1, 0, StateHarness.create("/a/e", CreateMode.EPHEMERAL));

@@ -52,7 +52,7 @@ class TimeToLiveTest {
     }
 
     @Test
-    void goesWhenItsTimeIsOver() {
+    void znodeIsDeletedWhenItsTtlExpires() {
         assertThat(expires(5_999)).isFalse();
         assertThat(expires(6_000)).isTrue();
         assertThat(isThere()).isFalse();
@@ -60,7 +60,7 @@ class TimeToLiveTest {
     }
 
     @Test
-    void staysForItsWholeTimeAgainWhenItIsSet() {
+    void setDataResetsTheTtl() {
         harness.timeMillis = 4_000;
         write(new Operation.SetData(A, null, -1));
         assertThat(expires(8_999)).isFalse();
@@ -71,7 +71,7 @@ class TimeToLiveTest {
     }
 
     @Test
-    void staysWhileItHasChildren() {
+    void znodeWithChildrenDoesNotExpire() {
         write(new Operation.Create("/a/b", null, CreateMode.PERSISTENT, null));
         assertThat(expires(100_000)).isFalse();
         delete(6_000);
@@ -82,7 +82,7 @@ class TimeToLiveTest {
     }
 
     @Test
-    void isStoredWithItsTimeAndSeemsPersistentToClients() throws IOException {
+    void ttlIsPersistedAndTheZnodeLooksPersistentToClients() throws IOException {
         Znode znode = harness.state.tree().get(A.value());
         assertThat(znode.stat().ephemeralOwner().value()).isZero();
         StateMachine loaded = harness.reloaded();

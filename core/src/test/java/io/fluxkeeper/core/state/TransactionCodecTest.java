@@ -89,7 +89,7 @@ class TransactionCodecTest {
     }
 
     @Test
-    void everyKindOfBodyIsAmongThoseTested() {
+    void samplesCoverEveryBodyType() {
         assertThat(transactions().stream()
                         .<Class<?>>map(t -> t.body().getClass())
                         .distinct())
@@ -103,7 +103,7 @@ class TransactionCodecTest {
 
     @ParameterizedTest
     @MethodSource("transactions")
-    void whatIsDecodedIsWhatWasEncoded(Transaction transaction) {
+    void transactionRoundTrips(Transaction transaction) {
         Transaction decoded = TransactionCodec.decode(TransactionCodec.encode(transaction));
 
         assertThat(decoded).usingRecursiveComparison().withStrictTypeChecking().isEqualTo(transaction);
@@ -112,7 +112,7 @@ class TransactionCodecTest {
 
     @ParameterizedTest
     @MethodSource("transactions")
-    void bytesCutAnywhereAreMalformed(Transaction transaction) {
+    void truncatedOrTrailingBytesAreMalformed(Transaction transaction) {
         byte[] encoded = TransactionCodec.encode(transaction);
         for (int length = 0; length < encoded.length; length++) {
             byte[] cut = Arrays.copyOf(encoded, length);
@@ -124,7 +124,7 @@ class TransactionCodecTest {
 
     @ParameterizedTest
     @MethodSource("transactions")
-    void damagedBytesAreMalformedOrAnotherTransactionAndNothingElse(Transaction transaction) {
+    void corruptTransactionDecodesOrFailsAsMalformed(Transaction transaction) {
         byte[] encoded = TransactionCodec.encode(transaction);
         SplittableRandom random = new SplittableRandom(encoded.length);
         for (int i = 0; i < 5_000; i++) {
@@ -137,7 +137,7 @@ class TransactionCodecTest {
     }
 
     @Test
-    void randomBytesAreMalformedOrATransactionAndNothingElse() {
+    void randomBytesDecodeOrFailAsMalformed() {
         SplittableRandom random = new SplittableRandom(17);
         for (int i = 0; i < 50_000; i++) {
             byte[] noise = new byte[random.nextInt(120)];
@@ -151,7 +151,7 @@ class TransactionCodecTest {
     }
 
     @Test
-    void aFormatFromTheFutureIsRefusedInWords() {
+    void unknownFormatIsRejectedWithAClearMessage() {
         byte[] encoded = TransactionCodec.encode(transactions().get(0));
         encoded[8] = 2;
 
@@ -161,7 +161,7 @@ class TransactionCodecTest {
     }
 
     @Test
-    void aLeaderPutsItsTimeIntoWhatAFollowerEncoded() {
+    void leaderStampsItsTimeIntoAnEncodedTransaction() {
         Transaction transaction = transactions().get(0);
         byte[] encoded = TransactionCodec.encode(transaction);
 
@@ -178,7 +178,7 @@ class TransactionCodecTest {
     }
 
     @Test
-    void aNumberIsPutIntoACopyAndNothingElseChanges() {
+    void renumberingReturnsACopyWithOnlyTheNumberChanged() {
         for (Transaction transaction : transactions()) {
             byte[] encoded = TransactionCodec.encode(transaction);
             byte[] before = encoded.clone();

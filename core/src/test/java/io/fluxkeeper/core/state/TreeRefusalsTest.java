@@ -32,7 +32,7 @@ class TreeRefusalsTest {
     }
 
     @Test
-    void aCreateNeedsAFreeName() {
+    void createOfAnExistingZnodeFailsWithNodeExists() {
         harness.write(create("/a"));
 
         assertRefused(create("/a"), ErrorCode.NODE_EXISTS, "/a", "/a exists already");
@@ -51,7 +51,7 @@ class TreeRefusalsTest {
     }
 
     @Test
-    void anExpectedVersionIsTheOneThereIs() {
+    void versionMismatchFailsWithBadVersion() {
         harness.write(create("/a"));
         harness.write(set("/a", "x", 0));
         String message = "/a has version 1, expected 2";
@@ -65,7 +65,7 @@ class TreeRefusalsTest {
     }
 
     @Test
-    void whatIsNotThereIsNeitherSetNorDeletedNorChecked() {
+    void setDeleteAndCheckOfAMissingZnodeFailWithNoNode() {
         for (Operation operation : new Operation[] {set("/a", "y", 2), delete("/a", 2), check("/a", 2)}) {
             assertRefused(operation, ErrorCode.NO_NODE, "/a", "/a does not exist");
         }

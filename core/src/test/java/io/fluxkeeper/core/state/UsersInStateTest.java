@@ -45,7 +45,7 @@ class UsersInStateTest {
     }
 
     @Test
-    void theVersionDoesNotRiseWhileSomebodyHasPlantedUsers() {
+    void versionUpgradeIsBlockedByAPreexistingUsersZnode() {
         write(List.of(), create(Users.PATH, null));
         assertThat(((Refused) raise()).message()).contains("delete it first");
         assertThat(harness.state.semanticsVersion()).isEqualTo(SemanticsVersion.FOUNDING);
@@ -54,7 +54,7 @@ class UsersInStateTest {
     }
 
     @Test
-    void aListMeansAUserForAsLongAsItExists() {
+    void aclEntryForAUserAppliesOnlyWhileThatUserExists() {
         raise();
         write(OPERATOR, create(Users.PATH, Users.ACL));
         write(OPERATOR, create("/a", List.of(new Acl(Acl.ALL, ANNA.get(0)))));
@@ -80,7 +80,7 @@ class UsersInStateTest {
 
     /** Holds even if a peer failed to reject such a write, or ACLs are not enforced. */
     @Test
-    void nobodyElseWritesUsers() {
+    void onlyOperatorsWriteUsers() {
         raise();
         write(OPERATOR, create(Users.PATH, Users.ACL));
         harness.apply(new Transaction.ChangeSettings(new TreeMap<>(Map.of(SettingDefinition.ENFORCE_ACLS, 0L))));

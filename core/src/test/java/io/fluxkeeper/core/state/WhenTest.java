@@ -47,7 +47,7 @@ class WhenTest {
     }
 
     @Test
-    void eachConditionIsTrueOfWhatItSays() {
+    void eachConditionTypeEvaluatesCorrectly() {
         Zxid czxid = Objects.requireNonNull(harness.stat("/a")).czxid();
         harness.write(new Operation.Create("/null", null, CreateMode.PERSISTENT, null));
         harness.write(new Operation.Create("/empty", new byte[0], CreateMode.PERSISTENT, null));
@@ -73,7 +73,7 @@ class WhenTest {
     }
 
     @Test
-    void oneListIsDoneAndTheOtherIsNot() {
+    void exactlyOneBranchIsApplied() {
         List<Operation> then = List.of(StateHarness.create("/then"), StateHarness.create("/then/x"));
         List<Operation> otherwise = List.of(StateHarness.delete("/a", -1));
 
@@ -91,7 +91,7 @@ class WhenTest {
     }
 
     @Test
-    void aListIsDoneAsAWholeOrNotAtAll() {
+    void branchIsAtomic() {
         ServerReply.Refused refused = (ServerReply.Refused) apply(
                         List.of(Condition.exists("/a")),
                         List.of(StateHarness.create("/b"), StateHarness.delete("/c", -1)),
@@ -104,7 +104,7 @@ class WhenTest {
 
     /** Otherwise a condition could reveal data that the client may not read. */
     @Test
-    void eachConditionNeedsReadAlsoBehindOneThatIsNotTrue() {
+    void everyConditionNeedsReadPermissionEvenAfterAFalseOne() {
         harness.write(new Operation.Create("/annas", null, CreateMode.PERSISTENT, List.of(new Acl(Acl.ALL, ANNA))));
         for (Condition hidden : List.of(
                 Condition.exists("/annas"),
@@ -125,7 +125,7 @@ class WhenTest {
     }
 
     @Test
-    void isDoneOnceUnderItsNumber() {
+    void conditionalWriteIsAppliedOncePerCxid() {
         SessionId session = harness.open();
         Transaction.When choice = new Transaction.When(
                 new WriteStamp(session, 1, 0),
@@ -141,7 +141,7 @@ class WhenTest {
     }
 
     @Test
-    void onlyShortDataAreCompared() {
+    void dataConditionIsLimitedTo511Bytes() {
         assertThatThrownBy(() -> Condition.data("/a", new byte[512]))
                 .hasMessage("a condition can compare at most 511 bytes, not 512; compare the version instead");
     }

@@ -99,7 +99,7 @@ class MvStateStoresTest implements StateStoreContract {
     }
 
     @Test
-    void aFileThatIsNoMvStoreIsDamage() throws IOException {
+    void nonMvStoreFileIsReportedAsCorrupt() throws IOException {
         Files.write(directory.resolve("state-1.mv"), bytes("not a store ".repeat(1000)));
         assertThatThrownBy(() -> stores().open("state-1.mv")).isInstanceOf(DamagedStateException.class);
         Files.write(directory.resolve("state-2.mv"), new byte[0]);
@@ -109,7 +109,7 @@ class MvStateStoresTest implements StateStoreContract {
     }
 
     @Test
-    void aCommitOfAnInterruptedThreadSaysThatItFailed() throws IOException {
+    void commitOnAnInterruptedThreadThrows() throws IOException {
         String file;
         try (StateStore store = newStore()) {
             file = store.fileName();
@@ -172,7 +172,7 @@ class MvStateStoresTest implements StateStoreContract {
      */
     @ParameterizedTest
     @ValueSource(strings = {"~", "nio:x", "a\\b", "%41 ü"})
-    void aPathIsWhatItSays(String name) throws IOException {
+    void specialCharactersInTheDirectoryPathAreTakenLiterally(String name) throws IOException {
         Path data = Path.of(name);
         try {
             MvStateStores stores = new MvStateStores(new DiskFiles(data), new PeerId(1));
@@ -188,14 +188,14 @@ class MvStateStoresTest implements StateStoreContract {
     }
 
     @Test
-    void nobodyElseMayReadAStateFile() throws IOException {
+    void stateFileIsOwnerOnly() throws IOException {
         String file = write("x");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(directory.resolve(file))))
                 .isEqualTo("rw-------");
     }
 
     @Test
-    void whatATransferLeftBehindIsDeletedAtTheNextStart() throws IOException {
+    void leftoverSnapshotTransferFileIsDeletedAtTheNextStart() throws IOException {
         String file = write("x");
         stores().receive();
         assertThat(new DiskFiles(directory).list()).hasSize(2);

@@ -28,7 +28,7 @@ class StateFileCrashTest {
     private static final int ROWS = 400;
 
     @Test
-    void everyCrashLeavesTheLastVersionOrTheOneUnderWay() throws IOException {
+    void crashLeavesTheLastCommittedOrTheInProgressVersion() throws IOException {
         long first = Long.getLong("state.seed", 31);
         long seeds = Long.getLong("state.seeds", System.getProperty("state.seed") == null ? 8 : 1);
         for (long seed = first; seed < first + seeds; seed++) {

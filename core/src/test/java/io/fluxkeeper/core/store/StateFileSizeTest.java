@@ -37,7 +37,7 @@ class StateFileSizeTest {
     }
 
     @Test
-    void aStateThatBecomesSmallGivesItsRoomBackWithoutFurtherWrites() throws IOException {
+    void fileShrinksAfterDeletionsWithoutFurtherWrites() throws IOException {
         try (StateStore store = filled()) {
             for (int row = 0; row < ROWS; row++) {
                 if (row % 50 != 0) {
@@ -51,7 +51,7 @@ class StateFileSizeTest {
 
     /** The remaining rows are at the end of the file, in chunks that are fully in use. */
     @Test
-    void theYoungestRowsOfAStateMoveToWhereTheOthersWere() throws IOException {
+    void compactionMovesTheNewestRowsIntoFreedSpace() throws IOException {
         try (StateStore store = filled()) {
             for (int row = ROWS; row < ROWS + 300; row++) {
                 store.stage(delta(++zxid, put(StateTable.ZNODES, "/row-" + row, value())));

@@ -32,7 +32,7 @@ class StateFileTest {
     }
 
     @Test
-    void aLargeCommitDoesNotGrowItsBufferAnew() {
+    void largeWriteBufferIsReusedAcrossCommits() {
         write(10 << 20);
         write(10 << 20);
 
@@ -43,14 +43,14 @@ class StateFileTest {
 
     /** A nearly full heap may have no contiguous space for the buffer to grow into later. */
     @Test
-    void aBufferThatIsNotSmallIsAsLargeAsMayBeAtOnce() {
+    void largeWriteBufferGrowsStraightToTheMaximum() {
         write(5 << 20);
 
         assertThat(bytesKept()).isEqualTo(StateFile.KEPT_BYTES_MAX);
     }
 
     @Test
-    void noMoreThanTheBoundIsKept() {
+    void retainedWriteBufferIsCapped() {
         write(40 << 20);
         write(100);
         assertThat(bytesKept()).isEqualTo(StateFile.KEPT_BYTES_MAX);
@@ -60,7 +60,7 @@ class StateFileTest {
     }
 
     @Test
-    void twoAtATimeAreTwo() {
+    void writeBuffersInUseAtTheSameTimeAreDistinct() {
         write(100); // the buffer is kept
         WriteBuffer one = file.getWriteBuffer();
         assertThat(file.getWriteBuffer()).isNotSameAs(one);

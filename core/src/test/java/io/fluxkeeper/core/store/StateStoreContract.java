@@ -19,7 +19,7 @@ interface StateStoreContract {
     StateDirectory stores() throws IOException;
 
     @Test
-    default void aNewStoreHoldsNothing() throws IOException {
+    default void newStoreIsEmpty() throws IOException {
         try (StateStore store = newStore()) {
             assertThat(store.meta()).isEqualTo(EMPTY);
             assertThat(rows(store)).isEmpty();
@@ -28,7 +28,7 @@ interface StateStoreContract {
     }
 
     @Test
-    default void whatIsCommittedIsThereInAStoreOpenedLater() throws IOException {
+    default void committedRowsSurviveReopening() throws IOException {
         String file;
         try (StateStore store = newStore()) {
             file = store.fileName();
@@ -79,7 +79,7 @@ interface StateStoreContract {
     }
 
     @Test
-    default void whatIsOnlyFoldedIsGoneWithTheStore() throws IOException {
+    default void stagedButUncommittedRowsAreLostOnClose() throws IOException {
         String file;
         try (StateStore store = newStore()) {
             file = store.fileName();
@@ -108,7 +108,7 @@ interface StateStoreContract {
     }
 
     @Test
-    default void ofManyChangesOfOneKeyTheLastOneCountsAndIsTheOnlyOneEncoded() throws IOException {
+    default void onlyTheLastChangeOfAKeyIsEncodedAndStored() throws IOException {
         int[] encoded = {0};
         StateValue counting = out -> {
             encoded[0]++;
@@ -129,7 +129,7 @@ interface StateStoreContract {
     }
 
     @Test
-    default void aKeyThatComesAndGoesBetweenTwoVersionsIsNotStoredAndOneThatWasThereIsRemoved() throws IOException {
+    default void keyAddedAndRemovedBetweenCommitsLeavesNoRow() throws IOException {
         try (StateStore store = newStore()) {
             store.stage(delta(1, added("/stored", "s"), added("/brief", "b"), remove(StateTable.ZNODES, "/brief")));
             store.commit();
@@ -143,7 +143,7 @@ interface StateStoreContract {
     }
 
     @Test
-    default void aPinStaysAsItIsWhileNewerVersionsAreMade() throws IOException {
+    default void pinnedSnapshotIsUnaffectedByLaterCommits() throws IOException {
         try (StateStore store = newStore()) {
             fill(store, 1, 300);
             List<String> before = rows(store);
@@ -191,7 +191,7 @@ interface StateStoreContract {
     }
 
     @Test
-    default void aDamagedChunkIsNotTaken() throws IOException {
+    default void corruptChunkIsRejected() throws IOException {
         StateStores.StateReceiver receiver = stores().receive();
         StateChunk sound = StateChunk.of(StateTable.ZNODES, List.of("/a"), List.of(bytes("A")));
         StateChunk damaged = new StateChunk(StateTable.ZNODES, List.of("/a"), List.of(bytes("B")), sound.crc());
@@ -202,7 +202,7 @@ interface StateStoreContract {
     }
 
     @Test
-    default void statesOfOneZxidGetNamesOfTheirOwn() throws IOException {
+    default void stateFilesOfTheSameZxidGetDistinctNames() throws IOException {
         String first = stores().receive().finish(meta(3));
         String second = stores().receive().finish(meta(3));
         assertThat(first).isEqualTo("state-0000000000000003.mv");
@@ -218,7 +218,7 @@ interface StateStoreContract {
     }
 
     @Test
-    default void whatIsKeptNobodyDeletes() throws IOException {
+    default void keptStateFilesAreNeverDeleted() throws IOException {
         String first = stores().receive().finish(meta(3));
         String second = stores().receive().finish(meta(3));
         for (int twice = 0; twice < 2; twice++) {
@@ -241,7 +241,7 @@ interface StateStoreContract {
     }
 
     @Test
-    default void aFileThatIsNotThereIsDamage() {
+    default void missingStateFileIsReportedAsCorrupt() {
         assertThatThrownBy(() -> stores().open("state-0000000000000009.mv"))
                 .isInstanceOf(DamagedStateException.class)
                 .hasMessage("state file state-0000000000000009.mv does not exist");

@@ -54,7 +54,7 @@ class ZnodeTreeModelTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5})
-    void doesWhatTheNaiveTreeDoes(long seed) {
+    void treeMatchesTheReferenceModel(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         for (String path : ZnodeTree.BUILT_IN) {
             told.put(path, Objects.requireNonNull(tree.get(path)));
@@ -87,7 +87,7 @@ class ZnodeTreeModelTest {
     }
 
     @Test
-    void theNumberEndsANameAsTheFormatWould() {
+    void sequenceSuffixMatchesStringFormat() {
         SplittableRandom random = new SplittableRandom(1);
         List<Integer> numbers =
                 new ArrayList<>(List.of(0, 1, 9, 10, 99_999_999, 2_147_483_647, -1, -2, -123_456_789, -2_147_483_648));
@@ -101,7 +101,7 @@ class ZnodeTreeModelTest {
 
     /** Random transactions are unlikely to reach this case. */
     @Test
-    void aParentMadeAnewInTheSameTransactionIsTheOneThatCounts() {
+    void parentRecreatedInTheSameTransactionReplacesTheOldOne() {
         for (String path : ZnodeTree.BUILT_IN) {
             told.put(path, Objects.requireNonNull(tree.get(path)));
             stored.put(path, Objects.requireNonNull(tree.get(path)));

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** The change log as rows: retention, the in-memory part, and reads from the store. */
 class ChangeLogTest {
     @Test
-    void theLogKeepsWithinItsCountAndItsBytesAndLetsTheOldestGo() {
+    void logEvictsOldestChangesToStayWithinCountAndByteLimits() {
         WatchFixture few = new WatchFixture(WatchFixture.BOUNDS, 64, 1 << 24);
         WatchFixture small = new WatchFixture(WatchFixture.BOUNDS, 1 << 20, 16 << 10);
         for (int i = 1; i <= 1_000; i++) {
@@ -41,7 +41,7 @@ class ChangeLogTest {
     }
 
     @Test
-    void whatTheStoreHasNotCommittedStaysInMemoryAndOfTheRestTheNewest() {
+    void memoryHoldsAllUncommittedAndTheNewestCommittedBlocks() {
         WatchFixture scene = new WatchFixture(WatchFixture.BOUNDS, 10_000, 256 << 10); // blocks of 16 KiB
         for (int i = 1; i <= 2_000; i++) {
             scene.happens("/some/path/" + i);
@@ -55,7 +55,7 @@ class ChangeLogTest {
     }
 
     @Test
-    void cursorsReadWhatIsInTheStoreAloneOnePageAtATime() {
+    void cursorsReadEvictedBlocksFromTheStoreOnePageAtATime() {
         WatchFixture scene = new WatchFixture(WatchFixture.BOUNDS, 10_000, 256 << 10);
         List<String> expected = new ArrayList<>();
         for (int i = 1; i <= 1_900; i++) {
@@ -75,7 +75,7 @@ class ChangeLogTest {
     }
 
     @Test
-    void aCursorWhoseBlockLeftWhileItWaitedIsToldTheState() {
+    void cursorWhoseBlockWasTrimmedWhileWaitingGetsTheCurrentState() {
         WatchFixture scene = new WatchFixture(WatchFixture.BOUNDS, 16, 1 << 24);
         for (int i = 1; i <= 20; i++) {
             scene.happens("/" + i);
@@ -94,7 +94,7 @@ class ChangeLogTest {
     }
 
     @Test
-    void aLogRestoredFromItsRowsGoesOnAsTheOneThatWroteThem() {
+    void logRestoredFromRowsBehavesLikeTheOriginal() {
         WatchFixture scene = new WatchFixture(WatchFixture.BOUNDS, 128, 1 << 24);
         for (int i = 1; i <= 300; i++) {
             scene.happens("/" + i, "/a/" + i);
@@ -115,7 +115,7 @@ class ChangeLogTest {
     }
 
     @Test
-    void rowsThatMakeNoSenseAreRefusedInWords() {
+    void invalidRowsAreRejectedWithAClearMessage() {
         WatchFixture scene = new WatchFixture(WatchFixture.BOUNDS, 32, 1 << 24);
         for (int i = 1; i <= 30; i++) {
             scene.happens("/" + i);

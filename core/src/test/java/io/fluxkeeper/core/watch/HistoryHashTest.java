@@ -77,7 +77,7 @@ class HistoryHashTest {
     }
 
     @Test
-    void aWatchFromAPositionThatTheServiceHasNotReachedIsToldSo() {
+    void watchFromAPositionAheadOfTheEnsembleFailsWithOtherHistory() {
         sameBeginning(before, after);
         before.sets("/a", "lost");
         resume(1, ChangePosition.after(before.last()));
@@ -90,7 +90,7 @@ class HistoryHashTest {
     }
 
     @Test
-    void soIsOneOfAPositionThatTheServiceHasPassedInAnotherWay() {
+    void watchFromADivergedPositionFailsWithOtherHistory() {
         sameBeginning(before, after);
         before.sets("/a", "lost");
         after.at(2_000);
@@ -101,7 +101,7 @@ class HistoryHashTest {
     }
 
     @Test
-    void andOneWhereOnlyADeletionWasLost() {
+    void watchFailsWithOtherHistoryIfOnlyADeletionWasLost() {
         sameBeginning(before, after);
         before.deletes("/a/b");
         after.at(2_000);
@@ -111,7 +111,7 @@ class HistoryHashTest {
     }
 
     @Test
-    void aPositionFromBeforeTheCopyGoesOnAndMissesNothing() {
+    void watchFromBeforeTheDivergenceResumesWithoutGaps() {
         sameBeginning(before, after);
         ChangePosition seen = seen();
         before.sets("/a", "lost");
@@ -126,7 +126,7 @@ class HistoryHashTest {
      * Applications may have stored positions without a history hash; these are valid once the service has reached them.
      */
     @Test
-    void aPositionOfUnknownHistoryIsTakenIfTheServiceHasReachedIt() {
+    void positionWithoutAHistoryHashIsAcceptedOnceReached() {
         sameBeginning(before, after);
         after.sets("/a", "new");
         resume(1, ChangePosition.after(Zxid.of(1, 2)));
@@ -135,7 +135,7 @@ class HistoryHashTest {
     }
 
     @Test
-    void anObservationBeginsAnewWithTheStateThereIs() {
+    void observationFromADivergedPositionResetsToTheCurrentState() {
         sameBeginning(before, after);
         before.sets("/a", "lost");
         before.sets("/a", "lost too");
@@ -156,7 +156,7 @@ class HistoryHashTest {
 
     /** The client has seen more of the lost history through other requests. */
     @Test
-    void aQuietOneGoesOnWhateverElseItsClientHasSeen() {
+    void observationAtAValidPositionResumesDespiteAHigherSeenZxid() {
         sameBeginning(before, after);
         ChangePosition seen = seen();
         observe(1, seen, Zxid.of(5, 1));
@@ -166,7 +166,7 @@ class HistoryHashTest {
     }
 
     @Test
-    void whoBeginsNowMissesNothingWhateverWasSeenBefore() {
+    void newWatchMissesNothingDespiteAHigherSeenZxid() {
         sameBeginning(after);
         after.watches.subscribe(
                 7,
@@ -184,7 +184,7 @@ class HistoryHashTest {
 
     /** The service is ahead of this peer, which will catch up. */
     @Test
-    void aPeerThatIsBehindIsNoOtherHistory() {
+    void laggingPeerIsNotMistakenForADifferentHistory() {
         sameBeginning(before, after);
         before.sets("/a", "seen elsewhere");
         after.serviceIsAt = before.last();
@@ -199,7 +199,7 @@ class HistoryHashTest {
 
     /** Transactions without a history hash cannot distinguish this case. */
     @Test
-    void andOneWhereTheSameWasDeletedSince() {
+    void divergenceFollowedByIdenticalDeletesIsDetectedByTheHistoryHash() {
         WatchFixture[] services = {
             new WatchFixture(WatchFixture.BOUNDS, SMALL_LOG, 1 << 24),
             new WatchFixture(WatchFixture.BOUNDS, SMALL_LOG, 1 << 24)
@@ -232,7 +232,7 @@ class HistoryHashTest {
      * positions from before transactions recorded a history hash, whichever block that began in.
      */
     @Test
-    void everyPositionThatWasToldIsKnownAgainAfterARestart() {
+    void everyIssuedPositionIsRecognizedAfterARestart() {
         for (long seed = 1; seed <= 100; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             int raisedAt = random.nextInt(60);

@@ -24,7 +24,7 @@ class ObservationsTest {
     private final WatchFixture scene = new WatchFixture();
 
     @Test
-    void theStateComesInTheOrderOfPathsAndThenChanges() {
+    void initialStateIsSentInPathOrderBeforeChanges() {
         scene.creates("/a", "/a/c", "/a/b", "/a/b/x", "/ab", "/b");
         scene.observe(1, "/a");
         scene.demand(1, 100);
@@ -40,7 +40,7 @@ class ObservationsTest {
     }
 
     @Test
-    void aZnodeThatIsNotThereIsShownExactlyToo() {
+    void observingAMissingZnodeStillEmitsExact() {
         scene.observe(1, "/a");
         scene.demand(1, 100);
         scene.creates("/a");
@@ -63,7 +63,7 @@ class ObservationsTest {
     }
 
     @Test
-    void changesOfWhatWasShownComeBeforeTheNextZnodeIsRead() {
+    void changesToAlreadySentZnodesPrecedeTheNextZnode() {
         scene.creates("/a", "/b", "/c", "/d");
         scene.observe(1, "/");
         scene.demand(1, 3); // reset, the root, /a
@@ -92,7 +92,7 @@ class ObservationsTest {
     }
 
     @Test
-    void anObservationThatWasBrokenOffGoesOnWhereItWasAtAnyPeer() {
+    void interruptedObservationResumesAtAnyPeer() {
         scene.creates("/a", "/a/1", "/a/2", "/a/3");
         scene.observe(1, "/a");
         scene.demand(1, 3); // reset, /a, /a/1
@@ -121,7 +121,7 @@ class ObservationsTest {
     }
 
     @Test
-    void nothingIsShownFromAStateOlderThanWhatTheClientHasSeen() {
+    void initialStateWaitsUntilThePeerReachesTheClientsSeenZxid() {
         scene.creates("/a");
         scene.watches.subscribe(
                 7,
@@ -141,7 +141,7 @@ class ObservationsTest {
     }
 
     @Test
-    void theRestOfAStateIsNotShownFromOneOlderThanWhatTheClientHasSeenEither() {
+    void resumedInitialStateWaitsUntilThePeerReachesTheClientsSeenZxid() {
         scene.creates("/a", "/a/1", "/a/2");
         scene.watches.subscribe(7, 1, restBehindA1(Zxid.of(1, 3)), List.of(Identity.ANYONE), false);
         scene.demand(1, 100);
@@ -176,7 +176,7 @@ class ObservationsTest {
     }
 
     @Test
-    void theOldestPositionThatTheLogReachesBackToIsAnsweredWithChangesAndTheOneBeforeIsNot() {
+    void oldestRetainedPositionGetsChangesAndAnOlderOneGetsAReset() {
         WatchFixture small = new WatchFixture(WatchFixture.BOUNDS, 16, 1 << 24);
         for (int i = 1; i <= 40; i++) {
             small.happens("/" + i);
@@ -191,7 +191,7 @@ class ObservationsTest {
     }
 
     @Test
-    void aSubscriberThatTheLogLeftBehindIsToldTheStateWhenItAsksOn() {
+    void subscriberBehindTheTrimmedLogGetsAResetOnItsNextDemand() {
         WatchFixture small = new WatchFixture(WatchFixture.BOUNDS, 16, 1 << 24);
         small.creates("/a");
         small.watch(1, "/a", WatchScope.ZNODE, null);
@@ -204,7 +204,7 @@ class ObservationsTest {
     }
 
     @Test
-    void anObserverThatStallsIsEndedAndToldTheLastZnodeItWasShown() {
+    void stalledObservationEndsWithTheLastPathSent() {
         scene.creates("/a", "/b");
         scene.observe(1, "/");
         scene.observe(2, "/");
@@ -217,7 +217,7 @@ class ObservationsTest {
     }
 
     @Test
-    void aReplacedStateIsGoneOnWithWhereItsLogReachesBack() {
+    void watchesResumeAfterSnapshotInstallIfItsChangeLogCoversThem() {
         scene.creates("/a");
         scene.watch(1, "/", WatchScope.SUBTREE, null);
         scene.watch(2, "/", WatchScope.SUBTREE, ChangePosition.after(Zxid.ZERO));
@@ -245,7 +245,7 @@ class ObservationsTest {
     }
 
     @Test
-    void whoeverAppliesWhatComesHasTheSubtreeAtEveryExactWhateverTheDemandAndTheBreaks() {
+    void clientCopyMatchesTheSubtreeAtEveryExactUnderRandomDemandAndResumes() {
         int exacts = 0;
         for (long seed = 1; seed <= 150; seed++) {
             SplittableRandom random = new SplittableRandom(seed);

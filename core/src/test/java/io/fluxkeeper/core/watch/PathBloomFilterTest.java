@@ -19,7 +19,7 @@ class PathBloomFilterTest {
     private static final int CHANGES = 2_000;
 
     @Test
-    void aFilterNeverDeniesWhatABlockHas() {
+    void filterHasNoFalseNegatives() {
         for (long seed = 1; seed <= 200; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             WatchFixture scene = new WatchFixture();

@@ -72,7 +72,7 @@ class SendBudgetTest {
     }
 
     @Test
-    void manyConnectionsThatReadGetEverythingWithinTheBudget() {
+    void manyReadingConnectionsGetAllEventsWithinTheBudget() {
         LongStream.rangeClosed(1, WATCHERS).forEach(id -> watch(id, id, "/large"));
         set("/large", LARGE);
         set("/large", LARGE);

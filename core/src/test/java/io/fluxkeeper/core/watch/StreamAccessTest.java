@@ -70,7 +70,7 @@ class StreamAccessTest {
     }
 
     @Test
-    void historyHidesAZnodeThatWasClosedLaterAndKeepsTheRest() {
+    void historyHidesAZnodeThatLaterBecameUnreadableAndKeepsTheRest() {
         scene.creates("/db", "/open");
         scene.sets("/db", "secret");
         setAcl("/db", CLOSED);
@@ -78,7 +78,7 @@ class StreamAccessTest {
     }
 
     @Test
-    void deletingAndRecreatingAClosedZnodeDoesNotRevealItsHistory() {
+    void deletingAndRecreatingAnUnreadableZnodeDoesNotRevealItsHistory() {
         scene.creates("/db");
         setAcl("/db", CLOSED);
         scene.deletes("/db");
@@ -96,7 +96,7 @@ class StreamAccessTest {
     }
 
     @Test
-    void historyHidesWhatWasBelowAClosedZnodeThatIsGoneAlsoAfterARestart() {
+    void historyHidesDescendantsOfADeletedUnreadableZnodeEvenAfterRestart() {
         createClosed("/team");
         scene.creates("/team/a", "/team/a/b", "/open");
         scene.sets("/team/a/b", "secret");
@@ -111,7 +111,7 @@ class StreamAccessTest {
     }
 
     @Test
-    void anObservationSkipsWhatIsBelowAClosedZnodeAndStartsOverWhenThatChanges() {
+    void observationSkipsUnreadableSubtreesAndResetsWhenAccessChanges() {
         createClosed("/team");
         scene.creates("/team/a", "/team/a/b", "/z");
         long id = observe("/");
@@ -132,7 +132,7 @@ class StreamAccessTest {
     }
 
     @Test
-    void anObservationCannotResumeInsideAClosedZnode() {
+    void observationCannotResumeInsideAnUnreadableZnode() {
         createClosed("/team");
         scene.creates("/team/a", "/team/b", "/z");
         for (String shown : List.of("/team", "/team/a", "/team/0/missing")) {
@@ -154,7 +154,7 @@ class StreamAccessTest {
     }
 
     @Test
-    void whereEarlierAclsOfAPathAreForgottenHistoryIsReplacedByTheState() {
+    void watchResetsIfEarlierAclsOfAPathWereEvicted() {
         scene.creates("/db");
         setAcl("/db", CLOSED);
         for (int i = 0; i <= AclHistory.ACLS_PER_PATH_MAX; i++) {
@@ -164,7 +164,7 @@ class StreamAccessTest {
     }
 
     @Test
-    void whereWholePathsAreForgottenHistoryIsReplacedByTheState() {
+    void watchResetsIfWholePathsWereEvictedFromTheAclHistory() {
         scene = new WatchFixture(WatchFixture.BOUNDS, 10_000, 1 << 28);
         enforce();
         scene.creates("/db");

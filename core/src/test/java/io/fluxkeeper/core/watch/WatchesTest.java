@@ -22,7 +22,7 @@ class WatchesTest {
     private final WatchFixture scene = new WatchFixture();
 
     @Test
-    void nothingIsSentBeforeItIsAskedFor() {
+    void nothingIsSentWithoutDemand() {
         scene.watch(1, "/a", WatchScope.ZNODE, null);
         scene.happens("/a");
         scene.catchUp();
@@ -44,7 +44,7 @@ class WatchesTest {
     }
 
     @Test
-    void aScopeSeesWhatItShouldAndNothingElseLiveAndLater() {
+    void eachScopeGetsExactlyItsEventsLiveAndOnCatchUp() {
         for (boolean later : new boolean[] {false, true}) {
             WatchFixture each = new WatchFixture();
             each.watch(1, "/a", WatchScope.ZNODE, null);
@@ -78,7 +78,7 @@ class WatchesTest {
     }
 
     @Test
-    void onlyTheTypesAskedForComeLiveAndLater() {
+    void eventTypeFilterAppliesLiveAndOnCatchUp() {
         Set<EventType> types = Set.of(EventType.CREATED, EventType.DELETED);
         scene.watches.subscribe(7, 1, watch("/", types, true, true), List.of(Identity.ANYONE), false);
         scene.watches.subscribe(7, 2, watch("/", types, true, true), List.of(Identity.ANYONE), false);
@@ -95,7 +95,7 @@ class WatchesTest {
     }
 
     @Test
-    void dataAndStatComeToWhomAskedForThem() {
+    void dataAndStatAreIncludedOnlyOnRequest() {
         scene.watches.subscribe(7, 1, watch("/", null, true, true), List.of(Identity.ANYONE), false);
         scene.watches.subscribe(7, 2, watch("/", null, false, false), List.of(Identity.ANYONE), false);
         scene.watches.subscribe(7, 3, watch("/", null, true, true), List.of(Identity.ANYONE), false);
@@ -114,7 +114,7 @@ class WatchesTest {
     }
 
     @Test
-    void whatManyWantInTheSameFormIsOneObjectWhichIsThenEncodedOnce() {
+    void identicalEventsShareOneObjectAcrossSubscribers() {
         for (long id = 1; id <= 2; id++) {
             scene.watches.subscribe(7, id, watch("/", null, true, true), List.of(Identity.ANYONE), false);
             scene.watches.subscribe(7, id + 2, watch("/", null, false, false), List.of(Identity.ANYONE), false);
@@ -132,7 +132,7 @@ class WatchesTest {
     }
 
     @Test
-    void theLastEventOfATransactionSaysSo() {
+    void lastEventOfATransactionIsFlagged() {
         scene.watch(1, "/a", WatchScope.SUBTREE, null);
         scene.demand(1, 3);
         scene.happens("/a/1", "/b", "/a/2", "/c");
@@ -168,7 +168,7 @@ class WatchesTest {
     }
 
     @Test
-    void nothingFromBeforeTheStartComes() {
+    void eventsBeforeTheStartZxidAreNotSent() {
         scene.happens("/1");
         scene.watches.subscribe(
                 7,
@@ -186,7 +186,7 @@ class WatchesTest {
     }
 
     @Test
-    void aCongestedConnectionRestsAndGoesOn() {
+    void congestedConnectionPausesAndResumes() {
         scene.watch(1, "/", WatchScope.SUBTREE, null);
         scene.demand(1, 100);
         scene.watches.congested(7, true);
@@ -200,7 +200,7 @@ class WatchesTest {
     }
 
     @Test
-    void aStreamThatBeginsOnACongestedConnectionRestsToo() {
+    void streamOpenedOnACongestedConnectionStartsPaused() {
         scene.watches.congested(7, true);
         scene.watch(1, "/", WatchScope.SUBTREE, null);
         scene.demand(1, 100);
@@ -219,7 +219,7 @@ class WatchesTest {
     }
 
     @Test
-    void aQuietSubscriptionGetsABookmarkThatCostsOneOfItsDemand() {
+    void idleSubscriptionGetsABookmarkThatConsumesDemand() {
         scene.watch(1, "/quiet", WatchScope.ZNODE, null);
         scene.demand(1, 2);
         scene.happens("/other");
@@ -233,7 +233,7 @@ class WatchesTest {
     }
 
     @Test
-    void oneConnectionCannotTakeAllSubscriptionsAndNobodyButOperatorsGetsMore() {
+    void subscriptionsAreLimitedPerConnectionAndInTotalExceptForOperators() {
         for (long id = 1; id <= WatchFixture.SUBSCRIPTIONS_MAX; id++) {
             scene.watch(id, "/", WatchScope.ZNODE, null);
         }
@@ -249,7 +249,7 @@ class WatchesTest {
     }
 
     @Test
-    void whatClosedOrWasCancelledGetsNothing() {
+    void closedOrCancelledSubscriptionsGetNoEvents() {
         scene.watch(1, "/", WatchScope.SUBTREE, null);
         scene.watch(2, "/", WatchScope.SUBTREE, null);
         scene.demand(1, 10);
@@ -264,7 +264,7 @@ class WatchesTest {
     }
 
     @Test
-    void aSubscriberThatTakesNothingThoughThereIsSomethingIsEndedWithItsPosition() {
+    void stalledSubscriberWithPendingEventsIsEndedWithItsPosition() {
         scene.watch(1, "/", WatchScope.SUBTREE, null);
         scene.watch(2, "/elsewhere", WatchScope.ZNODE, null);
         scene.watch(3, "/", WatchScope.SUBTREE, null);
@@ -287,7 +287,7 @@ class WatchesTest {
     }
 
     @Test
-    void aWriteCostsWith100000SubscriptionsElsewhereWhatItCostsWithThree() {
+    void writeCostIsIndependentOfUnrelatedSubscriptions() {
         assertThat(costOfAWrite(100_000)).isEqualTo(costOfAWrite(3));
     }
 
@@ -314,7 +314,7 @@ class WatchesTest {
     }
 
     @Test
-    void aWriteMeetsOnlyTheSubscriptionsItConcerns() {
+    void writeVisitsOnlyMatchingSubscriptions() {
         WatchFixture crowded = new WatchFixture(WatchFixture.bounds(20_000, 20, 0), 10_000, 1 << 24);
         for (long id = 1; id <= 10_000; id++) {
             crowded.watch(id, "/elsewhere/" + id, WatchScope.SUBTREE, null);
@@ -375,7 +375,7 @@ class WatchesTest {
 
     /** Tens of thousands of idle watches do not each get a bookmark every second. */
     @Test
-    void theBookmarksOfAConnectionAreBoundedAndEachOfItsWatchesHasItsTurn() {
+    void bookmarksAreBoundedPerConnectionAndRotateAmongItsWatches() {
         int watches = 5_000;
         WatchFixture crowded = new WatchFixture(
                 WatchFixture.bounds(2 * watches, WatchFixture.BOOKMARK_TICKS, WatchFixture.STALL_TICKS),

@@ -73,7 +73,7 @@ class HappyEyeballsTest {
     }
 
     @Test
-    void theSecondIsTriedBesideASilentFirstAndWhatIsLateIsGivenUp() {
+    void secondAddressRacesAnUnresponsiveFirstAndTheLoserIsCancelled() {
         begin("a", "b", "c");
         assertThat(ways).containsOnlyKeys("a");
         headStartIsOver();
@@ -85,7 +85,7 @@ class HappyEyeballsTest {
     }
 
     @Test
-    void theNextIsTriedAtOnceWhenOneHasFailed() {
+    void nextAddressIsTriedImmediatelyAfterAFailure() {
         begin("a", "b", "c");
         ways.get("a").failed.accept(new Exception());
         assertThat(ways).containsOnlyKeys("a", "b");
@@ -96,7 +96,7 @@ class HappyEyeballsTest {
     }
 
     @Test
-    void aSilentOneMayStillGetThereAfterTheOthersHaveFailed() {
+    void slowAttemptCanStillSucceedAfterTheOthersFail() {
         begin("a", "b");
         headStartIsOver();
         ways.get("b").failed.accept(new Exception());
@@ -105,7 +105,7 @@ class HappyEyeballsTest {
     }
 
     @Test
-    void nothingGoesOnAfterItWasGivenUp() {
+    void disposeCancelsAllAttempts() {
         HappyEyeballs<String, String> tries = begin("a", "b");
         tries.dispose();
         assertThat(timer).isNull();

@@ -49,7 +49,7 @@ class HostResolverTest {
     }
 
     @Test
-    void theHostsFileIsFollowedWhenItChanges() throws Exception {
+    void hostsFileChangesArePickedUp() throws Exception {
         Files.writeString(file, "127.0.0.2 peer-1 # the old machine\n");
         assertThat(addressesOf("peer-1")).containsExactly("127.0.0.2:7400");
         Files.writeString(file, "127.0.0.3\tPEER-1\n");
@@ -57,13 +57,13 @@ class HostResolverTest {
     }
 
     @Test
-    void allAddressesOfANameAreThereOneFamilyAfterTheOther() throws Exception {
+    void resolvesAllAddressesWithFamiliesInterleaved() throws Exception {
         Files.writeString(file, "127.0.0.2 peer-1\n127.0.0.3 peer-1\n::1 peer-1\n");
         assertThat(addressesOf("peer-1")).containsExactly("127.0.0.2:7400", "0:0:0:0:0:0:0:1:7400", "127.0.0.3:7400");
     }
 
     @Test
-    void ofVeryManyAddressesTheFirstOnesAreTried() throws Exception {
+    void resolvedAddressesAreCappedAtTheMaximum() throws Exception {
         Files.write(
                 file,
                 IntStream.rangeClosed(1, 20)
@@ -73,14 +73,14 @@ class HostResolverTest {
     }
 
     @Test
-    void anAddressNeedsNoLookingUp() {
+    void ipLiteralNeedsNoLookup() {
         for (String address : List.of("127.0.0.9", "0:0:0:0:0:0:0:1")) {
             assertThat(addressesOf(address)).containsExactly(address + ":7400");
         }
     }
 
     @Test
-    void aNameThatNobodyKnowsIsToldByItsName() {
+    void unknownHostErrorNamesTheHost() {
         assertThatThrownBy(() -> addressesOf("peer-9"))
                 .hasRootCauseMessage("no DNS here")
                 .cause()
@@ -89,7 +89,7 @@ class HostResolverTest {
     }
 
     @Test
-    void turns() {
+    void interleavesAddressFamilies() {
         assertThat(HostResolver.interleaveFamilies(Stream.of("::1", "127.0.0.1", "127.0.0.2")
                         .map(each -> new InetSocketAddress(each, 1))
                         .toList()))

@@ -83,7 +83,7 @@ class LinkTransportIT {
     }
 
     @Test
-    void whatAnAddressSaysIsToldWhenNoneIsReached() throws IOException {
+    void reportsTheConnectErrorWhenAllAddressesFail() throws IOException {
         assertThatThrownBy(() -> connectTo(refusing(), refusing()).block(SOON))
                 .cause()
                 .isInstanceOf(ConnectException.class);

@@ -78,7 +78,7 @@ class LiveConnectionTest {
     }
 
     @Test
-    void theSetupOnTheWireSaysWhatRSocketWasNotTold() {
+    void setupFrameCarriesTheRealKeepAliveSettings() {
         dialled();
         ByteBuf setup = wire.sent.get(0);
         assertThat(SetupFrameCodec.keepAliveInterval(setup)).isEqualTo(2_000);
@@ -89,7 +89,7 @@ class LiveConnectionTest {
 
     /** A large frame on a slow link takes a minute to arrive, and blocks every KEEPALIVE behind it. */
     @Test
-    void everyByteIsASignOfLife() {
+    void anyReceivedByteCountsAsLiveness() {
         dialled();
         for (int second = 0; second < 60; second++) {
             aByteComes();
@@ -100,7 +100,7 @@ class LiveConnectionTest {
     }
 
     @Test
-    void whoSaysNothingIsAskedAndThenCountsAsDead() {
+    void silentRemoteIsPingedAndThenDeclaredDead() {
         dialled();
         aByteComes();
         pass(Duration.ofSeconds(2));
@@ -115,7 +115,7 @@ class LiveConnectionTest {
 
     /** Data that the remote end sent during the pause may still be unread in the socket buffer. */
     @Test
-    void aPauseOfThisProcessProvesNothing() {
+    void localProcessPauseDoesNotTimeOutTheConnection() {
         dialled();
         pass(Duration.ofHours(1));
         assertThat(wire.disposed).isFalse();
@@ -126,7 +126,7 @@ class LiveConnectionTest {
     }
 
     @Test
-    void questionsAreAnsweredWithTheirDataAndRSocketDoesNotSeeThem() {
+    void keepAlivesAreEchoedAndHiddenFromRSocket() {
         LiveConnection connection = dialled();
         List<FrameType> seen = new ArrayList<>();
         connection.receive().subscribe(frame -> seen.add(FrameHeaderCodec.frameType(frame)));
@@ -141,7 +141,7 @@ class LiveConnectionTest {
     }
 
     @Test
-    void theEndThatAcceptsGoesByItsOwnRulesAndHidesTheSetupsFromRSocket() {
+    void acceptorUsesItsOwnKeepAliveAndHidesTheRequestedOneFromRSocket() {
         LiveConnection connection = LiveConnection.accepted(wire, channel, wished -> TWO_AND_FOUR, listener);
         List<Integer> seen = new ArrayList<>();
         connection.receive().subscribe(setup -> {
@@ -158,7 +158,7 @@ class LiveConnectionTest {
     }
 
     @Test
-    void whoDoesNotTakeItsGoodbyeIsLeftWithout() {
+    void closesAfterATimeoutIfTheErrorFrameCannotBeSent() {
         LiveConnection connection = dialled();
         connection.sendErrorAndClose(new io.rsocket.exceptions.ConnectionErrorException("goodbye"));
         channel.runPendingTasks();

@@ -30,7 +30,7 @@ class ClientTest {
     static final Stage stage = new Stage();
 
     @Test
-    void startsAndStopsWithoutTheServiceAndWorksBelowItsRootOnceItIsThere(CapturedOutput log) {
+    void startsAndStopsWithoutTheServiceAndUsesItsRootPathOnceConnected(CapturedOutput log) {
         stage.killService();
         stage.start().close();
         ApplicationContext application = stage.start("fluxkeeper.root=/teams/shop");
@@ -73,7 +73,7 @@ class ClientTest {
         "spring.config.import=fluxkeeper:config, as in fluxkeeper:/config/app",
         "spring.config.import=fluxkeeper:/missing, optional:fluxkeeper:/missing"
     })
-    void aMistakeIsReportedWithoutAStackTrace(String property, String report, CapturedOutput log) {
+    void misconfigurationIsReportedWithoutAStackTrace(String property, String report, CapturedOutput log) {
         assertThatThrownBy(() -> stage.start(property)).isInstanceOf(RuntimeException.class);
 
         assertThat(log)
@@ -82,7 +82,7 @@ class ClientTest {
     }
 
     @Test
-    void editorsAndTheManualKnowEveryProperty() throws IOException {
+    void everyPropertyIsInTheIdeMetadataAndTheManual() throws IOException {
         JsonNode metadata = new ObjectMapper()
                 .readTree(Files.readString(Path.of("target/classes/META-INF/spring-configuration-metadata.json")));
         String manual = Files.readString(Path.of("..", "docs/spring-boot.md"));

@@ -87,7 +87,7 @@ class ConfigImportTest {
     }
 
     @Test
-    void pathsBecomePropertiesAndThoseOfAProfileWin() {
+    void pathsBecomePropertiesAndProfileValuesTakePrecedence() {
         stage.put("/layout/limits/low", "2");
         stage.put("/layout/limits.high", "5");
         stage.put("/layout/empty", "");
@@ -104,7 +104,7 @@ class ConfigImportTest {
     }
 
     @Test
-    void aTransactionArrivesWholeAndADeletionBringsTheDefaultsBack() {
+    void transactionIsAppliedAtomicallyAndDeletionRestoresDefaults() {
         stage.put("/whole/limits/low", "2");
         Shop shop = stage.start(Shop.class, "spring.config.import=fluxkeeper:/whole")
                 .getBean(Shop.class);
@@ -147,7 +147,7 @@ class ConfigImportTest {
     }
 
     @Test
-    void withoutTheServiceOnlyAnOptionalImportStartsAndItArrivesLater() {
+    void onlyAnOptionalImportStartsWithoutTheServiceAndLoadsLater() {
         stage.put("/late/limits/low", "2");
         stage.killService();
 
@@ -167,7 +167,7 @@ class ConfigImportTest {
     }
 
     @Test
-    void springCloudRefreshesItsBeansAndItsOwnRefreshLosesNothingInAnOutage() {
+    void springCloudRefreshesBeansAndKeepsValuesDuringAnOutage() {
         ApplicationContext shop = stage.start(
                 CloudShop.class, "spring.config.import=optional:fluxkeeper:/cloud", "fluxkeeper.config.timeout=50ms");
         IntSupplier low = shop.getBean("low", IntSupplier.class);
@@ -183,7 +183,7 @@ class ConfigImportTest {
     }
 
     @Test
-    void disabledItLeavesTheLocalValues() {
+    void disabledImportKeepsTheLocalValues() {
         ApplicationContext shop =
                 stage.start(Shop.class, "spring.config.import=fluxkeeper:/missing", "fluxkeeper.enabled=false");
 

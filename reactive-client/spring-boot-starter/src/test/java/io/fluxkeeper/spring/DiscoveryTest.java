@@ -33,7 +33,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void itAndSpringCloudZooKeeperFindEachOther() throws Exception {
+    void interoperatesWithSpringCloudZooKeeperDiscovery() throws Exception {
         DiscoveryClient ours = stage.start(
                         "fluxkeeper.discovery.instance-port=8443",
                         "fluxkeeper.discovery.secure=true",
@@ -80,7 +80,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void registrationWaitsForTheServiceAndKnownInstancesOutlastIt() {
+    void registrationWaitsForTheServiceAndCachedInstancesSurviveAnOutage() {
         stage.killService();
         DiscoveryClient impatient =
                 stage.start("fluxkeeper.discovery.timeout=50ms").getBean(DiscoveryClient.class);

@@ -121,7 +121,7 @@ class LeaderOnlyTest {
     }
 
     @Test
-    void aLeaderThatStopsHandsOverOnceItsWorkHasReturned() {
+    void stoppingLeaderReleasesLeadershipAfterItsTaskReturns() {
         ConfigurableApplicationContext first = leader();
         ApplicationContext second = stage.start(Jobs.class);
         Mono<String> askedEarly = second.getBean(Jobs.class).subscribe(Mono.just("done"));
@@ -146,7 +146,7 @@ class LeaderOnlyTest {
     }
 
     @Test
-    void theEndOfATermInterruptsAndCancelsItsWorkAndTheNextOneWorksAgain() {
+    void losingLeadershipCancelsTheTaskAndTheNextTermRestartsIt() {
         ApplicationContext instance = leader();
         Jobs jobs = instance.getBean(Jobs.class);
         AtomicBoolean cancelled = new AtomicBoolean();
@@ -165,7 +165,7 @@ class LeaderOnlyTest {
     }
 
     @Test
-    void aScheduledMethodRunsInTheLeaderOfItsOffice() {
+    void scheduledMethodRunsOnlyOnTheElectionLeader() {
         ConfigurableApplicationContext first = stage.start(Clock.class, "office=clock");
         Clock leading = first.getBean(Clock.class);
         eventually(() -> assertThat(leading.ticks()).isPositive());
@@ -192,13 +192,13 @@ class LeaderOnlyTest {
     }
 
     @Test
-    void nobodyRunsItWhereFluxkeeperIsDisabled() {
+    void methodDoesNotRunWhenFluxkeeperIsDisabled() {
         assertThat(runs(stage.start(Jobs.class, "fluxkeeper.enabled=false"))).isFalse();
     }
 
     @ParameterizedTest
     @ValueSource(classes = {FinalMethod.class, WithResult.class})
-    void aMethodThatCannotBeGuardedStopsTheStart(Class<?> bean) {
+    void methodThatCannotBeGuardedFailsStartup(Class<?> bean) {
         assertThatThrownBy(() -> stage.start(bean))
                 .rootCause()
                 .hasMessageContaining("cannot be applied to " + bean.getName() + ".run");

@@ -53,7 +53,7 @@ class ShedLockTest {
     }
 
     @Test
-    void anAnnotatedMethodNeedsNoProviderOfItsOwnAndIsLockedAtLeastAsLongAsItSays() {
+    void annotatedMethodUsesTheDefaultProviderAndHonorsLockAtLeastFor() {
         Report report = stage.start(Report.class).getBean(Report.class);
         AtomicInteger reports = new AtomicInteger();
 
@@ -80,7 +80,7 @@ class ShedLockTest {
     }
 
     @Test
-    void aHolderWhoseTimeRanOutDoesNotFreeItsSuccessor() {
+    void expiredHolderDoesNotReleaseItsSuccessorsLock() {
         SimpleLock late = provider.lock(forAnHour("late")).orElseThrow();
         minutesLater(65);
         assertThat(provider.lock(forAnHour("late"))).isPresent();
@@ -105,7 +105,7 @@ class ShedLockTest {
 
     /** Both providers use their default path. */
     @Test
-    void itAndShedLocksProviderForZooKeeperExcludeEachOther() {
+    void locksAreMutuallyExclusiveWithShedLocksZooKeeperProvider() {
         LockProvider ours = stage.start().getBean(LockProvider.class);
         try (CuratorFramework curator = stage.curator()) {
             LockProvider theirs = new ZookeeperCuratorLockProvider(curator);
@@ -129,7 +129,7 @@ class ShedLockTest {
     }
 
     @Test
-    void aLockIsAZnodeWithTheTimeOfItsEnd() {
+    void lockIsAZnodeHoldingItsExpiryTime() {
         stage.put("/shedlock/shared", "2999-01-01T00:00:00.000Z");
         assertThat(provider.lock(forAnHour("shared"))).isEmpty();
 

@@ -26,14 +26,14 @@ class AddressTest {
         "peer:x,'the port is missing or not a number in \"peer:x\"'",
         "::1:7401,'an IPv6 address must be written as [ADDRESS]:PORT, not \"::1:7401\"'"
     })
-    void saysWhatIsWrongWithAnAddress(String text, String wrong) {
+    void invalidAddressIsRejectedWithAReason(String text, String wrong) {
         assertThatThrownBy(() -> Address.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(wrong);
     }
 
     @Test
-    void goesRoundAllAddressesInAnOrderOfItsOwn() {
+    void cyclesThroughAllAddressesInShuffledOrder() {
         List<Address> given = List.of(new Address("a", 1), new Address("b", 1), new Address("c", 1));
         Addresses addresses = new Addresses(given, new Random(7));
         List<Address> round = List.of(addresses.next(), addresses.next(), addresses.next());
@@ -43,7 +43,7 @@ class AddressTest {
     }
 
     @Test
-    void waitsGrowUpToTheLongestAndBeginAnewAfterASuccess() {
+    void backoffGrowsToItsMaximumAndResetsAfterSuccess() {
         Backoff backoff = new Backoff(Duration.ofMillis(20), Duration.ofMillis(100), new Random(7));
         for (int whole : new int[] {20, 40, 80, 100, 100}) {
             assertThat(backoff.next()).isBetween(Duration.ofMillis(whole / 2), Duration.ofMillis(whole));

@@ -18,7 +18,7 @@ class AddressesTest {
     }
 
     @Test
-    void whatWasLearnedIsTriedAfterAllThatWereGiven() {
+    void discoveredAddressesAreTriedAfterConfiguredOnes() {
         addresses.setDiscovered(List.of(LEARNED, GIVEN.get(0)));
         assertThat(addresses.size()).isEqualTo(3);
         assertThat(next(2)).containsExactlyInAnyOrderElementsOf(GIVEN);
@@ -27,7 +27,7 @@ class AddressesTest {
     }
 
     @Test
-    void aClientThatIsSettledBeginsWithThoseThatWereGiven() {
+    void restartsWithConfiguredAddressesAfterASuccessfulConnect() {
         addresses.setDiscovered(List.of(LEARNED));
         next(2);
         addresses.reached();
@@ -35,7 +35,7 @@ class AddressesTest {
     }
 
     @Test
-    void whoeverHasGoneIsForgotten() {
+    void addressNoLongerDiscoveredIsDropped() {
         addresses.setDiscovered(List.of(LEARNED));
         addresses.setDiscovered(List.of());
         assertThat(next(4)).doesNotContain(LEARNED);

@@ -58,7 +58,7 @@ class LoopProbeIT {
     }
 
     @Test
-    void aPlaceThatWaitsIsNamedAndThenNotAgainForAWhile() {
+    void blockingCallSiteIsReportedAndThenRateLimited() {
         LoopProbe probe = ofAWaitingThread();
         assertThat(placesAfter(LoopProbe.WAITING_SAMPLES, probe)).containsExactly("waitForTheEnd");
         tasks.remove().run();

@@ -73,7 +73,7 @@ class PipelineRequesterTest {
     }
 
     @Test
-    void whatIsAskedInOneTurnLeavesInOnePayloadAtItsEnd() {
+    void requestsOfOneLoopIterationAreBatchedIntoOnePayload() {
         onLoop(() -> {
             sync("a");
             set("b", 10);
@@ -86,7 +86,7 @@ class PipelineRequesterTest {
 
     /** A request that waited for the pipeline could be overtaken by one sent on a separate stream. */
     @Test
-    void untilThePeerTakesPayloadsRequestsGoAlone() {
+    void requestsBypassThePipelineUntilThePeerGrantsDemand() {
         peer.demand = 1;
         onLoop(() -> {
             set("a", 40_000);
@@ -106,7 +106,7 @@ class PipelineRequesterTest {
     }
 
     @Test
-    void answersFindTheirRequestsInWhateverOrderTheyCome() {
+    void outOfOrderResponsesAreMatchedToTheirRequests() {
         onLoop(() -> {
             sync("a");
             set("b", 10);
@@ -121,7 +121,7 @@ class PipelineRequesterTest {
     }
 
     @Test
-    void theOrderOfTheCallsHoldsWhicheverWayTheyGo() {
+    void orderIsPreservedAcrossPipelinedAndSeparateRequests() {
         onLoop(() -> {
             sync("a");
             link.request(
@@ -147,7 +147,7 @@ class PipelineRequesterTest {
      * be cancelled gets a separate stream.
      */
     @Test
-    void readsAndWritesOfZnodesShareItAndOthersGoAlone() {
+    void znodeReadsAndWritesArePipelinedAndOtherRequestsAreNot() {
         Set<String> alone = new TreeSet<>();
         Set<String> together = new TreeSet<>();
         for (Routes.Route<?, ?> route : CompactCodec.ROUTES) {
@@ -181,7 +181,7 @@ class PipelineRequesterTest {
     }
 
     @Test
-    void aFullPayloadLeavesBeforeTheNextRequest() {
+    void fullPayloadIsFlushedBeforeTheNextRequest() {
         onLoop(() -> {
             set("a", 30_000);
             set("b", 30_000);
@@ -203,7 +203,7 @@ class PipelineRequesterTest {
     }
 
     @Test
-    void anAnswerThatWasGivenUpIsPassedOverWhateverItIs() {
+    void anyResponseToACancelledRequestIsIgnored() {
         onLoop(() -> {
             sync("a").cancel();
             sync("b").cancel();
@@ -220,7 +220,7 @@ class PipelineRequesterTest {
     }
 
     @Test
-    void aSubscriberThatThrowsTakesNoOtherAnswerWithIt() {
+    void throwingSubscriberDoesNotAffectOtherResponses() {
         onLoop(() -> {
             sync("throws");
             sync("b");
@@ -234,7 +234,7 @@ class PipelineRequesterTest {
     }
 
     @Test
-    void aPeerThatTakesNoMoreRequestsIsLeft() {
+    void disconnectsFromAPeerThatStopsAcceptingRequests() {
         onLoop(() -> sync("a"));
         onLoop(() -> peer.outgoing.cancel());
         onLoop(() -> sync("b"));
@@ -248,7 +248,7 @@ class PipelineRequesterTest {
 
     /** RSocket raises this exception for an ERROR frame with an unknown code. */
     @Test
-    void aPeerWhoseChannelBreaksInWhateverWayIsLeft() {
+    void disconnectsOnAnyChannelFailure() {
         onLoop(() -> sync("a"));
         onLoop(() -> peer.incoming.tryEmitError(new IllegalArgumentException("an unknown code")));
         assertThat(heard).containsExactly("a: lost: an unknown code");
@@ -256,7 +256,7 @@ class PipelineRequesterTest {
     }
 
     @Test
-    void aPeerThatAnswersWhatWasNotAskedIsLeft() {
+    void disconnectsOnAnUnsolicitedResponse() {
         byte[] sound = entry(1, 0, SYNCED);
         byte[] longer = sound.clone();
         longer[2]++;
@@ -275,7 +275,7 @@ class PipelineRequesterTest {
     }
 
     @Test
-    void anAnswerThatIsNoneIsAViolationAndThoseBehindItAreLost() {
+    void malformedResponseIsAProtocolViolationAndFailsLaterRequests() {
         onLoop(() -> {
             sync("a");
             sync("b");
@@ -290,7 +290,7 @@ class PipelineRequesterTest {
 
     /** Later requests use separate streams, which RSocket fails when the connection closes. */
     @Test
-    void theEndOfTheConnectionIsHeardByAllThatWait() {
+    void connectionCloseFailsAllPendingRequests() {
         onLoop(() -> {
             sync("a");
             sync("b");
@@ -306,7 +306,7 @@ class PipelineRequesterTest {
     }
 
     @Test
-    void aPeerThatRefusesOrEndsTheChannelIsLeft() {
+    void disconnectsWhenThePeerRejectsOrCompletesTheChannel() {
         onLoop(() -> sync("a"));
         onLoop(() -> peer.incoming.tryEmitError(new CustomRSocketException(0x30c, "{}")));
         onLoop(() -> {});
@@ -324,7 +324,7 @@ class PipelineRequesterTest {
 
     /** Only the first streams get a dedicated RSocket stream. Subscribers of the others must see the same behaviour. */
     @Test
-    void aStreamTellsItsSubscriberTheSameWhicheverWayItsItemsCome() {
+    void dedicatedAndSharedStreamsBehaveTheSame() {
         byte[] item = Link.CODEC.write(new WatchItem.Bookmark(Zxid.of(1, 5)));
         byte[] refused = refusal(ErrorCode.NO_NODE);
 

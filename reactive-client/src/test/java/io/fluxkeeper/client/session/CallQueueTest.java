@@ -36,7 +36,7 @@ class CallQueueTest {
     }
 
     @Test
-    void aCallThatArrivesWhileTheLoopIsAtItIsHandledInTheSameTurn() {
+    void callArrivingDuringProcessingIsHandledInTheSameIteration() {
         TestCall second = new TestCall();
         receiver = call -> {
             received.add(call);
@@ -51,7 +51,7 @@ class CallQueueTest {
     }
 
     @Test
-    void aCallTooManyFailsAtOnceUntilAnotherFreesItsPlace() {
+    void callOverTheLimitFailsImmediatelyUntilASlotIsFreed() {
         TestCall first = submit();
         submit();
         submit();
@@ -70,7 +70,7 @@ class CallQueueTest {
     }
 
     @Test
-    void aCallThatCannotBeHandledFailsAlone() {
+    void failingCallDoesNotAffectOthers() {
         RuntimeException defect = new IllegalStateException("as a test wants it");
         TestCall first = submit();
         TestCall second = submit();

@@ -40,7 +40,7 @@ class DeadlinesTest {
     }
 
     @Test
-    void aCallEndsWithTheFirstSweepAtItsDeadline() {
+    void callTimesOutAtTheFirstSweepAfterItsDeadline() {
         Deadlines deadlines = begun(Duration.ofSeconds(2));
         TestCall early = callWithin(deadlines);
         sweep();
@@ -65,14 +65,14 @@ class DeadlinesTest {
     }
 
     @Test
-    void withoutATimeoutNothingEnds() {
+    void callsNeverExpireWithoutATimeout() {
         TestCall call = callWithin(begun(Duration.ZERO));
         assertThat(clock.next).isNull();
         assertThat(call.deadlineNanos).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
-    void afterTheEndThereIsNoSweep() {
+    void noSweepRunsAfterClose() {
         Deadlines deadlines = begun(Duration.ofSeconds(2));
         sweep();
         deadlines.end();

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ErrorResponsesTest {
     @ParameterizedTest
     @EnumSource(ErrorCode.class)
-    void aRefusalBecomesWhatItsCallerMayDoNext(ErrorCode code) {
+    void eachErrorCodeMapsToItsExceptionType(ErrorCode code) {
         FluxkeeperException failure =
                 ErrorResponses.exceptionOf(ServerReply.Refused.at(Zxid.of(1, 2), code, "/a", "as the peer says"), 7);
 

@@ -15,7 +15,7 @@ class CreditTest {
     }
 
     @Test
-    void anEventThatWaitsForDemandTakesTheRoomOfAHiddenItem() {
+    void bufferedEventReducesTheCreditForHiddenItems() {
         Credit credit = new Credit();
         credit.replenish(0, 0);
         credit.arrived();

@@ -36,7 +36,7 @@ class AdminConnectionsTest {
     }
 
     @Test
-    void unreadResponsesAreBoundedAndStrangersDisplaceNoOperator() {
+    void unreadResponsesAreBoundedAndAnonymousClientsEvictNoOperator() {
         EmbeddedChannel operator = connect("127.0.0.1");
         assertThat(AdminConnections.of(operator).beginOperatorRequest()).isTrue();
         withUnsentResponse(withUnsentResponse(operator));
@@ -50,7 +50,7 @@ class AdminConnectionsTest {
     }
 
     @Test
-    void theAddressWithMostConnectionsLosesOne() {
+    void evictsAConnectionOfTheAddressWithTheMostConnections() {
         EmbeddedChannel scraper = connect("127.0.0.2");
 
         List<EmbeddedChannel> flood =

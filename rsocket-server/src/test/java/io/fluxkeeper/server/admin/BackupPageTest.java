@@ -10,7 +10,7 @@ import reactor.core.publisher.Flux;
 
 class BackupPageTest {
     @Test
-    void aBackupThatTakesTooLongFailsAndIsReadNoFurther() {
+    void slowBackupTimesOutAndStopsReading() {
         AtomicBoolean cancelled = new AtomicBoolean();
         Flux<byte[]> slow = Flux.<byte[]>never().doOnCancel(() -> cancelled.set(true));
 

@@ -27,7 +27,7 @@ class HealthStateTest {
     }
 
     @Test
-    void aPeerThatStartsIsLiveForAsLongAsItTakesAndNotReady() {
+    void startingPeerStaysLiveButIsNotReady() {
         pass(Duration.ofHours(2));
 
         assertThat(vitals.live().ok()).isTrue();
@@ -35,7 +35,7 @@ class HealthStateTest {
     }
 
     @Test
-    void anElectionTakesNobodyOutOfService() {
+    void peerStaysReadyDuringAShortElection() {
         serves();
         vitals.changed(false, "LOOKING, epoch 1");
 
@@ -49,7 +49,7 @@ class HealthStateTest {
     }
 
     @Test
-    void furtherNewsOfAnElectionDoNotProlongIt() {
+    void stateChangesDoNotExtendTheElectionGracePeriod() {
         serves();
         vitals.changed(false, "LOOKING, epoch 1");
         passMoving(Duration.ofSeconds(9));
@@ -60,7 +60,7 @@ class HealthStateTest {
     }
 
     @Test
-    void whoNeverServedHasNoElectionToWaitFor() {
+    void peerThatNeverServedGetsNoElectionGracePeriod() {
         vitals.running(lastTurn::get);
         vitals.changed(false, "LOOKING, epoch 0: waiting for: 2, 3");
 
@@ -68,7 +68,7 @@ class HealthStateTest {
     }
 
     @Test
-    void aStuckReplicaIsFoundByBothProbes() {
+    void stuckReplicaFailsBothProbes() {
         serves();
         pass(HealthState.TURN_MAX);
         assertThat(vitals.live().ok()).isTrue();
@@ -83,7 +83,7 @@ class HealthStateTest {
     }
 
     @Test
-    void whoStopsIsLiveUntilTheEndAndNotReady() {
+    void stoppingPeerStaysLiveButIsNotReady() {
         serves();
         vitals.stopping();
         vitals.changed(true, "LEADING, epoch 1");

@@ -28,7 +28,7 @@ class AuditLineTest {
     }
 
     @Test
-    void forPeopleItIsASentenceOfFields() {
+    void textFormatIsKeyValuePairs() {
         assertThat(line("/a b").text(false))
                 .isEqualTo("1970-01-01T00:00:00.000Z operation=znode.set path=\"/a b\" result=OK zxid=3:4 session=s1:2"
                         + " protocol=zookeeper address=10.0.0.7:5 identities=[\"ip:10.0.0.7\"]");
@@ -43,7 +43,7 @@ class AuditLineTest {
     }
 
     @Test
-    void invisibleCharactersAreEscapedByNumberAndVisibleOnesAreKept() {
+    void invisibleCharactersAreEscapedAndVisibleOnesAreKept() {
         assertThat(LogText.quote("\"\\/\n\u001b\u007f\u202e \u00e4\uD83D\uDE00 \uD83D \uDB40\uDC41"))
                 .isEqualTo("\"\\\"\\\\/\\u000a\\u001b\\u007f\\u202e \u00e4\uD83D\uDE00 \\ud83d \\udb40\\udc41\"");
     }
@@ -60,7 +60,7 @@ class AuditLineTest {
                 "\uDE00",
                 ""
             })
-    void whateverAPathHasItIsReadAsItWas(String path) throws Exception {
+    void anyPathRoundTripsThroughJson(String path) throws Exception {
         String json = line(path).text(true);
 
         assertThat(new ObjectMapper().readTree(json).path("path").asText()).isEqualTo(path);
@@ -73,12 +73,12 @@ class AuditLineTest {
     }
 
     @Test
-    void whatFillsALineIsCutOff() {
+    void overlongValueIsTruncated() {
         assertThat(line("x".repeat(100_000)).text(false)).hasSizeLessThan(1_300).contains("xxx...\"");
     }
 
     @Test
-    void noDigestNameDisplacesAnotherIdentity() {
+    void longDigestNamesDoNotCrowdOutOtherIdentities() {
         List<Identity> known = new ArrayList<>();
         for (int i = 0; i < 97; i++) {
             known.add(new Identity("digest", i + "x".repeat(950) + ":hash"));

@@ -63,7 +63,7 @@ class LogThreadTest {
     }
 
     @Test
-    void dropsAreToldWhileTheDiskStaysBehind() throws Exception {
+    void droppedLinesAreReportedWhileTheDiskLags() throws Exception {
         thread.write(this::hang);
         assertThat(stuck.await(SOON.toSeconds(), TimeUnit.SECONDS)).isTrue();
         for (int i = 0; i <= LINES_MAX; i++) {
@@ -94,7 +94,7 @@ class LogThreadTest {
     }
 
     @Test
-    void aLineThatCannotBeWrittenTakesNoOtherWithIt() throws Exception {
+    void failedLineDoesNotAffectOtherLines() throws Exception {
         thread.write(() -> {
             throw new IllegalStateException("no such line");
         });

@@ -37,7 +37,7 @@ class SlowRequestsLimitTest {
     }
 
     @Test
-    void tenAMinuteAreLoggedAndTheOthersCounted() throws Exception {
+    void logsTenPerMinuteAndCountsTheRest() throws Exception {
         lines.start();
         logger.addAppender(lines);
         assertThat(slow.isSlow(5)).isFalse();

@@ -18,7 +18,7 @@ class MessageEncoderTest {
     private final MessageEncoder encoder = new MessageEncoder();
 
     @Test
-    void theSameObjectIsEncodedOnceAndGivesTheSameBytesInABufferOfItsOwn() {
+    void sameObjectIsEncodedOnceAndReturnedInSeparateBuffers() {
         byte[] data = new byte[10];
         WatchItem item = changed(1, data);
         byte[] expected = CBOR.write(item);
@@ -29,7 +29,7 @@ class MessageEncoderTest {
     }
 
     @Test
-    void anotherObjectAnotherFormatAndALargeOneAreEncodedAnew() {
+    void differentObjectDifferentFormatOrLargeMessageIsReEncoded() {
         WatchItem first = changed(1, new byte[10]);
         WatchItem second = changed(2, new byte[10]);
         WatchItem large = changed(3, new byte[MessageEncoder.CACHED_BYTES_MAX + 1]);

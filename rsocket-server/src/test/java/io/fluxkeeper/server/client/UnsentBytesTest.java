@@ -53,7 +53,7 @@ class UnsentBytesTest {
     }
 
     @Test
-    void itHearsOfManySmallFramesThatLeaveAtLast() {
+    void congestionClearsWhenManySmallFramesAreFinallyFlushed() {
         channel.pipeline().addLast(unsent);
         for (int round = 1; round <= 2; round++) {
             channel.jammed = true;

@@ -45,7 +45,7 @@ class ConfigSyntaxTest {
                 "a$b | a$b",
                 "$${DATA_DIR} | ${DATA_DIR}",
             })
-    void aDirectoryIsWhatWasTyped(String typed, String meant) {
+    void dataDirectoryIsParsedAsTyped(String typed, String meant) {
         assertThat(of("data: " + typed + "\n").data()).isEqualTo(Path.of(meant.replace("HOME", HOME)));
     }
 
@@ -60,14 +60,14 @@ class ConfigSyntaxTest {
                 "webSocketPort: no | line 2: webSocketPort: \"no\" is not allowed; use a port from 0 to 65535, or off to disable the port",
                 "ID: 3 | line 2: id is set twice",
             })
-    void whatIsWrongIsSaidWithItsLine(String line, String message) {
+    void syntaxErrorReportsItsLineNumber(String line, String message) {
         assertThatThrownBy(() -> of("id: 1\n" + line + "\n"))
                 .isInstanceOf(ConfigException.class)
                 .hasMessage("file.yaml: " + message);
     }
 
     @Test
-    void offIsOff() {
+    void offDisablesAPort() {
         assertThat(of("webSocketPort: off\n").webSocket()).isNull();
         assertThat(of("webSocketPort: \"7480\"\n").webSocket()).hasToString("127.0.0.1:7480");
     }
@@ -95,12 +95,12 @@ class ConfigSyntaxTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"web-socket-port", "WEBSOCKET_PORT", "websocketport"})
-    void theLettersOfAKeyCountNotTheirCase(String key) {
+    void keysAreCaseInsensitive(String key) {
         assertThat(of(key + ": 7480\n").webSocket()).isNotNull();
     }
 
     @Test
-    void aTabIsReportedWhereItStands() {
+    void tabIsReportedWithItsPosition() {
         assertThatThrownBy(() -> of("id: 1\ntiming:\n\ttickTime: 50ms\ndata: x\n"))
                 .hasMessageStartingWith("file.yaml: line 3 is not YAML: found character '\\t(TAB)'");
     }
@@ -115,7 +115,7 @@ class ConfigSyntaxTest {
     }
 
     @Test
-    void editorsOfWindowsWriteTheSameFile() throws IOException {
+    void filesSavedByWindowsEditorsParseTheSame() throws IOException {
         String content = "\uFEFFid: 7\r\ntiming:\r\n  tickTime: 20ms\r\n";
         for (Charset charset :
                 new Charset[] {StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE}) {
@@ -126,7 +126,7 @@ class ConfigSyntaxTest {
 
     /** An existing data directory under the unexpanded path must still be used after an upgrade. */
     @Test
-    void dataThatLieUnderAnEarlierReadingStayInUse() throws IOException {
+    void existingDataDirectoryAtTheUnexpandedPathStaysInUse() throws IOException {
         Path earlier = Files.createDirectory(directory.resolve("$NOWHERE"));
         assertThat(of("data: " + earlier + "\n").data()).isEqualTo(earlier);
 

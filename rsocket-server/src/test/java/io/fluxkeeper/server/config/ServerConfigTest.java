@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ServerConfigTest {
     @Test
-    void isOnePeerForTryingOutWhenNothingIsSaid() {
+    void defaultsToAStandalonePeer() {
         ServerConfig config = ServerConfig.of(new ConfigText());
 
         assertThat(config.isAlone()).isTrue();
@@ -33,7 +33,7 @@ class ServerConfigTest {
 
     /** Defaults are declared twice and must agree: as text in the keys, for the manual, and in the records. */
     @Test
-    void hasTheDefaultsOfTheRecordsItIsMadeOf() {
+    void defaultsMatchThoseOfTheComponentRecords() {
         ServerConfig config = ServerConfig.of(new ConfigText());
 
         assertThat(config.timing()).isEqualTo(EnsembleTiming.DEFAULT);
@@ -100,7 +100,7 @@ class ServerConfigTest {
                 "timing: {initTicks: 20} | timing.initTicks (20) must not be less than timing.syncTicks (30)",
                 "timing: {diskStallTicks: 4} | timing.diskStallTicks (4) must exceed timing.pingTicks (4)",
             })
-    void refusesByName(String yaml, String message) {
+    void rejectsInvalidConfigurationNamingTheKey(String yaml, String message) {
         assertThatThrownBy(() -> of(yaml)).isInstanceOf(ConfigException.class).hasMessage(message);
     }
 
@@ -135,14 +135,14 @@ class ServerConfigTest {
 
     /** Less than a quorum could not confirm peers that join later, and two such bootstrap sets could be disjoint. */
     @Test
-    void refusesFewerFoundersThanAQuorum() {
+    void rejectsABootstrapSetSmallerThanAQuorum() {
         assertThatThrownBy(() -> of("id: 1\nensemble: {1: h:1:2, 2: h:3:4, 3: h:5:6}\nfound: [3]\n"))
                 .isInstanceOf(ConfigException.class)
                 .hasMessage("found: \"[3]\" is not allowed; list at least 2 of the peer ids [1, 2, 3]");
     }
 
     @Test
-    void saysWhatIsWrongWithTheYamlNotWhatTheParserWasAbout() {
+    void yamlErrorReportsTheProblemRatherThanTheParserContext() {
         assertThatThrownBy(() -> of("id: 1\n\tx: 2\n"))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining(" is not YAML: found character '\\t(TAB)'");
@@ -152,7 +152,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void saysThatAFileIsNotText(@TempDir Path directory) throws IOException {
+    void rejectsANonTextFile(@TempDir Path directory) throws IOException {
         Path file = Files.write(directory.resolve("x.yaml"), new byte[] {'i', 'd', ':', ' ', (byte) 0xff});
         assertThatThrownBy(() -> ConfigText.ofFile(file))
                 .isInstanceOf(ConfigException.class)
@@ -160,7 +160,7 @@ class ServerConfigTest {
     }
 
     @Test
-    void refusesAKeyThatIsSaidTwice() {
+    void rejectsADuplicateKey() {
         assertThatThrownBy(() -> of("id: 1\nid: 2\n"))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageStartingWith("file.yaml: line 2 is not YAML: ");

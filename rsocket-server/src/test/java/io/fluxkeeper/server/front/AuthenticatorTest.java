@@ -34,7 +34,7 @@ class AuthenticatorTest {
         "10.0.0.9, true, false, true",
         "10.0.0.9, false, true, true"
     })
-    void onlyThisMachineUnlessTheConfigurationSaysOtherwise(
+    void plaintextPasswordsAreAcceptedOnlyFromLocalhostUnlessConfigured(
             String address, boolean plain, boolean encrypted, boolean accepted) throws Exception {
         Authenticator proofs = new Authenticator(new Asked(), new FrontPort(), plain);
 

@@ -52,7 +52,7 @@ class FairExecutorTest {
         "10.0.0.2, name#, 200",
         "2001:db8::#, anna, 200"
     })
-    void aLoginDoesNotWaitBehindGuesses(String address, String user, int later) {
+    void loginIsNotQueuedBehindPasswordGuesses(String address, String user, int later) {
         for (int i = 0; i < 200 + later; i++) {
             submit(address.replace("#", "" + i), user.replace("#", "" + i), 0, "guess");
             if (i == 199) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OperatorsTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 65})
-    void whatAPowerLossHasLeftOfATokenIsReplacedOnce(int zeros, @TempDir Path data) throws IOException {
+    void tokenFileCorruptedByPowerLossIsRegeneratedOnce(int zeros, @TempDir Path data) throws IOException {
         Path file = Files.write(data.resolve(Operators.TOKEN_FILE), new byte[zeros]);
 
         String token = Operators.of(data, Set.of()).token();

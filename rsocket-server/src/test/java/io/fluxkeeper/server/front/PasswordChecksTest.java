@@ -32,7 +32,7 @@ class PasswordChecksTest {
     }
 
     @Test
-    void theSameAnswerComesAgainAtOnceWhateverTheThreadDoes() throws Exception {
+    void cachedResultIsReturnedWhileTheHashingThreadIsBusy() throws Exception {
         assertThat(check(SECRET, "secret")).isTrue();
         assertThat(check(SECRET, "wrong")).isFalse();
         assertThat(check(null, "secret")).isFalse();

@@ -48,7 +48,7 @@ class RequestBudgetTest {
     }
 
     @Test
-    void oneOversizedRequestAtATimeIsTakenBesideSmallOnes() {
+    void oneOversizedRequestAtATimeIsAdmittedAlongsideSmallOnes() {
         assertThat(connect().tryAcquire(100_000, false)).isTrue();
 
         assertThat(connect().tryAcquire(2L * MAX, false)).isTrue();
@@ -70,7 +70,7 @@ class RequestBudgetTest {
     }
 
     @Test
-    void everythingIsReturnedInWhateverOrderRequestsEnd() {
+    void budgetIsFullyReleasedInAnyCompletionOrder() {
         record Request(int cost, boolean outlives) {}
         SplittableRandom random = new SplittableRandom(49);
         for (int round = 0; round < 200; round++) {
@@ -93,7 +93,7 @@ class RequestBudgetTest {
     }
 
     @Test
-    void aBorrowerThatReadsNothingIsClosedOnceOthersHaveBeenRefusedForLong() {
+    void nonReadingConnectionIsClosedAfterStarvingOthersOfBudget() {
         EmbeddedChannel jammed = new EmbeddedChannel();
         jammed.unsafe().outboundBuffer().setUserDefinedWritability(1, false);
         fill(budget.open(jammed, closed::add), 300);

@@ -14,7 +14,7 @@ class ThrottledLogTest {
     private long nanos;
 
     @Test
-    void logsAFewLinesAMinuteAndThenSaysHowManyWereLeftOut() {
+    void logsAFewLinesPerMinuteAndReportsTheSuppressedCount() {
         Logger logger = (Logger) LoggerFactory.getLogger(ThrottledLogTest.class);
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();

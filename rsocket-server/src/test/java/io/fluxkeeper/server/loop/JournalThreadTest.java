@@ -50,7 +50,7 @@ class JournalThreadTest {
     }
 
     @Test
-    void makesAllBatchesThatGatheredDurableWithOneFsyncAndSaysSoOnce() {
+    void groupCommitsQueuedBatchesWithOneFsyncAndOneNotification() {
         journal.appendsAllowed.drainPermits();
         append(1);
         await().until(() -> journal.calls.contains("append 1"));
@@ -71,7 +71,7 @@ class JournalThreadTest {
     }
 
     @Test
-    void writesTheCommittedPositionDownOnceItHasBeenIdleForAWhile() {
+    void persistsTheCommittedZxidWhenIdle() {
         thread.committed(Zxid.of(1, 9));
         append(1);
 
@@ -81,7 +81,7 @@ class JournalThreadTest {
     }
 
     @Test
-    void knowsTheEnsembleOnceThatIsDurable() {
+    void exposesTheEnsembleIdOnlyOnceItIsDurable() {
         journal.appendsAllowed.drainPermits();
         DurableRecord mark = new DurableRecord.MembershipMark(Membership.FOUNDED, 42);
         thread.append(new JournalBatch(1, Zxid.ZERO, List.of(mark)));
@@ -94,14 +94,14 @@ class JournalThreadTest {
     }
 
     @Test
-    void trimsWhatIsNotNeeded() {
+    void trimsTheJournalOnRequest() {
         thread.trim(Zxid.of(1, 3));
 
         await().until(() -> journal.calls.contains("trim 1:3"));
     }
 
     @Test
-    void saysOnceThatTheDiskIsLowAndOnceThatItIsWellAgainAQuarterAboveTheFloor() {
+    void reportsLowDiskOnceAndRecoveryAt125PercentOfTheMinimum() {
         journal.freeBytes = 999;
         await().until(() -> !mailbox.inputs().isEmpty());
         journal.freeBytes = 1_100; // above the minimum, but below the recovery threshold
@@ -118,7 +118,7 @@ class JournalThreadTest {
     }
 
     @Test
-    void saysThatThereIsNoRoomBelowHalfTheFloorAndOnlyLowAgainAQuarterAboveThat() {
+    void reportsFullDiskBelowHalfTheMinimumAndRecoversWithHysteresis() {
         journal.freeBytes = 499;
         await().until(() -> !mailbox.inputs().isEmpty());
         journal.freeBytes = 610;
@@ -139,7 +139,7 @@ class JournalThreadTest {
     }
 
     @Test
-    void notesThatTheStateIsDistrustedAndEnds() {
+    void recordsDivergedStateAndStops() {
         thread.distrustState(Zxid.of(1, 128));
         await().until(() -> !failures.isEmpty());
         append(1);
@@ -166,7 +166,7 @@ class JournalThreadTest {
     }
 
     @Test
-    void appendsWhatWaitsBeforeItStops() {
+    void appendsPendingBatchesBeforeStopping() {
         journal.appendsAllowed.drainPermits();
         append(1);
         await().until(() -> journal.calls.contains("append 1"));
@@ -180,7 +180,7 @@ class JournalThreadTest {
     }
 
     @Test
-    void losesWhatWaitsWhenItIsKilled() {
+    void dropsPendingBatchesWhenKilled() {
         journal.appendsAllowed.drainPermits();
         append(1);
         await().until(() -> journal.calls.contains("append 1"));

@@ -43,7 +43,7 @@ class PauseMonitorTest {
 
     @ParameterizedTest
     @ValueSource(ints = {50, 100, 1_000})
-    void pulsesOfAnyPeriodAreReportedAndSoIsTheirEnd(int periodMillis) {
+    void periodicPausesAndTheirEndAreReported(int periodMillis) {
         run(6, wanted -> (wanted + periodMillis - 1) / periodMillis * periodMillis);
         assertThat(reports()).hasSizeGreaterThanOrEqualTo(5);
         assertThat(reports().subList(1, reports().size())).allMatch(percent -> percent >= 80);

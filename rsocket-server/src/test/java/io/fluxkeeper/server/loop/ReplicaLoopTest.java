@@ -22,7 +22,7 @@ class ReplicaLoopTest {
     private final ReplicaLoop loop = loop(replica, turns::add);
 
     @Test
-    void handlesAllThatWaitsAndThenTakesOneEndOfDrainStepAndThenPerformsTheEffects() {
+    void handlesAllInputsThenEndsTheBatchThenPerformsEffects() {
         loop.mailbox().internal(input(1));
         loop.mailbox().client(input(2));
         start();
@@ -34,7 +34,7 @@ class ReplicaLoopTest {
     }
 
     @Test
-    void readsTheClockOnceADrain() {
+    void readsTheClockOncePerBatch() {
         loop.mailbox().internal(input(1));
         loop.mailbox().internal(input(2));
         start();
@@ -47,7 +47,7 @@ class ReplicaLoopTest {
     }
 
     @Test
-    void hasAtMostOneTurnWaitingHoweverOftenItIsWoken() {
+    void schedulesAtMostOneIterationForRepeatedWakeUps() {
         start();
         runTurns();
         for (int i = 0; i < 10; i++) {
@@ -58,7 +58,7 @@ class ReplicaLoopTest {
     }
 
     @Test
-    void takesAnotherTurnForWhatCameDuringTheFirst() {
+    void runsAnotherIterationForInputsArrivingDuringTheFirst() {
         start();
         runTurns();
         story.clear();
@@ -79,7 +79,7 @@ class ReplicaLoopTest {
     }
 
     @Test
-    void goesOnWithoutInputsWhileTheReplicaHasMoreToDo() {
+    void keepsRunningWithoutInputsWhileTheReplicaHasWork() {
         replica.turnsLeft = 3;
         start();
 
@@ -109,7 +109,7 @@ class ReplicaLoopTest {
     }
 
     @Test
-    void tellsThatTheReplicaFailedAndNeverCallsItAgain() {
+    void reportsReplicaFailureAndNeverCallsItAgain() {
         start();
         runTurns();
         story.clear();

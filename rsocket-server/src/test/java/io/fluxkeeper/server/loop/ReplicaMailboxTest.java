@@ -32,7 +32,7 @@ class ReplicaMailboxTest {
     }
 
     @Test
-    void refusesAClientBeyondTheBoundAndTakesOneAgainWhenThereIsRoom() {
+    void rejectsClientInputWhenFullAndAcceptsAgainWhenThereIsRoom() {
         ReplicaMailbox mailbox = mailbox(new MailboxBounds(10, 3, 2, 1));
         IntStream.range(0, 3).forEach(i -> assertThat(mailbox.client(input(i))).isTrue());
 
@@ -45,7 +45,7 @@ class ReplicaMailboxTest {
     }
 
     @Test
-    void refusesALiveMessageBeyondTheBoundAndNeverAnInternalInput() {
+    void rejectsLiveMessagesWhenFullButNeverInternalInputs() {
         ReplicaMailbox mailbox = mailbox(new MailboxBounds(1, 1, 100, 10));
         for (int i = 0; i < 50; i++) {
             mailbox.internal(input(i));
@@ -57,7 +57,7 @@ class ReplicaMailboxTest {
     }
 
     @Test
-    void releasesTheLogFramesWhoseLastInputTheDrainHasHandledInTheirOrder() {
+    void releasesFullyHandledLogFramesInOrder() {
         ReplicaMailbox mailbox = mailbox(new MailboxBounds(10, 10, 100, 2));
         mailbox.log(List.of(input(1), input(2), input(3)), () -> handled.add("first frame"));
         mailbox.log(List.of(), () -> handled.add("empty frame"));
@@ -90,7 +90,7 @@ class ReplicaMailboxTest {
     }
 
     @Test
-    void endsADrainAtItsBound() {
+    void endsABatchAtItsSizeLimit() {
         ReplicaMailbox mailbox = mailbox(new MailboxBounds(10, 100, 10, 5));
         IntStream.range(0, 30).forEach(i -> mailbox.client(input(i)));
 
@@ -99,7 +99,7 @@ class ReplicaMailboxTest {
     }
 
     @Test
-    void handlesEverythingThatWaitedWithATickBeforeTheDrainEnds() {
+    void batchWithATickHandlesAllQueuedInputs() {
         ReplicaMailbox mailbox = mailbox(new MailboxBounds(10, 100, 10, 5));
         IntStream.range(0, 30).forEach(i -> mailbox.client(input(i)));
         mailbox.log(List.of(input(100), input(101)), () -> {});
@@ -110,7 +110,7 @@ class ReplicaMailboxTest {
     }
 
     @Test
-    void wakesItsReplicaForEachInputThatItTookAndForNoneThatItRefused() {
+    void wakesTheReplicaOnlyForAcceptedInputs() {
         ReplicaMailbox mailbox = mailbox(new MailboxBounds(10, 1, 10, 5));
         mailbox.client(input(1));
         mailbox.client(input(2));
@@ -127,7 +127,7 @@ class ReplicaMailboxTest {
      * Producers race for a lane of 64 slots while it is drained. Every accepted input arrives once, in producer order.
      */
     @Test
-    void losesAndDoublesNothingWhenManyProducersRace() throws InterruptedException {
+    void losesAndDuplicatesNothingUnderConcurrentProducers() throws InterruptedException {
         int producers = 3;
         int inputsEach = 3_000;
         MailboxBounds bounds = new MailboxBounds(64, 64, 128, 16);
@@ -204,7 +204,7 @@ class ReplicaMailboxTest {
     }
 
     @Test
-    void costlyInputsOfOneConnectionDelayNeitherAnotherConnectionNorTheEndOfADrain() {
+    void costlyInputsOfOneConnectionDelayNeitherOthersNorTheEndOfTheBatch() {
         // Each input takes a millisecond.
         ReplicaMailbox mailbox = new ReplicaMailbox(MailboxBounds.DEFAULT, () -> {}, () -> handled.size() * 1_000_000L);
         ClientSource flood = new ClientSource();
@@ -233,7 +233,7 @@ class ReplicaMailboxTest {
     }
 
     @Test
-    void aTaskRunsBehindTheClientInputsBeforeItEvenIfTheLaneIsFull() {
+    void taskRunsAfterEarlierClientInputsEvenIfTheLaneIsFull() {
         ReplicaMailbox mailbox = mailbox(new MailboxBounds(10, 2, 100, 10));
         ClientSource source = new ClientSource();
         mailbox.client(source, input(1));

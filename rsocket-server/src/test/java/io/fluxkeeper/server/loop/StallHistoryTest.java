@@ -14,7 +14,7 @@ class StallHistoryTest {
     /** The clock has an arbitrary origin and may overflow. */
     @ParameterizedTest
     @ValueSource(longs = {0, -70 * MILLI, Long.MAX_VALUE - 70 * MILLI})
-    void theySayHowMuchOfATimeWasTheirs(long zero) {
+    void reportsTheStallTimeWithinAnInterval(long zero) {
         spans.add(zero + 50 * MILLI, zero + 100 * MILLI);
         spans.add(zero + 100 * MILLI, zero + 101 * MILLI); // too short to be recorded
         spans.add(zero + 200 * MILLI, zero + 300 * MILLI);
@@ -25,7 +25,7 @@ class StallHistoryTest {
     }
 
     @Test
-    void onlyTheLastOnesAreKept() {
+    void keepsOnlyTheMostRecentStalls() {
         for (long i = 0; i < 5_000; i++) {
             spans.add(i * 20 * MILLI, (i * 20 + 10) * MILLI);
         }

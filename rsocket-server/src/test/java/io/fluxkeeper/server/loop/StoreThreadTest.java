@@ -35,7 +35,7 @@ class StoreThreadTest {
     }
 
     @Test
-    void commitsWhenEnoughBytesAreFoldedAndSaysUpToWhere() {
+    void commitsAtTheByteThresholdAndReportsTheCommittedZxid() {
         start(new StoreThread.Settings(1_000, NEVER, 100, 1L << 40));
         thread.applyDelta(delta(1, 4));
         thread.applyDelta(delta(2, 4));
@@ -50,7 +50,7 @@ class StoreThreadTest {
     }
 
     @Test
-    void commitsBeforeItFoldsWhatWouldBeTooMuchAtOnce() {
+    void commitsBeforeApplyingADeltaThatWouldExceedTheThreshold() {
         start(new StoreThread.Settings(1_000, NEVER, 100, 1L << 40));
         thread.applyDelta(delta(1, 4));
         thread.applyDelta(large(2, 601));
@@ -61,7 +61,7 @@ class StoreThreadTest {
     }
 
     @Test
-    void commitsWhatIsFoldedAfterAWhileAndOnlyOnce() {
+    void commitsAppliedDeltasOnceAfterTheInterval() {
         start(new StoreThread.Settings(1_000, Duration.ofMillis(20), 100, 1L << 40));
         thread.applyDelta(delta(1, 1));
         thread.applyDelta(delta(2, 1));
@@ -73,7 +73,7 @@ class StoreThreadTest {
     }
 
     @Test
-    void tellsTheReplicaToHoldBackAtTheBoundAndToGoOnBelowHalfOfIt() {
+    void signalsBackPressureAtTheLimitAndReleasesItBelowHalf() {
         start(new StoreThread.Settings(1L << 40, NEVER, 10, 1L << 40));
         store.foldsAllowed.drainPermits();
         thread.applyDelta(delta(1, 5));
@@ -93,7 +93,7 @@ class StoreThreadTest {
 
     /** A few large values would fill the heap long before the limit on the number of changes is reached. */
     @Test
-    void tellsTheReplicaToHoldBackAtTheBoundOfBytesAndToGoOnBelowHalfOfBoth() {
+    void signalsBackPressureAtTheByteLimitAndReleasesItBelowHalfOfBothLimits() {
         start(new StoreThread.Settings(1L << 40, NEVER, 4, 1_000));
         store.foldsAllowed.drainPermits();
         thread.applyDelta(large(1, 999));
@@ -113,7 +113,7 @@ class StoreThreadTest {
     }
 
     @Test
-    void tellsTheReplicaToGoOnThoughItHadNothingLeftWhenTheReplicaBeganToHoldBack() {
+    void releasesBackPressureEvenIfTheBacklogDrainedBeforeItWasSignalled() {
         mailbox.whenInternal = input -> {
             thread.execute((inUse, files) -> {}); // keeps the store thread awake, as under load
             await().until(() -> store.calls.contains("fold 1:1"));
@@ -129,7 +129,7 @@ class StoreThreadTest {
     }
 
     @Test
-    void runsATaskAfterWhatWasFoldedBeforeIt() {
+    void runsATaskAfterEarlierDeltas() {
         start(new StoreThread.Settings(1L << 40, NEVER, 10, 1L << 40));
         thread.applyDelta(delta(1, 1));
         thread.execute((inUse, files) -> store.calls.add("task on " + inUse.fileName()));
@@ -141,7 +141,7 @@ class StoreThreadTest {
     }
 
     @Test
-    void putsAnInstalledStateInThePlaceOfTheOneInUseAndDeletesThat() {
+    void installedSnapshotReplacesAndDeletesTheCurrentState() {
         start(new StoreThread.Settings(1L << 40, NEVER, 10, 1L << 40));
         thread.applyDelta(delta(1, 1));
         thread.install("state-9", false);
@@ -162,7 +162,7 @@ class StoreThreadTest {
     }
 
     @Test
-    void endsAtTheFirstFailureAndNeverCommitsAgain() {
+    void stopsAtTheFirstFailureAndNeverCommitsAgain() {
         start(new StoreThread.Settings(1L << 40, NEVER, 10, 1L << 40));
         thread.applyDelta(delta(1, 1));
         await().until(() -> store.calls.contains("fold 1:1"));
@@ -176,7 +176,7 @@ class StoreThreadTest {
     }
 
     @Test
-    void endsWhenATaskMeetsAFailedStore() {
+    void stopsWhenATaskHitsAStoreFailure() {
         start(new StoreThread.Settings(1L << 40, NEVER, 10, 1L << 40));
         thread.execute((inUse, files) -> {
             throw new IOException("cannot pin");
@@ -187,7 +187,7 @@ class StoreThreadTest {
     }
 
     @Test
-    void foldsAndCommitsWhatWaitsBeforeItStops() {
+    void appliesAndCommitsPendingDeltasBeforeStopping() {
         start(new StoreThread.Settings(1L << 40, NEVER, 10, 1L << 40));
         thread.applyDelta(delta(1, 1));
         thread.applyDelta(delta(2, 1));
@@ -198,7 +198,7 @@ class StoreThreadTest {
     }
 
     @Test
-    void readsChangesForTheReplicaBehindWhatItWasToldBefore() {
+    void readsChangesAfterApplyingEarlierDeltas() {
         start(new StoreThread.Settings(1L << 40, NEVER, 10, 1L << 40));
         thread.applyDelta(delta(1, 1));
         thread.readChanges(new ReplicaEffect.ReadChanges("0007", 100));

@@ -17,7 +17,7 @@ class TicksTest {
     private final Queue<Thread> ticks = new ConcurrentLinkedQueue<>();
 
     @Test
-    void whatWasMissedInAPauseIsOneTickAndTheNextComesHalfATickLaterAtLeast() {
+    void missedTicksCollapseIntoOneAndTheNextWaitsAtLeastHalfATick() {
         AtomicLong now = new AtomicLong(1_000);
         Ticks each = new Ticks(100, this::tick, now::get);
         assertThat(each.tickWhenDue()).isEqualTo(100);
@@ -38,7 +38,7 @@ class TicksTest {
     }
 
     @Test
-    void aThreadOfTheReplicasOwnTicksByItselfBesideItsTurns() {
+    void dedicatedReplicaThreadGeneratesTicks() {
         ReplicaThread thread = new ReplicaThread((part, cause) -> {
             throw new AssertionError(part, cause);
         });
@@ -47,7 +47,7 @@ class TicksTest {
     }
 
     @Test
-    void aSharedThreadTicksBesideItsOtherWork() {
+    void sharedThreadGeneratesTicks() {
         ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
         awaitTicksAndEnd(new SharedThread(loop));
         loop.shutdownNow();

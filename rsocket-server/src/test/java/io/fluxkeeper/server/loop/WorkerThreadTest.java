@@ -14,7 +14,7 @@ class WorkerThreadTest {
     private static final int TRIES = 1_000;
 
     @Test
-    void aThreadThatIsStoppedBetweenTwoTurnsEnds() throws InterruptedException {
+    void threadStoppedBetweenIterationsTerminates() throws InterruptedException {
         List<Throwable> failures = new CopyOnWriteArrayList<>();
         for (int i = 0; i < TRIES; i++) {
             CountDownLatch busy = new CountDownLatch(1);

@@ -30,7 +30,7 @@ class SnappyFileTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 100, 32 << 10, 500_000})
-    void whatWasWrittenIsRead(int length) throws IOException {
+    void writtenDataRoundTrips(int length) throws IOException {
         byte[] whole = new byte[length];
         Random random = new Random(length);
         for (int i = 0; i < length; i++) {
@@ -42,7 +42,7 @@ class SnappyFileTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 20, 4_000})
-    void aCutFileIsRefused(int length) throws IOException {
+    void truncatedFileIsRejected(int length) throws IOException {
         byte[] whole = new byte[50_000];
         new Random(1).nextBytes(whole);
         byte[] cut = Arrays.copyOf(packed(whole), length);

@@ -31,7 +31,7 @@ class ZooCfgTest {
     }
 
     @Test
-    void whatIsPrintedIsAConfiguration() throws IOException {
+    void outputIsAValidConfiguration() throws IOException {
         List<String> lines = converted("""
                 tickTime=2000
                 initLimit=10
@@ -81,7 +81,7 @@ class ZooCfgTest {
     }
 
     @Test
-    void whatZooKeeperWouldRefuseIsRefused() {
+    void configThatZooKeeperRejectsIsRejected() {
         assertThatThrownBy(() -> converted("1\n")).hasMessageContaining("is not a zoo.cfg");
         assertThatThrownBy(() -> converted("dataDir=/data\ntickTime=2,000\n"))
                 .hasMessageContaining("tickTime must be a whole number");

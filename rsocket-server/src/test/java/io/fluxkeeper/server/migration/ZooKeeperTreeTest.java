@@ -20,7 +20,7 @@ class ZooKeeperTreeTest {
     }
 
     @Test
-    void aParentLearnsOfDeletionsThatTheSnapshotHasAlready() throws IOException {
+    void replayedDeleteAlreadyInTheSnapshotUpdatesTheParentsPzxid() throws IOException {
         ZooKeeperTree tree = new ZooKeeperTree();
         ZooKeeperZnode parent = ZooKeeperZnode.created(null, null, 1, 0, 0);
         tree.znodes.put("/a", parent);
@@ -31,7 +31,7 @@ class ZooKeeperTreeTest {
     }
 
     @Test
-    void aSessionOfServer255IsNoTimeToLive() {
+    void sessionIdOfServer255IsNotMistakenForATtl() {
         assertThat(ZooKeeperZnode.created(null, null, 1, 0, 0xff00_2a3b_4c5d_0001L)
                         .isEphemeral())
                 .isTrue();

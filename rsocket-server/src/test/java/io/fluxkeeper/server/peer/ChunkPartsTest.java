@@ -38,20 +38,20 @@ class ChunkPartsTest {
                 2 * PART - AROUND_ONE_ROW + 1,
                 3_200_000
             })
-    void aRowOfAnySizePasses(int valueBytes) {
+    void rowOfAnySizeRoundTrips(int valueBytes) {
         List<TransferFrame.Part> parts = partsOf(chunk(valueBytes));
         assertThat(parts).hasSize((AROUND_ONE_ROW + valueBytes + PART - 1) / PART);
     }
 
     @Test
-    void manyRowsAndThenLargeOnesPass() {
+    void manyRowsFollowedByLargeRowsRoundTrip() {
         assertThat(partsOf(chunk(0, PART - 1, PART, PART + 1, 0, 3_200_000, 3_200_000, 1)))
                 .hasSizeGreaterThan(13);
         assertThat(partsOf(chunk())).hasSize(1);
     }
 
     @Test
-    void chunksOneBehindTheOtherAreKeptApart() {
+    void consecutiveChunksStaySeparate() {
         ChunkParts.Incoming incoming = new ChunkParts.Incoming(ChunkParts.CHUNK_BYTES_MAX);
         for (int valueBytes : new int[] {3_200_000, 5, 2_100_000, 0}) {
             StateChunk sent = chunk(valueBytes);
@@ -60,7 +60,7 @@ class ChunkPartsTest {
     }
 
     @Test
-    void aChunkBeyondTheTakersBoundIsRefusedAtThePartThatExceedsIt() {
+    void chunkOverTheReceiversLimitIsRejectedAtTheExceedingPart() {
         StateChunk sent = chunk(3 * PART);
         int size = AROUND_ONE_ROW + 3 * PART;
         requireSame(joined(new ChunkParts.Incoming(size), partsOf(sent)), sent);
@@ -75,7 +75,7 @@ class ChunkPartsTest {
     }
 
     @Test
-    void aPartThatIsMissingOrDoubledIsFound() {
+    void missingOrDuplicatePartIsDetected() {
         StateChunk sent = chunk(3 * PART);
         List<TransferFrame.Part> missing = new ArrayList<>(partsOf(sent));
         missing.remove(1);

@@ -9,7 +9,7 @@ class DialFailureLogTest {
     private final DialFailureLog trouble = new DialFailureLog();
 
     @Test
-    void aPeerThatIsStillStartingIsNoTrouble() {
+    void briefFailuresWhileAPeerStartsAreNotLogged() {
         assertThat(silence(0, "Connection refused")).isNull();
         assertThat(silence(5, "no link within 2000 ms")).isNull();
         trouble.reset();
@@ -17,7 +17,7 @@ class DialFailureLogTest {
     }
 
     @Test
-    void silenceThatLastsIsSaidOnce() {
+    void prolongedUnreachabilityIsLoggedOnce() {
         assertThat(silence(0, "Connection refused")).isNull();
         assertThat(silence(20, "Connection refused")).isEqualTo("no answer for 20 s: Connection refused");
         assertThat(silence(21, "no link within 2000 ms")).isNull();
@@ -25,7 +25,7 @@ class DialFailureLogTest {
     }
 
     @Test
-    void anAnswerIsSaidAtOnceAndAgainWhenItIsAnother() {
+    void rejectionIsLoggedImmediatelyAndAgainWhenTheReasonChanges() {
         assertThat(answer("another algorithm")).isEqualTo("no link: another algorithm");
         assertThat(answer("another algorithm")).isNull();
         assertThat(answer("another ensemble")).isEqualTo("no link: another ensemble");

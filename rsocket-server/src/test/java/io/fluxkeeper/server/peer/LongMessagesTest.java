@@ -24,7 +24,7 @@ class LongMessagesTest {
     }
 
     @Test
-    void oneAfterTheOtherIsWholeWithItsLastPart() {
+    void consecutiveMessagesAreReassembledAtTheirLastPart() {
         for (int size : new int[] {3 << 20, (2 << 20) + 1}) {
             byte[] message = new byte[size];
             new SplittableRandom(size).nextBytes(message);
@@ -38,7 +38,7 @@ class LongMessagesTest {
     }
 
     @Test
-    void nothingElseComesBetweenItsParts() {
+    void interleavedFramesAreRejected() {
         incoming.messagesOf(framesOf(new byte[3 << 20]).get(0));
 
         assertThatThrownBy(() -> incoming.messagesOf(framesOf(new byte[4 << 20]).get(0)))

@@ -19,14 +19,14 @@ class SnapshotWindowTest {
     }
 
     @Test
-    void aSlowLinkHasLittleUnderWayAndAFastOneMuch() {
+    void windowIsSmallOnASlowLinkAndLargeOnAFastOne() {
         assertThat(afterPartsEvery(25)).as("5 MB/s").isEqualTo(12);
         assertThat(afterPartsEvery(500)).isEqualTo(SnapshotWindow.PARTS_MIN);
         assertThat(afterPartsEvery(0)).isEqualTo(SnapshotWindow.PARTS_MAX);
     }
 
     @Test
-    void aLeaderThatPausesForItsCommitsDoesNotMakeTheLinkSlow() {
+    void leaderCommitPausesDoNotShrinkTheWindow() {
         afterPartsEvery(0);
         for (int commit = 0; commit < 5; commit++) {
             nowNanos += TimeUnit.SECONDS.toNanos(1);

@@ -44,7 +44,7 @@ class AuditFileTest {
     }
 
     @Test
-    void theyGoToAFileThatTheOwnerAloneCanReach() throws Exception {
+    void auditLinesGoToAFileInAnOwnerOnlyDirectory() throws Exception {
         Path data = directory.resolve("data");
 
         AuditFile.configure(new AuditTarget(true, null), data);
@@ -59,7 +59,7 @@ class AuditFileTest {
      * Java 17 defaults to the locale's encoding. A service may have no locale, which turns paths into question marks.
      */
     @Test
-    void theirEncodingIsUtf8WhateverTheLocale() throws Exception {
+    void auditFileIsUtf8InAnyLocale() throws Exception {
         AuditFile.configure(new AuditTarget(true, null), directory);
         log("path=\"/zürich\"");
 
@@ -78,7 +78,7 @@ class AuditFileTest {
     }
 
     @Test
-    void whyThereIsNoneIsSaidInThePeersOwnLog() throws Exception {
+    void failureToOpenTheAuditFileIsReportedInTheServerLog() throws Exception {
         ListAppender<ILoggingEvent> said = new ListAppender<>();
         said.start();
         Logger peer = (Logger) LoggerFactory.getLogger(LogTrouble.class);
@@ -94,7 +94,7 @@ class AuditFileTest {
     }
 
     @Test
-    void whatTheLogWouldTakeForAPatternIsRefused() {
+    void pathContainingALogPatternCharacterIsRejected() {
         assertThatThrownBy(() -> AuditFile.configure(new AuditTarget(true, null), directory.resolve("50%")))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("audit: ")

@@ -30,19 +30,19 @@ class ListenAddressTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"1=node1:7501:7401,2=node2:7501:7401", "1=node1:7501:7401,2=unknown-yet:7501:7401", ""})
-    void aPeerCalledByANameOfTheLoopbackInterfaceListensWhereOthersComeIn(String ensemble) {
+    void hostnameResolvingToLoopbackBindsToAllInterfaces(String ensemble) {
         assertThat(listenAddress("node1", ensemble).isAnyLocalAddress()).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "127.0.1.1", "localhost"})
-    void whoeverSaysLoopbackGetsIt(String host) {
+    void explicitLoopbackAddressBindsToLoopback(String host) {
         assertThat(listenAddress(host, "1=node1:7501:7401,2=node2:7501:7401").isLoopbackAddress())
                 .isTrue();
     }
 
     @Test
-    void peersOfOneMachineStayOnIt() {
+    void singleMachineEnsembleKeepsItsConfiguredAddress() {
         HostPort mine = new HostPort("mine", 7401);
         ServerConfig config = config("1=mine:7501:7401,2=also-mine:7502:7402");
         assertThat(new ListenAddress(config, ListenAddressTest::find).of(mine, "clients"))
@@ -51,7 +51,7 @@ class ListenAddressTest {
 
     @ParameterizedTest
     @CsvSource({"127.0.0.1, false", "localhost, false", "node1, true", "node2, true", "0.0.0.0, true"})
-    void onlyALoopbackAddressKeepsOtherMachinesOut(String host, boolean reachable) {
+    void onlyLoopbackAddressesAreUnreachableFromOtherMachines(String host, boolean reachable) {
         ListenAddress address =
                 new ListenAddress(config("1=node1:7501:7401,2=node2:7501:7401"), ListenAddressTest::find);
         assertThat(address.isReachableFromOtherMachines(new HostPort(host, 7501)))

@@ -37,7 +37,7 @@ class FrameFuzzTest {
 
     @Test
     @Timeout(3_600)
-    void endsInARequestOrInOneRefusal() {
+    void everyFuzzedFrameYieldsARequestOrOneRejection() {
         for (long seed = FIRST; seed < FIRST + FRAMES; seed++) {
             byte[] bytes = new FrameGenerator(new Random(seed)).frame(KINDS);
             long max = ALLOCATED_MAX + (long) ALLOCATED_TIMES_MAX * bytes.length;

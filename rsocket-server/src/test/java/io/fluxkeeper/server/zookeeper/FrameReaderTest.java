@@ -81,7 +81,7 @@ class FrameReaderTest {
     }
 
     @Test
-    void whatFindsNoRoomComesLaterInItsOrderAndTheEndBehindIt() {
+    void backPressuredFramesAreDeliveredInOrderBeforeEndOfInput() {
         room = 2;
         channel.writeInbound(frames(5));
         assertThat(read()).containsExactly(0, 1);
@@ -98,7 +98,7 @@ class FrameReaderTest {
     }
 
     @Test
-    void whatWaitsHasABound() {
+    void incompleteFrameBytesAreBounded() {
         room = 9;
         channel.writeInbound(Unpooled.buffer().writeInt(2_000).writeZero(100));
         assertThat(unfinished.counted()).isPositive().isLessThan(UNFINISHED_MAX);

@@ -49,7 +49,7 @@ class UnsentEventsTest {
     }
 
     @Test
-    void oneBurstClosesNobodyHoweverLargeItIsAndHoweverManyWaitForIt() {
+    void singleBurstEvictsNoClientRegardlessOfSizeOrClientCount() {
         EventBatch.Selection burst = eventOf(10 * MAX);
         Stream.generate(Client::new).limit(100).forEach(client -> client.fallsBehind(burst));
         new Client().fallsBehind(eventOf(100));

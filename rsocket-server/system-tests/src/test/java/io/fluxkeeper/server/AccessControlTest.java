@@ -68,7 +68,7 @@ class AccessControlTest {
     }
 
     @Test
-    void onlyWhomTheListNamesReadsAndWrites() {
+    void onlyIdentitiesInTheAclCanReadAndWrite() {
         FluxkeeperClient anna = client("anna:secret");
         anna.create("/mine", new byte[] {1}, CreateMode.PERSISTENT, MINE).block(SOON);
         FluxkeeperClient again = client("anna:secret");
@@ -107,7 +107,7 @@ class AccessControlTest {
     }
 
     @Test
-    void ofSeveralZnodesEachIsShownOrRefusedByItself() {
+    void multiZnodeReadsCheckEachAclSeparately() {
         FluxkeeperClient anna = client("anna:secret");
         anna.create("/mine", new byte[] {1}, CreateMode.PERSISTENT, MINE).block(SOON);
         anna.create("/open", new byte[] {2}).block(SOON);
@@ -205,7 +205,7 @@ class AccessControlTest {
     }
 
     @Test
-    void anOperatorLetsInWhoeverIsLockedOut() throws Exception {
+    void operatorCanRepairAnAclLockout() throws Exception {
         FluxkeeperClient anna = client("anna:secret");
         anna.setAcl("/", List.of(new Acl(Acl.READ, Identity.ANYONE))).block(SOON);
         assertDenied(() -> anna.create("/x", null).block(SOON));
@@ -221,7 +221,7 @@ class AccessControlTest {
     }
 
     @Test
-    void whoeverIsTooManyForOneListIsRefused() throws Exception {
+    void creatorAclWithTooManyIdentitiesIsRejected() throws Exception {
         String[] proofs =
                 IntStream.range(0, 60).mapToObj(i -> "user" + i + ":secret").toArray(String[]::new);
         FluxkeeperClient many = client(proofs);
@@ -243,19 +243,19 @@ class AccessControlTest {
     }
 
     @Test
-    void aNameThatFitsNoListIsRefused() {
+    void userNameTooLongForAnAclIsRejected() {
         assertDenied(() -> client("x".repeat(1_000) + ":secret"));
     }
 
     @Test
-    void aWrongTokenEndsTheConnectionInWords() {
+    void wrongOperatorTokenClosesTheConnectionWithAReason() {
         assertThatThrownBy(() -> peer.client("super", "guess"))
                 .isInstanceOf(RefusedException.class)
                 .hasMessageContaining("operator token");
     }
 
     @Test
-    void beforeListsAreEnforcedThePeerCountsWhatTheyWouldRefuse() throws Exception {
+    void unenforcedAclViolationsAreCounted() throws Exception {
         peer.operator().changeSettings(Map.of("enforceAcls", 0L)).block(SOON);
         client("anna:secret").create("/mine", null, CreateMode.PERSISTENT, MINE).block(SOON);
         FluxkeeperClient other = client("bert:secret");

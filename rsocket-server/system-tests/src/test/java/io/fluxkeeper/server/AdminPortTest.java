@@ -106,7 +106,7 @@ class AdminPortTest {
     }
 
     @Test
-    void requestsOfZooKeepersClientsCountAsTheOthersDo() throws Exception {
+    void zooKeeperClientRequestsAreCountedInTheSameMetrics() throws Exception {
         try (ZooKeeper other =
                 new ZooKeeper(server.zooKeeperAddress().orElseThrow().toString(), 10_000, event -> {})) {
             other.getACL("/", null);
@@ -122,7 +122,7 @@ class AdminPortTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/status", "/connections", "/znodes", "/commands/monitor"})
-    void whatSaysMoreNeedsTheToken(String path) throws Exception {
+    void detailedEndpointsRequireTheOperatorToken(String path) throws Exception {
         for (String credentials : List.of("Bearer wrong", "Bearer ", "Basic " + token, token)) {
             HttpResponse<String> refused = get(path, "Authorization", credentials);
 
@@ -135,7 +135,7 @@ class AdminPortTest {
     }
 
     @Test
-    void theStatusHasTheNamesOfTheCommandLine() throws Exception {
+    void statusUsesTheSameFieldNamesAsTheCli() throws Exception {
         JsonNode status = asOperator("/status");
 
         List<String> names = new ArrayList<>();
@@ -162,7 +162,7 @@ class AdminPortTest {
     }
 
     @Test
-    void theEnsembleIsAListOfThem() throws Exception {
+    void ensembleEndpointListsEachPeersStatus() throws Exception {
         JsonNode peers = asOperator("/ensemble");
 
         assertThat(peers).hasSize(1);
@@ -171,7 +171,7 @@ class AdminPortTest {
     }
 
     @Test
-    void connectionsSayWhoIsThereAndNotTheirSecrets() throws Exception {
+    void connectionsEndpointShowsClientsWithoutSecrets() throws Exception {
         JsonNode page = asOperator("/connections");
 
         assertThat(page.get("items")).hasSize(1);
@@ -205,7 +205,7 @@ class AdminPortTest {
     }
 
     @Test
-    void whatIsWrongIsSaid() throws Exception {
+    void invalidRequestsGetAnErrorMessage() throws Exception {
         String operator = "Bearer " + token;
 
         assertThat(get("/nothing").statusCode()).isEqualTo(404);
@@ -229,7 +229,7 @@ class AdminPortTest {
     }
 
     @Test
-    void chartsForZooKeeperGetItsAnswers() throws Exception {
+    void servesZooKeeperAdminServerCommands() throws Exception {
         assertThat(get("/commands/ruok").body()).isEqualTo("{\"command\":\"ruok\",\"error\":null}\n");
 
         JsonNode monitor = asOperator("/commands/mntr");

@@ -78,7 +78,7 @@ class AdminPortUsersTest {
     }
 
     @Test
-    void anOperatorsTokenOpensItUntilItIsRemoved() throws Exception {
+    void operatorTokenGrantsAccessUntilRevoked() throws Exception {
         String token = operator.users().addToken("anna", "curl").block(SOON);
 
         assertThat(as("anna:" + token).statusCode()).isEqualTo(200);
@@ -92,7 +92,7 @@ class AdminPortUsersTest {
     }
 
     @Test
-    void aStreamEndsWithItsToken() throws Exception {
+    void streamEndsWhenItsTokenIsRevoked() throws Exception {
         String token = operator.users().addToken("anna", "stream").block(SOON);
         HostPort address = server.adminAddress().orElseThrow();
         try (Socket socket = new Socket(address.host(), address.port())) {
@@ -111,7 +111,7 @@ class AdminPortUsersTest {
     }
 
     @Test
-    void peersThatAnswerUsersAloneAreAskedAsOne() throws Exception {
+    void ensembleEndpointAuthenticatesToPeersThatRequireAUser() throws Exception {
         String token = operator.users().addToken("anna", "status").block(SOON);
 
         for (String proof : List.of(
@@ -122,7 +122,7 @@ class AdminPortUsersTest {
     }
 
     @Test
-    void anotherUserIsRefusedInWords() throws Exception {
+    void nonOperatorUserIsRejectedWithAReason() throws Exception {
         String token = operator.users().addToken("bert", "curl").block(SOON);
 
         HttpResponse<String> refused = as("bert:" + token);

@@ -124,7 +124,7 @@ class AuditLogTest {
     }
 
     @Test
-    void nativeClientsLeaveALineForEachOperation() {
+    void everyNativeClientOperationIsAudited() {
         FluxkeeperClient client = connect();
         client.create("/a", "private".getBytes(StandardCharsets.UTF_8)).block(SOON);
         client.create("/a", null).onErrorComplete().block(SOON);
@@ -220,7 +220,7 @@ class AuditLogTest {
     }
 
     @Test
-    void whoWantsAnotherLeaderLeavesALine() {
+    void leaderTransferRequestIsAudited() {
         FluxkeeperClient client = connect();
         client.peer().handOver(new PeerId(1)).onErrorComplete().block(SOON);
         client.close().block(SOON);
@@ -229,7 +229,7 @@ class AuditLogTest {
     }
 
     @Test
-    void clientsOfZooKeeperLeaveTheSameLines() throws Exception {
+    void zooKeeperClientsProduceTheSameAuditLines() throws Exception {
         ZooKeeper client = new ZooKeeper(server.zooKeeperAddress().orElseThrow().toString(), 10_000, event -> {});
         try (client) {
             client.addAuthInfo("digest", "bob:secret".getBytes(StandardCharsets.UTF_8));
@@ -256,7 +256,7 @@ class AuditLogTest {
 
     /** The client disappears without closing its session, so the session outlives the connection. */
     @Test
-    void aSessionThatExpiresHasALine() throws Exception {
+    void sessionExpiryIsAudited() throws Exception {
         HostPort address = server.zooKeeperAddress().orElseThrow();
         try (Socket socket = new Socket(address.host(), address.port())) {
             DataOutputStream out = new DataOutputStream(socket.getOutputStream());
@@ -277,7 +277,7 @@ class AuditLogTest {
     }
 
     @Test
-    void whatAClientWroteForgesNoLine() {
+    void clientInputCannotForgeAuditLines() {
         String path = "/x\" result=OK \u2028 ü";
         FluxkeeperClient client = connect();
         client.create(path, null).block(SOON);
@@ -288,7 +288,7 @@ class AuditLogTest {
     }
 
     @Test
-    void operatorsAndThoseWhoAreNoneLeaveALine() throws Exception {
+    void authorizedAndUnauthorizedAdminRequestsAreAudited() throws Exception {
         String token = Files.readString(directory.resolve("operator.token")).strip();
         get("/readyz", "");
         get("/znodes?path=/zookeeper&after=x", token);
@@ -302,7 +302,7 @@ class AuditLogTest {
     }
 
     @Test
-    void anOperatorWhoHangsUpBeforeTheAnswerLeavesALine() throws Exception {
+    void operatorRequestIsAuditedDespiteAnEarlyDisconnect() throws Exception {
         String token = Files.readString(directory.resolve("operator.token")).strip();
         HostPort address = server.adminAddress().orElseThrow();
         try (Socket socket = new Socket(address.host(), address.port())) {

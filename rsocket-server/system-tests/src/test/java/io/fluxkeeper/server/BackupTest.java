@@ -105,7 +105,7 @@ class BackupTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    void anotherEnsembleGoesOnWithABackup(String consensus) throws Exception {
+    void backupRestoresIntoANewEnsemble(String consensus) throws Exception {
         FluxkeeperServer old = start(consensus, directory.resolve("old"));
         Map<String, String> before;
         Path file;
@@ -196,7 +196,7 @@ class BackupTest {
 
     /** The backup contains a prefix of the sequential writes, including all that were acknowledged before it began. */
     @Test
-    void aBackupUnderWritesIsOfOneMoment() throws Exception {
+    void backupDuringWritesIsPointInTimeConsistent() throws Exception {
         FluxkeeperServer old = start("zab", directory.resolve("old"));
         AtomicInteger acknowledged = new AtomicInteger();
         int before;
@@ -235,7 +235,7 @@ class BackupTest {
     }
 
     @Test
-    void whatIsNoWholeBackupIsRefusedInWords() throws Exception {
+    void incompleteOrInvalidBackupIsRejectedWithAReason() throws Exception {
         FluxkeeperServer old = start("zab", directory.resolve("old"));
         Path file;
         try {
@@ -266,7 +266,7 @@ class BackupTest {
     }
 
     @Test
-    void anEnsembleOfThreeGrowsOutOfOneBackup() throws Exception {
+    void threePeerEnsembleIsRestoredFromOneBackup() throws Exception {
         FluxkeeperServer old = start("zab", directory.resolve("old"));
         Path file;
         try {

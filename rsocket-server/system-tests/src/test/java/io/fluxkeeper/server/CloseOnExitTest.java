@@ -19,7 +19,7 @@ class CloseOnExitTest {
     private static final String HELD = "/held";
 
     @Test
-    void whatItHeldIsFreeAtOnce(@TempDir Path directory) throws Exception {
+    void ephemeralsAreReleasedImmediatelyOnJvmExit(@TempDir Path directory) throws Exception {
         FluxkeeperServer server =
                 FluxkeeperServer.builder().dataDirectory(directory).start().block(SOON);
         server.ready().block(SOON);

@@ -62,7 +62,7 @@ class CompoundWritesTest {
     }
 
     @Test
-    void createMakesParentsAndTakesWhatIsThere() throws Exception {
+    void createWithParentsCreatesAncestorsAndCreateOrGetReturnsTheExistingZnode() throws Exception {
         ServerReply.Created first =
                 client.createWithParents("/a/b/c", new byte[] {1}).block(SOON);
         ServerReply.Created again = client.createOrGet("/a/b/c", new byte[] {2}).block(SOON);
@@ -76,7 +76,7 @@ class CompoundWritesTest {
     }
 
     @Test
-    void aSubtreeGoesInAsManyTransactionsAsItTakesWithAnEventForEachZnode() throws Exception {
+    void subtreeDeleteSpansSeveralTransactionsWithOneEventPerZnode() throws Exception {
         client.create("/a", null).block(SOON);
         for (int from = 0; from < 1_200; from += 600) {
             MultiBuilder multi = client.multi();
@@ -127,7 +127,7 @@ class CompoundWritesTest {
     }
 
     @Test
-    void whoTakesAValueGetsIt() {
+    void getAndSetAndGetAndDeleteReturnThePreviousValue() {
         client.create("/a", new byte[] {1}).block(SOON);
         assertThat(client.getAndSet("/a", new byte[] {2}).block(SOON).previous().data())
                 .containsExactly(1);
@@ -140,7 +140,7 @@ class CompoundWritesTest {
     }
 
     @Test
-    void longNumbersComeInOrderInAMultiToo() {
+    void longSequenceNumbersAreOrderedWithinAMulti() {
         CreateSpec job = CreateSpec.of("/jobs/")
                 .mode(CreateMode.PERSISTENT_SEQUENTIAL)
                 .withParents()
@@ -157,7 +157,7 @@ class CompoundWritesTest {
     }
 
     @Test
-    void aSessionKnowsWhatItOwns() {
+    void sessionListsItsEphemerals() {
         FluxkeeperClient other = peer.client();
         client.create("/a", null).block(SOON);
         for (String path : List.of("/b", "/a/b", "/c")) {
@@ -178,7 +178,7 @@ class CompoundWritesTest {
 
     /** Seven thousand names of 200 characters do not fit in one reply. */
     @Test
-    void aSessionMayOwnMoreThanOneReplyHolds() {
+    void sessionListsMoreEphemeralsThanFitInOneReply() {
         List<String> owned = new ArrayList<>();
         for (int batch = 0; batch < 7; batch++) {
             MultiBuilder multi = client.multi();

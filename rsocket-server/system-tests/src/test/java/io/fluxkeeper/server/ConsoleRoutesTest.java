@@ -110,7 +110,7 @@ class ConsoleRoutesTest {
     }
 
     @Test
-    void aZnodeThatWasCreatedAgainIsAnotherOne() throws Exception {
+    void recreatedZnodeIsTreatedAsADifferentZnode() throws Exception {
         await().atMost(SOON)
                 .until(() -> done("GET", "/settings", null).get("enforceAcls").asInt() == 1);
         String first = "/znode?path=/again&version=0&czxid="
@@ -124,7 +124,7 @@ class ConsoleRoutesTest {
     }
 
     @Test
-    void theHoldersOfALongLineAreNamed() throws Exception {
+    void lockHoldersAreShownForALongWaitQueue() throws Exception {
         FluxkeeperClient client = FluxkeeperClient.builder()
                 .addresses(server.clientAddress().toString())
                 .connect()
@@ -147,7 +147,7 @@ class ConsoleRoutesTest {
     }
 
     @Test
-    void whatIsWrongIsSaid() throws Exception {
+    void invalidRequestsGetAnErrorMessage() throws Exception {
         refused(404, "does not exist", "POST", "/znode?path=/no/parent");
         done("POST", "/znode?path=/with/parent&parents=1", "x");
         refused(409, "/with", "DELETE", "/znode?path=/with");
@@ -163,7 +163,7 @@ class ConsoleRoutesTest {
     }
 
     @Test
-    void nobodyChangesAnythingWithoutTheToken() throws Exception {
+    void writesRequireTheOperatorToken() throws Exception {
         HttpRequest stranger = HttpRequest.newBuilder(
                         URI.create("http://" + server.adminAddress().orElseThrow() + "/znode?path=/stranger"))
                 .POST(BodyPublishers.ofString("x"))
@@ -174,7 +174,7 @@ class ConsoleRoutesTest {
     }
 
     @Test
-    void longAndBinaryDataAreShownAsFarAsPeopleRead() throws Exception {
+    void longAndBinaryDataAreAbbreviatedForDisplay() throws Exception {
         byte[] binary = new byte[300_000];
         binary[0] = (byte) 0xff;
         assertThat(send("POST", "/znode?path=/long", BodyPublishers.ofByteArray(binary))
@@ -202,7 +202,7 @@ class ConsoleRoutesTest {
     }
 
     @Test
-    void changesComeAsTheyHappen() throws Exception {
+    void changesAreStreamedLive() throws Exception {
         HttpResponse<InputStream> stream =
                 HTTP.send(request("GET", "/changes?path=/seen", NOTHING), BodyHandlers.ofInputStream());
         try (BufferedReader events = new BufferedReader(new InputStreamReader(stream.body(), StandardCharsets.UTF_8))) {
@@ -231,7 +231,7 @@ class ConsoleRoutesTest {
     }
 
     @Test
-    void thePageAndItsFilesAreOpenAndRunNothingElse() throws Exception {
+    void consoleFilesArePublicAndHaveAStrictContentSecurityPolicy() throws Exception {
         HttpResponse<String> page = HTTP.send(
                 HttpRequest.newBuilder(
                                 URI.create("http://" + server.adminAddress().orElseThrow() + "/console"))

@@ -54,7 +54,7 @@ class EmbeddedTest {
 
     @ParameterizedTest
     @CsvSource({"own, true", "shared, false"})
-    void answersWhateverThreadItsReplicaRunsOn(String thread, boolean hasItsOwn) {
+    void servesRequestsWithAnyReplicaThreading(String thread, boolean hasItsOwn) {
         FluxkeeperServer server = FluxkeeperServer.builder()
                 .dataDirectory(directory)
                 .set(ConfigKey.REPLICA_THREAD, thread)
@@ -107,7 +107,7 @@ class EmbeddedTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    void startsAnEnsembleOfThreeThatGoesOnWithoutItsLeader(String consensus) {
+    void threePeerEnsembleSurvivesLeaderLoss(String consensus) {
         EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(3, builder -> builder.set(ConfigKey.CONSENSUS, consensus))
                 .block(SOON);
         try {

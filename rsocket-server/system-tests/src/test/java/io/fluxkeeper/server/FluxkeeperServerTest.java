@@ -39,7 +39,7 @@ class FluxkeeperServerTest {
     }
 
     @Test
-    void saysThatLibrariesDoNotFitTogether() {
+    void reportsIncompatibleLibraries() {
         var start = FluxkeeperServer.builder()
                 .parts(() -> {
                     throw new NoClassDefFoundError("org/h2/mvstore/FileStore");
@@ -81,7 +81,7 @@ class FluxkeeperServerTest {
     }
 
     @Test
-    void stoppingTwiceIsStoppingOnce() {
+    void stopIsIdempotent() {
         FluxkeeperServer server = start();
 
         server.stop().block(SOON);
@@ -92,7 +92,7 @@ class FluxkeeperServerTest {
     }
 
     @Test
-    void isKilledWithoutAWordToTheReplica() {
+    void killDoesNotNotifyTheReplica() {
         FluxkeeperServer server = start();
         parts.story.clear();
 
@@ -135,7 +135,7 @@ class FluxkeeperServerTest {
     }
 
     @Test
-    void keepsItsDataInATemporaryDirectoryThatGoesWhenItHasStopped() {
+    void temporaryDataDirectoryIsDeletedOnStop() {
         FluxkeeperServer server = start();
         Path directory = server.dataDirectory();
         assertThat(directory).isDirectory();
@@ -146,7 +146,7 @@ class FluxkeeperServerTest {
     }
 
     @Test
-    void startsAnewForEachSubscriber() {
+    void eachSubscriptionStartsANewServer() {
         var start = FluxkeeperServer.builder().parts(FakeComponents::new).start();
         FluxkeeperServer first = start.block(SOON);
         FluxkeeperServer second = start.block(SOON);

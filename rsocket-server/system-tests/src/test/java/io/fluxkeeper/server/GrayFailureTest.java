@@ -108,7 +108,7 @@ class GrayFailureTest {
 
     @ParameterizedTest
     @CsvSource({"zab, journal", "multi-paxos, journal", "zab, state store", "multi-paxos, state store"})
-    void aFollowerWithAHungDiskSendsItsClientsAwayUntilTheDiskRecovers(String consensus, String part) throws Exception {
+    void followerWithAHungDiskDisconnectsClientsUntilItRecovers(String consensus, String part) throws Exception {
         boolean store = part.equals("state store");
         start(consensus, store);
         FluxkeeperClient writer = connect(leader);
@@ -184,7 +184,7 @@ class GrayFailureTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    void aLeaderWithASlowDiskHandsOverAndStaysAFollower(String consensus) {
+    void leaderWithASlowDiskTransfersLeadershipAndStaysAFollower(String consensus) {
         start(consensus, false);
         FluxkeeperClient writer = connect(follower);
         writer.create("/a", null).block(SOON);

@@ -54,7 +54,7 @@ class HerdFreeFailOverTest {
     private final AtomicInteger events = new AtomicInteger();
 
     @Test
-    void everyWatchGoesOnAfterTheLeadersDeathAndNobodyReads() {
+    void allWatchesResumeAfterLeaderFailureWithoutRereads() {
         EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(PEERS, builder -> {
                     MeterRegistry registry = new SimpleMeterRegistry();
                     registries.add(registry);

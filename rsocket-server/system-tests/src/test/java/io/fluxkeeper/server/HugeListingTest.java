@@ -28,7 +28,7 @@ class HugeListingTest {
     private static final Duration SOON = Duration.ofSeconds(60);
 
     @Test
-    void aListingNeedsNoMemoryForAllItsNames() throws Exception {
+    void listingDoesNotHoldAllNamesInMemory() throws Exception {
         EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(1).block(SOON);
         try {
             ensemble.ready().block(SOON);

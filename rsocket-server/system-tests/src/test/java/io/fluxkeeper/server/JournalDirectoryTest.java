@@ -100,7 +100,7 @@ class JournalDirectoryTest {
     }
 
     @Test
-    void theJournalAndItsValuesMoveThereAndBack() throws IOException {
+    void journalAndBlobsMoveToASeparateDirectoryAndBack() throws IOException {
         FluxkeeperServer before = start("data", null);
         write(before, "/one");
         before.stop().block(SOON);
@@ -128,7 +128,7 @@ class JournalDirectoryTest {
     }
 
     @Test
-    void aWrongPairOfDirectoriesIsRefusedWithAdviceThatLosesNothing() throws IOException {
+    void mismatchedDirectoriesAreRejectedWithSafeAdvice() throws IOException {
         for (String each : List.of("a", "b")) {
             FluxkeeperServer server = start(each, each + "-journal");
             write(server, "/" + each);

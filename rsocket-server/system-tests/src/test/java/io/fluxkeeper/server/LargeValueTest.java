@@ -18,7 +18,7 @@ class LargeValueTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 
     @Test
-    void aValueLongerThanAnyReplyIsReadAtAnotherPeerThanItWasWrittenAt() {
+    void valueLargerThanAReplyIsReadableFromAnotherPeer() {
         byte[] value = new byte[1_900 << 10];
         new Random(5).nextBytes(value);
         EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(

@@ -34,7 +34,7 @@ class MainTest {
     private final FakeComponents parts = new FakeComponents();
 
     @Test
-    void stopsWithCodeZeroWhenItIsAskedTo() {
+    void exitsWithCodeZeroOnRequestedShutdown() {
         int code =
                 run(() -> parts, (server, timeout, ended) -> server.stop().subscribe(), "--data", directory.toString());
 
@@ -47,7 +47,7 @@ class MainTest {
     }
 
     @Test
-    void saysWhereItListensForWebSocket() {
+    void reportsItsWebSocketAddress() {
         parts.webSocket = new HostPort("127.0.0.1", 7601);
 
         run(() -> parts, (server, timeout, ended) -> server.kill().subscribe(), "--websocket-port", "0");
@@ -56,7 +56,7 @@ class MainTest {
     }
 
     @Test
-    void saysThatItIsForTryingOutWhenNothingIsSaid() {
+    void reportsTrialModeWhenStartedWithoutConfiguration() {
         run(() -> parts, (server, timeout, ended) -> server.kill().subscribe());
 
         assertThat(text(out))
@@ -65,7 +65,7 @@ class MainTest {
     }
 
     @Test
-    void endsWithItsOwnCodeWhenAPartOfTheRunningPeerFails() {
+    void exitsWithADistinctCodeWhenAComponentFails() {
         int code = run(
                 () -> parts,
                 (server, timeout, ended) -> parts.mailbox.internal(new ReplicaInput.Cancelled(1)),
@@ -77,7 +77,7 @@ class MainTest {
     }
 
     @Test
-    void saysWhenAPartFailsWhileItStopsAsAsked() {
+    void reportsAComponentFailureDuringShutdown() {
         parts.journal.closingFails = true;
 
         int code =
@@ -89,7 +89,7 @@ class MainTest {
     }
 
     @Test
-    void cannotStartWhenAPartSaysSo() {
+    void startupFailsWhenAComponentFailsToStart() {
         parts.openFailure = new StartException("the data directory is of peer 2", new IOException());
 
         assertThat(run(() -> parts, (server, timeout, ended) -> {}, "--id", "1"))
@@ -99,7 +99,7 @@ class MainTest {
     }
 
     @Test
-    void saysWhatIsWrongInAFileThatTheConfigurationNames() {
+    void reportsErrorsInAFileReferencedByTheConfiguration() {
         parts.openFailure = new ConfigException("access.jaas: /none is not a readable file");
 
         assertThat(run(() -> parts, (server, timeout, ended) -> {})).isEqualTo(2);

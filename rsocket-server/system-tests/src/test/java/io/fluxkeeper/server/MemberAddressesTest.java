@@ -118,7 +118,7 @@ class MemberAddressesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    void aCopyNeverFindsTheOriginal(String consensus) throws Exception {
+    void clonedPeerNeverConnectsToTheOriginalEnsemble(String consensus) throws Exception {
         try (LocalMachines machines = new LocalMachines(directory, consensus)) {
             startWithList(machines);
             machines.stop(2, 3);
@@ -140,7 +140,7 @@ class MemberAddressesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    void aCopyThatRunsAloneGivesClientsNoAddressOfTheOriginal(String consensus) throws Exception {
+    void standaloneCloneAdvertisesNoAddressOfTheOriginalEnsemble(String consensus) throws Exception {
         try (LocalMachines machines = new LocalMachines(directory, consensus)) {
             startWithList(machines);
             await().atMost(SOON)

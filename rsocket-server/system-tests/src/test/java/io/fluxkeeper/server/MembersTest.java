@@ -66,7 +66,7 @@ class MembersTest {
     }
 
     @Test
-    void aPeerIsAddedAndTheLeaderGoes() {
+    void addsAPeerAndRemovesTheLeader() {
         client.create("/a", new byte[] {1}).block(SOON);
         assertThat(ensemble.add().block(SOON)).isEqualTo(new PeerId(4));
         assertThat(voters()).containsExactly(1, 2, 3, 4);
@@ -81,7 +81,7 @@ class MembersTest {
 
     /** The removed peer keeps running. Without failover its clients would wait for a leader, here for ten minutes. */
     @Test
-    void clientsOfARemovedPeerGoOnElsewhere() {
+    void clientsOfARemovedPeerFailOver() {
         List<FluxkeeperClient> writers = Stream.generate(
                         () -> connect(ensemble.addresses().toString().replaceAll("[\\[\\] ]", "")))
                 .limit(15)

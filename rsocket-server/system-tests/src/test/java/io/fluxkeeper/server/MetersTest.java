@@ -22,7 +22,7 @@ class MetersTest {
     Path directory;
 
     @Test
-    void ofAPeerThatIsStartedAgainAreItsOwn() {
+    void restartedPeerRegistersFreshMeters() {
         for (int start = 1; start <= 2; start++) {
             FluxkeeperServer server = FluxkeeperServer.builder()
                     .meterRegistry(registry)

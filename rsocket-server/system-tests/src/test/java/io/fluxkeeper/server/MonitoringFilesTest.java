@@ -31,7 +31,7 @@ class MonitoringFilesTest {
     private static final Pattern METRIC = Pattern.compile("\\b(?:fluxkeeper|jvm|process)_[a-z_]+\\b");
 
     @Test
-    void everyMetricTheyNameExists(@TempDir Path directory) throws Exception {
+    void everyMetricInTheMonitoringFilesExists(@TempDir Path directory) throws Exception {
         new ObjectMapper().readTree(FILES.resolve("dashboard.json").toFile());
         Set<String> named = metricsIn(Files.readString(FILES.resolve("dashboard.json")));
         named.addAll(metricsIn(Files.readString(FILES.resolve("alerts.yml"))));

@@ -20,7 +20,7 @@ class NewEnsembleTest {
 
     @ParameterizedTest(name = "{0}, {1} peers, session {2}")
     @CsvSource({"zab, 1, true", "zab, 3, false", "multi-paxos, 1, false", "multi-paxos, 3, true"})
-    void theFirstRequestMayBeOfTheNewestKind(String consensus, int peers, boolean session) {
+    void firstRequestCanUseTheNewestFeatures(String consensus, int peers, boolean session) {
         EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(
                         peers, peer -> peer.set(ConfigKey.CONSENSUS, consensus).set(ConfigKey.TICK_TIME, "300ms"))
                 .block(SOON);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class OperatorTokenTest {
     /** A peer that received another peer's token would reject it and count the rejection. */
     @Test
-    void pagesThatAskOtherPeersDoNotSendThemTheToken() throws Exception {
+    void adminPagesDoNotForwardTheTokenToOtherPeers() throws Exception {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(
                         2,

@@ -66,7 +66,7 @@ class PackageIT {
     }
 
     @Test
-    void theLauncherUsesClassesThatWereArchived() throws Exception {
+    void launcherUsesTheClassDataSharingArchive() throws Exception {
         assertThat(run(command(temporary, unpacked.resolve("bin/archive-classes"))))
                 .doesNotContainIgnoringCase("error");
 
@@ -96,7 +96,7 @@ class PackageIT {
     }
 
     @Test
-    void theManualComesWithEverythingThatItLinksTo() throws IOException {
+    void packagedManualIncludesAllLinkTargets() throws IOException {
         List<Path> pages;
         try (Stream<Path> files = Files.walk(unpacked.resolve("manual"))) {
             pages = files.filter(file -> file.toString().endsWith(".md")).toList();

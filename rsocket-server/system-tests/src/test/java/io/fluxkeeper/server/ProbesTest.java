@@ -125,7 +125,7 @@ class ProbesTest {
     }
 
     @Test
-    void electionsRestartNobodyAndLeaveSomebodyInService() throws Exception {
+    void electionsFailNoLivenessProbeAndLeaveAPeerReady() throws Exception {
         EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(
                         3,
                         builder -> builder.set(ConfigKey.ADMIN, "127.0.0.1:0").set(ConfigKey.TICK_TIME, "20ms"))
@@ -154,7 +154,7 @@ class ProbesTest {
     }
 
     @Test
-    void aStuckReplicaIsFoundInItsTime() throws Exception {
+    void stuckReplicaIsDetectedWithinTheTimeout() throws Exception {
         StallingComponents parts = new StallingComponents(new HealthState(Duration.ofSeconds(2)));
         FluxkeeperServer server = FluxkeeperServer.builder()
                 .parts(() -> parts)

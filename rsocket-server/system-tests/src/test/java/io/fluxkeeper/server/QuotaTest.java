@@ -71,7 +71,7 @@ class QuotaTest {
     }
 
     @Test
-    void aClientSetsSeesMeetsAndRemovesOne() {
+    void clientSetsReadsHitsAndRemovesAQuota() {
         QuotaLimits limits = new QuotaLimits(1L, null, 2L, 10L);
         assertThat(client.quota("/app").block(SOON)).isNull();
         client.setQuota("/app", new QuotaLimits(null, null, 1L, null)).block(SOON);
@@ -94,7 +94,7 @@ class QuotaTest {
 
     /** Quota usage includes znodes that the caller may not be allowed to read. */
     @Test
-    void whatThereIsIsToldToThoseWhoMayLimitIt() {
+    void quotaUsageIsVisibleOnlyWithAdminPermission() {
         client.setQuota("/app", new QuotaLimits(null, null, 1L, null)).block(SOON);
         client.setAcl("/app", List.of(new Acl(Acl.ALL - Acl.ADMIN, Identity.ANYONE)))
                 .block(SOON);
@@ -104,7 +104,7 @@ class QuotaTest {
     }
 
     @Test
-    void whatCannotBeLimitedIsRefusedInWords() {
+    void quotaOnAMissingOrReservedPathIsRejectedWithAReason() {
         assertThatThrownBy(() -> client.setQuota("/none/a", QuotaLimits.NONE).block(SOON))
                 .isInstanceOf(NoNodeException.class)
                 .hasMessage("NO_NODE: /none/a does not exist");
@@ -117,7 +117,7 @@ class QuotaTest {
     }
 
     @Test
-    void theCommandLineShowsAndChangesThem() {
+    void cliShowsAndChangesQuotas() {
         assertThat(run("quota", "/app")).isEqualTo(new Run(1, "", "fluxkeeper: NO_NODE: /app has no quota\n"));
         assertThat(run("quota", "--znodes", "20", "--soft-bytes", "5", "/app")).isEqualTo(new Run(0, """
                         THERE ARE  SOFT LIMIT  LIMIT

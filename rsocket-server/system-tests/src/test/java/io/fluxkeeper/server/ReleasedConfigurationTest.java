@@ -30,7 +30,7 @@ class ReleasedConfigurationTest {
 
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.core.released.ReleasedData#commits")
-    void everyKeyOfAReleasedVersionIsTaken(String commit) {
+    void everyReleasedConfigKeyIsAccepted(String commit) {
         ServerConfig config = configOf("--config", file(commit));
 
         assertThat(config.id()).isEqualTo(new PeerId(2));
@@ -48,7 +48,7 @@ class ReleasedConfigurationTest {
     }
 
     @Test
-    void theKeysThatTheFirstVersionDidNotHaveCountToo() {
+    void keysAddedAfterTheFirstReleaseTakeEffect() {
         ServerConfig config = configOf("--config", file("5cbbbc4"));
 
         assertThat(config.zooKeeper()).hasToString("127.0.0.1:7481");
@@ -59,7 +59,7 @@ class ReleasedConfigurationTest {
     }
 
     @Test
-    void everyFlagOfTheReleasedVersionsIsTaken() {
+    void everyReleasedFlagIsAccepted() {
         ServerConfig config = configOf(
                 "--config",
                 file("5cbbbc4"),
@@ -92,7 +92,7 @@ class ReleasedConfigurationTest {
 
     @ParameterizedTest
     @CsvSource({"--help, Usage: ", "--version, fluxkeeper "})
-    void whatAsksOnlyForWordsPrintsThem(String flag, String begin) {
+    void informationalFlagsPrintAndExitWithoutStarting(String flag, String begin) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
 
         assertThat(run(out, flag)).isZero();
@@ -113,7 +113,7 @@ class ReleasedConfigurationTest {
         "replica.treeBytesMax, auto",
         "limits.requestBytesMax, 1536KiB",
     })
-    void whatIsTheSameAtAllPeersHasTheDefaultThatItHad(String key, String released) {
+    void ensembleWideKeysKeepTheirReleasedDefaults(String key, String released) {
         assertThat(ConfigKey.all())
                 .filteredOn(each -> each.name().equals(key))
                 .extracting(ConfigKey::defaultText)

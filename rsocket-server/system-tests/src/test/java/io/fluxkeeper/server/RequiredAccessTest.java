@@ -74,7 +74,7 @@ class RequiredAccessTest {
     }
 
     @Test
-    void everybodyElseIsTurnedAway() {
+    void clientsNotAuthenticatedAsAUserAreRejected() {
         for (FluxkeeperClientBuilder other :
                 List.of(builder(), builder().withoutSession(), builder().authenticate("digest", "anna:secret"))) {
             assertThatThrownBy(() -> other.connect().block(SOON))
@@ -150,7 +150,7 @@ class RequiredAccessTest {
     }
 
     @Test
-    void clientsOfZooKeeperAreToldThatTheyHaveToProveWhoTheyAre() throws Exception {
+    void zooKeeperClientsAreToldThatAuthenticationIsRequired() throws Exception {
         String address = server.zooKeeperAddress().orElseThrow().toString();
         try (ZooKeeper nobody = new ZooKeeper(address, 10_000, event -> {});
                 ZooKeeper bert = new ZooKeeper(address, 10_000, event -> {})) {

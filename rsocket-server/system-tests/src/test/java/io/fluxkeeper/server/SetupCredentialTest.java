@@ -98,20 +98,20 @@ class SetupCredentialTest {
     }
 
     @Test
-    void whatIsBehindTheSetupIsAskedByThatUser() {
+    void setupCredentialAuthenticatesLaterRequests() {
         assertThat(whoAmI(password("anna", "secret"))).contains("\"scheme\":\"user\",\"id\":\"anna\"");
         assertThat(whoAmI(bearer("anna:" + token))).contains("\"scheme\":\"user\",\"id\":\"anna\"");
     }
 
     @Test
-    void aWrongProofRejectsTheSetupInWords() {
+    void wrongCredentialRejectsTheSetupWithAReason() {
         for (ByteBuf wrong : List.of(password("anna", "wrong"), bearer("anna:wrong"), bearer("wrong"))) {
             assertThatThrownBy(() -> whoAmI(wrong)).hasStackTraceContaining("RejectedSetupException");
         }
     }
 
     @Test
-    void theAuditLogKnowsWhoTried() {
+    void auditLogRecordsWhoAttemptedToAuthenticate() {
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
         Logger audit = (Logger) LoggerFactory.getLogger("io.fluxkeeper.audit");

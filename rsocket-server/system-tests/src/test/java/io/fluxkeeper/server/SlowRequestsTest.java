@@ -80,7 +80,7 @@ class SlowRequestsTest {
     }
 
     @Test
-    void theySayWhatTheyWaitedForAndWhoAsked() throws Exception {
+    void slowRequestLogShowsTheCauseAndTheClient() throws Exception {
         FluxkeeperClient client = FluxkeeperClient.builder()
                 .addresses(server.clientAddress().toString())
                 .authenticate("digest", "ann:secret")

@@ -164,7 +164,7 @@ class TlsTest {
 
     @ParameterizedTest
     @EnumSource
-    void theOlderTlsIsForZooKeepersClientsAlone(Port port) throws IOException {
+    void tls12IsAcceptedOnlyOnTheZooKeeperPort(Port port) throws IOException {
         if (port == Port.ZOOKEEPER) {
             assertThat(port.answers(ann, "TLSv1.2")).isTrue();
             port.assertRefuses(expired, "TLSv1.2", "certificate_expired|certificate_unknown");
@@ -174,7 +174,7 @@ class TlsTest {
     }
 
     @Test
-    void withoutTlsAWebSocketIsToldWhyNot() {
+    void plaintextWebSocketIsToldThatTlsIsRequired() {
         HostPort port = Port.WEBSOCKET.address();
         RSocket socket = RSocketConnector.connectWith(WebsocketClientTransport.create(port.host(), port.port()))
                 .block(SOON);
@@ -183,7 +183,7 @@ class TlsTest {
     }
 
     @Test
-    void withoutTlsZooKeepersPortTellsNothingElse() throws IOException {
+    void plaintextOnTheZooKeeperPortOnlyLearnsThatTlsIsRequired() throws IOException {
         byte[] connect = ByteBuffer.allocate(48).putInt(0, 44).putInt(28, 16).array();
 
         assertThat(plainAnswer(strict, "srvr".getBytes(US_ASCII)))
@@ -192,7 +192,7 @@ class TlsTest {
     }
 
     @Test
-    void onlyTheListedWordsAreAnswered() throws IOException {
+    void onlyAllowlistedFourLetterWordsAreAnswered() throws IOException {
         assertThat(plainAnswer(lenient, "ruok".getBytes(US_ASCII))).isEqualTo("imok");
         assertThat(plainAnswer(lenient, "cons".getBytes(US_ASCII)))
                 .isEqualTo("cons is not executed because it is not one of [ruok, srvr].\n");
@@ -209,7 +209,7 @@ class TlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"clients", "peers"})
-    void whoStillComesWithoutTlsIsCounted(String from) throws IOException {
+    void plaintextConnectionsAreCounted(String from) throws IOException {
         HostPort port = from.equals("peers")
                 ? new HostPort("127.0.0.1", forPeers.get(1))
                 : lenient.server().clientAddress();
@@ -240,7 +240,7 @@ class TlsTest {
     }
 
     @Test
-    void aCertificateSaysWhoItsClientIs() {
+    void clientCertificateProvidesAnX509Identity() {
         Identity certified = new Identity("x509", "CN=ann");
 
         assertThat(who(strict, client -> client.tls(ca).certificate(ann, ann))).contains(certified);
@@ -252,7 +252,7 @@ class TlsTest {
     }
 
     @Test
-    void whoeverHasNoRightOneIsRefusedInWords() {
+    void missingOrInvalidCertificateIsRejectedWithAReason() {
         assertThatThrownBy(() -> who(strict, client -> client)).hasMessageContaining("this port requires TLS");
         assertThatThrownBy(() -> who(strict, client -> client.tls(ca)))
                 .hasMessageContaining("the peer requires a trusted client certificate");
@@ -268,7 +268,7 @@ class TlsTest {
 
     /** Replaces all files of the server and the client, including the CA. */
     @Test
-    void aClientThatLivesOnTakesReplacedFilesForItsNextConnection() throws Exception {
+    void runningClientUsesRotatedCertificatesOnReconnect() throws Exception {
         TestCertificates others = new TestCertificates(Files.createDirectory(directory.resolve("next")));
         Path renewed = others.of("ann"); // the session is bound to this name
         Path trusted = Files.copy(ca, directory.resolve("trusted.pem"));
@@ -309,7 +309,7 @@ class TlsTest {
     }
 
     @Test
-    void operatorsSeeByHttpsWhatProbesNeedNot() throws Exception {
+    void adminEndpointsRequireHttpsButProbesDoNot() throws Exception {
         String address = strict.server().adminAddress().orElseThrow().toString();
         HttpClient plain = HttpClient.newHttpClient();
         HttpClient secured = https(ann);
@@ -351,7 +351,7 @@ class TlsTest {
     }
 
     @Test
-    void noOtherCertificateMakesAnOperator() throws Exception {
+    void unlistedCertificateGrantsNoOperatorAccess() throws Exception {
         String address = "https://" + Port.ADMIN.address();
 
         assertThat(get(https(null), address + "/readyz")).isEqualTo(200);

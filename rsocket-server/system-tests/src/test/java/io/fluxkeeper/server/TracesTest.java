@@ -129,7 +129,7 @@ class TracesTest {
     }
 
     @Test
-    void thePeersLogsNameTheTraceToo() {
+    void serverLogsIncludeTheTraceId() {
         client.create("/a", null).block(SOON);
 
         await().atMost(SOON)

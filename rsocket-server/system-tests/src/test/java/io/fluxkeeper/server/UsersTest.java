@@ -62,7 +62,7 @@ class UsersTest {
     }
 
     @Test
-    void aUserProvesItselfByPasswordOrToken() {
+    void userAuthenticatesByPasswordOrToken() {
         operator.users().add("anna", "secret").block(SOON);
         String token = operator.users().addToken("anna", "backup").block(SOON);
         FluxkeeperClient anna = peer.client("user", "anna:secret");
@@ -82,7 +82,7 @@ class UsersTest {
     }
 
     @Test
-    void proofsInTheShellAddUpAndAWrongOneChangesNothing() {
+    void shellCredentialsAccumulateAndAWrongOneChangesNothing() {
         operator.users().add("anna", "secret").block(SOON);
         operator.create("/mine", "hers".getBytes(StandardCharsets.UTF_8), CreateMode.PERSISTENT, ANNAS)
                 .block(SOON);
@@ -114,7 +114,7 @@ class UsersTest {
     }
 
     @Test
-    void aNewPasswordCountsAtOnceAndChangesNoAcl() {
+    void newPasswordTakesEffectImmediatelyAndChangesNoAcl() {
         operator.users().add("anna", "secret").block(SOON);
         FluxkeeperClient before = peer.client("user", "anna:secret");
         before.create("/mine", null, CreateMode.PERSISTENT, ANNAS).block(SOON);
@@ -125,7 +125,7 @@ class UsersTest {
     }
 
     @Test
-    void whoeverIsRemovedIsNobodyFromThenOn() {
+    void removedUserIsDisconnectedAndCannotAuthenticate() {
         operator.users().add("anna", "secret").block(SOON);
         FluxkeeperClient anna = peer.client("user", "anna:secret");
         anna.create("/mine", null, CreateMode.PERSISTENT, ANNAS).block(SOON);
@@ -138,7 +138,7 @@ class UsersTest {
     }
 
     @Test
-    void aTokenEndsWithItsConnections() throws Exception {
+    void revokingATokenClosesOnlyItsConnections() throws Exception {
         operator.users().add("anna", null).block(SOON);
         String token = operator.users().addToken("anna", "backup").block(SOON);
         String other = operator.users().addToken("anna", "report").block(SOON);
@@ -168,7 +168,7 @@ class UsersTest {
     }
 
     @Test
-    void aWrongPasswordEndsAConnectionOfZooKeepersClients() throws Exception {
+    void wrongPasswordGivesAZooKeeperClientAuthFailed() throws Exception {
         operator.users().add("anna", "secret").block(SOON);
         BlockingQueue<WatchedEvent> events = new LinkedTransferQueue<>();
         peer.zooKeeper(events::add).addAuthInfo("user", "anna:wrong".getBytes(StandardCharsets.UTF_8));
@@ -176,7 +176,7 @@ class UsersTest {
     }
 
     @Test
-    void nothingOfUsersReachesAnybodyElse() throws Exception {
+    void userRecordsAreHiddenFromNonOperators() throws Exception {
         for (long enforced : List.of(1L, 0L)) {
             operator.changeSettings(Map.of("enforceAcls", enforced)).block(SOON);
             BlockingQueue<String> observed = new LinkedTransferQueue<>();
@@ -219,7 +219,7 @@ class UsersTest {
     }
 
     @Test
-    void onceThereAreUsersOperatorsAloneChangeSettings() {
+    void onlyOperatorsChangeSettingsOnceUsersExist() {
         FluxkeeperClient other = peer.client();
         other.changeSettings(Map.of("ephemeralsMax", 20_000L)).block(SOON);
         operator.users().add("anna", null).block(SOON);
@@ -231,7 +231,7 @@ class UsersTest {
     }
 
     @Test
-    void whatIsNoUserIsRefusedInWords() {
+    void invalidUserIsRejectedWithAReason() {
         operator.users().add("anna", "secret").block(SOON);
         assertThatThrownBy(() -> operator.users().add("anna", "other").block(SOON))
                 .isInstanceOf(NodeExistsException.class);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 /** Pins the binary encoding of numbers on the wire and on disk; changing it would make stored data unreadable. */
 class BinaryFormTest {
     @Test
-    void theHighByteComesFirst() {
+    void writesNumbersBigEndian() {
         BinaryWriter out = new BinaryWriter();
         out.writeByte(0xff).writeInt(0x01020384).writeLong(0xf102030405060788L).writeInt(-1);
         out.setInt(13, 0x7f000001);
@@ -19,7 +19,7 @@ class BinaryFormTest {
     }
 
     @Test
-    void whatWasWrittenIsReadAlsoFromTheMiddleOfAnArray() {
+    void valuesRoundTripFromAnArrayOffset() {
         BinaryWriter out = new BinaryWriter(16);
         for (int i = 0; i < 100; i++) { // exceeds the initial capacity
             out.writeInt(Integer.MIN_VALUE + i).writeLong(Long.MAX_VALUE - i).writeByte(i);
@@ -35,7 +35,7 @@ class BinaryFormTest {
     }
 
     @Test
-    void nothingIsReadBehindTheEndAlsoWhereTheArrayGoesOn() {
+    void readPastTheLimitFailsEvenIfTheArrayIsLonger() {
         byte[] array = new byte[16];
 
         assertThatThrownBy(() -> new BinaryReader(array, 0, 7).readLong())
@@ -47,7 +47,7 @@ class BinaryFormTest {
     }
 
     @Test
-    void aGreatValueDoesNotHoldItsRoom() {
+    void clearWithALimitShrinksAnOversizedBuffer() {
         BinaryWriter out = new BinaryWriter(16);
         out.writeRaw(new byte[1000], 0, 1000);
 
@@ -60,7 +60,7 @@ class BinaryFormTest {
     }
 
     @Test
-    void whatFollowsALargeValueDoesNotDoubleItsRoom() {
+    void smallWriteAfterALargeValueDoesNotDoubleTheBuffer() {
         BinaryWriter out = new BinaryWriter();
 
         out.writeBytes(new byte[1_000_000]).writeLong(7);
@@ -69,7 +69,7 @@ class BinaryFormTest {
     }
 
     @Test
-    void largeValuesTakeNoMoreRoomThanTheyNeed() {
+    void bufferGrowsOnlyAsMuchAsLargeValuesNeed() {
         BinaryWriter out = new BinaryWriter(30_000);
 
         out.writeBytes(new byte[20_000]).writeBytes(new byte[20_000]);

@@ -8,7 +8,7 @@ class ByteArrayPoolTest {
     private final ByteArrayPool spare = new ByteArrayPool();
 
     @Test
-    void whatIsGivenBackIsUsedAgainForWhatIsAboutAsLong() {
+    void releasedArrayIsReusedForASimilarLength() {
         byte[] first = spare.acquire(800);
         assertThat(first).hasSizeBetween(800, 1_200);
         assertThat(spare.acquire(800)).isNotSameAs(first);
@@ -20,13 +20,13 @@ class ByteArrayPoolTest {
 
     /** Spare capacity would double the memory that G1 allocates for such an array. */
     @Test
-    void oneWithARegionOfItsOwnHasNoRoom() {
+    void hugeArrayIsAllocatedWithoutSlack() {
         assertThat(spare.acquire(1_000_000)).hasSize(1_000_000);
     }
 
     /** Otherwise a few bytes could retain a megabyte. */
     @Test
-    void aMuchLongerOneIsNot() {
+    void muchLongerArrayIsNotReused() {
         byte[] large = new byte[10_000];
         spare.release(large);
         assertThat(spare.acquire(6_600)).hasSizeLessThan(10_000);

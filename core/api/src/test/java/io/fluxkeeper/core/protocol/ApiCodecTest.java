@@ -246,7 +246,7 @@ class ApiCodecTest {
 
     @ParameterizedTest
     @MethodSource("requests")
-    void everyRequestComesBackAsItWentInBothFormats(ClientRequest request) throws Exception {
+    void everyRequestRoundTripsInJsonAndCbor(ClientRequest request) throws Exception {
         for (ApiCodec codec : List.of(JSON, CBOR)) {
             byte[] bytes = codec.write(request);
             assertThat(codec.readRequest(request.getClass(), bytes, 0, bytes.length))
@@ -257,7 +257,7 @@ class ApiCodecTest {
 
     @ParameterizedTest
     @MethodSource("replies")
-    void everyReplyAndItemComesBackAsItWentInBothFormats(Object reply) {
+    void everyReplyAndWatchItemRoundTripsInJsonAndCbor(Object reply) {
         Class<?> type = reply instanceof WatchItem ? WatchItem.class : reply.getClass();
         for (ApiCodec codec : List.of(JSON, CBOR)) {
             byte[] bytes = codec.write(reply);
@@ -268,7 +268,7 @@ class ApiCodecTest {
     }
 
     @Test
-    void noPermittedRecordIsLeftOutOfTheRoundTrips() {
+    void roundTripsCoverEveryPermittedRecord() {
         Set<Class<?>> seen = Stream.concat(requests(), replies())
                 .flatMap(message -> Stream.concat(Stream.of(message), partsOf(message).stream()))
                 .map(Object::getClass)
@@ -334,7 +334,7 @@ class ApiCodecTest {
     }
 
     @Test
-    void cborHasNumbersAndBytesOfItsOwn() throws Exception {
+    void cborUsesNativeNumbersAndByteStrings() throws Exception {
         JsonNode data = new CBORMapper().readTree(CBOR.write(new ServerReply.Data(ZXID, DATA, STAT)));
         assertThat(data.get("zxid").isIntegralNumber()).isTrue();
         assertThat(data.get("data").isBinary()).isTrue();
@@ -342,7 +342,7 @@ class ApiCodecTest {
     }
 
     @Test
-    void jsonTakes64BitNumbersAsStringOrNumber() throws Exception {
+    void jsonAccepts64BitNumbersAsStringOrNumber() throws Exception {
         String asText = "{\"session\":\"9223372036854775807\"}";
         String asNumber = "{\"session\":9223372036854775807}";
         assertThat(request(ClientRequest.Heartbeat.class, asText)).isEqualTo(new ClientRequest.Heartbeat(SESSION));
@@ -364,7 +364,7 @@ class ApiCodecTest {
     }
 
     @Test
-    void whatIsLeftOutOfARequestHasItsDefault() throws Exception {
+    void omittedRequestFieldsGetTheirDefaults() throws Exception {
         ClientRequest.Create create = request(ClientRequest.Create.class, "{\"path\":\"/a\"}");
         assertThat(create.mode()).isEqualTo(CreateMode.PERSISTENT);
         assertThat(create.stamp()).isNull();
@@ -382,7 +382,7 @@ class ApiCodecTest {
     }
 
     @Test
-    void noBytesAtAllAreARequestWithoutFields() throws Exception {
+    void emptyPayloadDecodesAsARequestWithoutFields() throws Exception {
         for (ApiCodec codec : List.of(JSON, CBOR)) {
             assertThat(codec.readRequest(ClientRequest.EnsembleStatus.class, new byte[0], 0, 0))
                     .isNotNull();
@@ -442,7 +442,7 @@ class ApiCodecTest {
             null                                     | MALFORMED     | the data must be an object, but is null
             [[[[[[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]]]]]] | MALFORMED     | the data must be an object
             """)
-    void aWrongCreateIsRefusedInWords(String json, ErrorCode code, String sentence) {
+    void invalidCreateIsRejectedWithAClearMessage(String json, ErrorCode code, String sentence) {
         assertRefusal(ClientRequest.Create.class, json, code, sentence);
     }
 
@@ -451,7 +451,7 @@ class ApiCodecTest {
      * multi's changes.
      */
     @Test
-    void anAclHasAtMostSoManyCharacters() throws Exception {
+    void aclLengthIsLimited() throws Exception {
         String line = "{\"permissions\":1,\"identity\":{\"scheme\":\"x509\",\"id\":\"%s\"}}";
         String most = String.format(line, "i".repeat(508));
         request(ClientRequest.Create.class, "{\"path\":\"/a\",\"acl\":[" + most + "," + most + "]}");
@@ -474,7 +474,7 @@ class ApiCodecTest {
             {"operations":[]}                               | BAD_ARGUMENTS | a multi must have 1 to 1000 operations, not 0
             {"operations":[[[[[[[[[[[[[[[[[[[[]]]]]]]]]]]]]]]]]]]]} | MALFORMED | field 'operations[0]' must be an object
             """)
-    void aWrongMultiIsRefusedInWords(String json, ErrorCode code, String sentence) {
+    void invalidMultiIsRejectedWithAClearMessage(String json, ErrorCode code, String sentence) {
         assertRefusal(ClientRequest.Multi.class, json, code, sentence);
     }
 
@@ -489,7 +489,7 @@ class ApiCodecTest {
             {"operations":[],"stamp":{}}              | MALFORMED     | unknown field "stamp"; valid fields: operations, otherwise, then, when
             null                                      | MALFORMED     | the data must be an object, but is null
             """)
-    void wrongInstructionsAreRefusedInWords(String json, ErrorCode code, String sentence) {
+    void invalidInstructionsAreRejectedWithAClearMessage(String json, ErrorCode code, String sentence) {
         Throwable refusal = catchThrowable(() -> JSON.readInstructions(json.getBytes(UTF_8)));
         assertThat(refusal).isInstanceOf(MalformedRequestException.class).hasMessage(sentence);
         assertThat(((MalformedRequestException) refusal).code()).isEqualTo(code);
@@ -518,7 +518,7 @@ class ApiCodecTest {
             Watch       | {"path":"/a","from":{}}                      | BAD_ARGUMENTS | from: required field 'zxid' is missing
             Watch       | {"path":"/a","from":{"zxid":1,"ordinal":-1}} | BAD_ARGUMENTS | from: change position field 'ordinal' must be at least 0, but is -1
             """)
-    void aWrongRequestOfAnyOtherRouteIsRefusedInWords(String request, String json, ErrorCode code, String sentence) {
+    void invalidRequestOnOtherRoutesIsRejectedWithAClearMessage(String request, String json, ErrorCode code, String sentence) {
         Class<? extends ClientRequest> type = Routes.ALL.stream()
                 .<Class<? extends ClientRequest>>map(Routes.Route::request)
                 .filter(each -> each.getSimpleName().equals(request))
@@ -539,7 +539,7 @@ class ApiCodecTest {
     }
 
     @Test
-    void nestingBeyondTheLimitIsRefusedAndNotFollowed() {
+    void excessiveNestingIsRejected() {
         String deep = "{\"operations\":[{\"x\":" + "[".repeat(100_000) + "]".repeat(100_000) + ",\"op\":\"check\"}]}";
         assertThatThrownBy(() -> request(ClientRequest.Multi.class, deep)).hasMessage(LIMITS);
     }
@@ -553,7 +553,7 @@ class ApiCodecTest {
     }
 
     @Test
-    void dataThatAreNoCborAreRefusedWithThePlace() {
+    void invalidCborIsRejectedWithTheByteOffset() {
         byte[] cut = CBOR.write(new ClientRequest.Heartbeat(SESSION));
         assertThatThrownBy(() -> CBOR.readRequest(ClientRequest.Heartbeat.class, cut, 0, cut.length - 2))
                 .hasMessageMatching("the data is not valid CBOR( at byte \\d+)?");
@@ -563,7 +563,7 @@ class ApiCodecTest {
     }
 
     @Test
-    void aStrangersTextInASentenceIsShortAndWithoutControlCharacters() {
+    void untrustedTextInErrorMessagesIsTruncatedAndSanitized() {
         String json = "{\"evil\\u0007\\u202e" + "x".repeat(80) + "\":1,\"path\":\"/a\"}";
         assertThatThrownBy(() -> request(ClientRequest.Delete.class, json))
                 .hasMessageStartingWith("unknown field \"evil??xxx")
@@ -573,7 +573,7 @@ class ApiCodecTest {
     }
 
     @Test
-    void cborTakesNeitherTextForBytesNorTextForNumbers() throws Exception {
+    void cborRejectsTextForBytesAndNumbers() throws Exception {
         CBORMapper mapper = new CBORMapper();
         byte[] textData = mapper.writeValueAsBytes(Map.of("path", "/a", "data", "aGk="));
         assertThatThrownBy(() -> CBOR.readRequest(ClientRequest.SetData.class, textData, 0, textData.length))
@@ -585,7 +585,7 @@ class ApiCodecTest {
 
     @ParameterizedTest
     @EnumSource(ApiCodec.Format.class)
-    void cutAndRandomBytesAreRefusedAndNothingElse(ApiCodec.Format format) {
+    void truncatedAndCorruptRequestsDecodeOrFailAsMalformed(ApiCodec.Format format) {
         ApiCodec codec = ApiCodec.of(format);
         Random random = new Random(7);
         requests().forEach(request -> {
@@ -626,7 +626,7 @@ class ApiCodecTest {
     }
 
     @Test
-    void anErrorIsOneJsonObjectWithoutWhatDoesNotApply() {
+    void errorIsOneJsonObjectWithoutNullFields() {
         ServerReply.Refused refused = new ServerReply.Refused(
                 new Zxid(12), ErrorCode.BAD_VERSION, "/a", "the version is 3, not 2", null, 2L, 3L, null);
         String json = ApiCodec.writeError(refused);
@@ -637,7 +637,7 @@ class ApiCodecTest {
     }
 
     @Test
-    void anErrorOfAnUnknownKindPromisesNothing() {
+    void unknownErrorDecodesAsOutcomeUnknown() {
         assertThat(ApiCodec.readError("{\"code\":\"FROM_THE_FUTURE\",\"zxid\":\"1\",\"message\":\"x\"}")
                         .code())
                 .isEqualTo(ErrorCode.OUTCOME_UNKNOWN);
@@ -654,7 +654,7 @@ class ApiCodecTest {
     }
 
     @Test
-    void findsTheStampOfAWriteThatItCannotRead() {
+    void findsTheStampOfAMalformedWrite() {
         WriteStamp stamp = new WriteStamp(new SessionId(7), 3, 2);
         String json = "{\"stamp\":{\"session\":\"7\",\"cxid\":\"3\",\"acked\":\"2\"},\"path\":\"not a path\"";
 
@@ -668,7 +668,7 @@ class ApiCodecTest {
     }
 
     @Test
-    void findsNoStampInWhatIsNotOneWholeObjectWithASoundOne() {
+    void findsNoStampInInvalidJsonOrIfTheStampIsInvalid() {
         String stamp = "\"stamp\":{\"session\":\"7\",\"cxid\":\"3\",\"acked\":\"2\"}";
 
         assertThat(findStamp("")).isNull();

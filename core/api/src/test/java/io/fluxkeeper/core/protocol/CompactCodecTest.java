@@ -47,7 +47,7 @@ class CompactCodecTest {
     }
 
     @Test
-    void allOfThemAreAmongThoseTested() {
+    void samplesCoverEveryCompactRouteAndReply() {
         assertThat(requests().map(Routes::of).collect(Collectors.toSet())).isEqualTo(CompactCodec.ROUTES);
         assertThat(replies().map(Object::getClass).collect(Collectors.toSet()))
                 .isEqualTo(CompactCodec.ROUTES.stream().map(Routes.Route::reply).collect(Collectors.toSet()));
@@ -74,7 +74,7 @@ class CompactCodecTest {
 
     @ParameterizedTest
     @MethodSource("requests")
-    void aRequestComesBackAsItWent(ClientRequest request) throws Exception {
+    void requestRoundTrips(ClientRequest request) throws Exception {
         byte[] bytes = COMPACT.write(request);
         assertThat(COMPACT.readRequest(request.getClass(), bytes, 0, bytes.length))
                 .usingRecursiveComparison()
@@ -83,7 +83,7 @@ class CompactCodecTest {
 
     @ParameterizedTest
     @MethodSource("replies")
-    void aReplyComesBackAsItWent(Object reply) throws Exception {
+    void replyRoundTrips(Object reply) throws Exception {
         byte[] bytes = COMPACT.write(reply);
         assertThat((Object) COMPACT.readReply(reply.getClass(), bytes, 0, bytes.length))
                 .usingRecursiveComparison()
@@ -144,7 +144,7 @@ class CompactCodecTest {
     }
 
     @Test
-    void writesOfAccessAndSubtreesAndChoicesHaveTheDocumentedForm() {
+    void aclSubtreeAndConditionalWritesHaveTheDocumentedForm() {
         String stamp = "0000000000000005 0000000000000003 0000000000000001";
         String a = "00000002 2f61";
         assertForm(
@@ -198,7 +198,7 @@ class CompactCodecTest {
 
     /** These messages may gain fields, and are too rare for their size to matter. */
     @Test
-    void seldomMessagesAreJson() {
+    void rareMessagesAreEncodedAsJson() {
         assertThat(new String(COMPACT.write(new ClientRequest.Authenticate("digest", new byte[] {1})), UTF_8))
                 .isEqualTo("{\"scheme\":\"digest\",\"proof\":\"AQ==\"}");
         assertThat(new String(COMPACT.write(new ServerReply.SettingsChanged(ZXID)), UTF_8))
@@ -268,7 +268,7 @@ class CompactCodecTest {
 
     /** Large data between other fields, and at the end. */
     @Test
-    void longDataComeWithWhatIsAroundThem() {
+    void replyWithLargeValuesKeepsTheSurroundingFields() {
         Stat stat = new Stat(new Zxid(1), new Zxid(2), 3, 4, 5, 6, 7, new SessionId(8), 9, 10, new Zxid(11));
         byte[] data = new byte[300_000];
         Arrays.fill(data, (byte) 7);
@@ -288,7 +288,7 @@ class CompactCodecTest {
 
     /** A newer peer may have more error codes. */
     @Test
-    void anUnknownRefusalOfOneReadPromisesNothing() {
+    void unknownErrorInAMultiReadDecodesAsOutcomeUnknown() {
         byte[] bytes =
                 COMPACT.write(new ServerReply.ManyRead(ZXID, List.of(new ReadResult.Refused(ErrorCode.NO_AUTH, ""))));
         bytes[bytes.length - 5] = 1; // the code is 0x301 otherwise
@@ -305,7 +305,7 @@ class CompactCodecTest {
 
     /** Otherwise a different string would be stored. */
     @Test
-    void bytesThatAreNoTextAreRefused() {
+    void invalidUtf8IsRejected() {
         byte[] bytes = COMPACT.write(new ClientRequest.Create(
                 "/a", null, CreateMode.PERSISTENT, List.of(new Acl(Acl.READ, new Identity("x", "y"))), null));
         bytes[bytes.length - 1] = (byte) 0xff;
@@ -315,7 +315,7 @@ class CompactCodecTest {
 
     @ParameterizedTest
     @MethodSource("fixedRequests")
-    void bytesCutAnywhereOrLeftOverAreMalformed(ClientRequest request) throws Exception {
+    void truncatedOrTrailingBytesAreMalformed(ClientRequest request) throws Exception {
         byte[] bytes = COMPACT.write(request);
         for (int length = 0; length <= bytes.length + 1; length++) {
             byte[] other = Arrays.copyOf(bytes, length);
@@ -331,7 +331,7 @@ class CompactCodecTest {
 
     @ParameterizedTest
     @MethodSource("requests")
-    void damagedBytesAreRefusedOrAnotherRequestAndNothingElse(ClientRequest request) throws Exception {
+    void corruptRequestDecodesOrFailsAsMalformed(ClientRequest request) throws Exception {
         byte[] bytes = COMPACT.write(request);
         SplittableRandom random = new SplittableRandom(7);
         for (int i = 0; i < 5_000; i++) {
@@ -346,7 +346,7 @@ class CompactCodecTest {
     }
 
     @Test
-    void whatARecordRefusesIsSaidInItsWords() throws Exception {
+    void recordValidationErrorIsReportedWithItsMessage() throws Exception {
         byte[] bytes = COMPACT.write(new ClientRequest.Delete(ZnodePath.of("/a"), -1, null));
         bytes[bytes.length - 1] = (byte) 0xfe;
         assertThatThrownBy(() -> COMPACT.readRequest(ClientRequest.Delete.class, bytes, 0, bytes.length))
@@ -357,7 +357,7 @@ class CompactCodecTest {
     }
 
     @Test
-    void theOperationIsThatOfTheRoute() throws Exception {
+    void operationMustMatchTheRoute() throws Exception {
         byte[] bytes = COMPACT.write(new ClientRequest.Delete(ZnodePath.of("/a"), -1, null));
         assertThatThrownBy(() -> COMPACT.readRequest(ClientRequest.SetData.class, bytes, 0, bytes.length))
                 .hasMessage("the data is not in the compact format: the operation type in the request does not match the request's route");
@@ -378,7 +378,7 @@ class CompactCodecTest {
     }
 
     @Test
-    void aReplyToSomethingElseIsNone() throws Exception {
+    void replyOfTheWrongTypeIsRejected() throws Exception {
         byte[] bytes = COMPACT.write(new ServerReply.Deleted(Zxid.of(1, 2)));
         assertThatThrownBy(() -> COMPACT.readReply(ServerReply.DataSet.class, bytes, 0, bytes.length))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -386,7 +386,7 @@ class CompactCodecTest {
     }
 
     @Test
-    void findsTheStampOfAWriteThatItCannotRead() throws Exception {
+    void findsTheStampOfAMalformedWrite() throws Exception {
         byte[] whole = COMPACT.write(new ClientRequest.Delete(ZnodePath.of("/a"), -1, STAMP));
         assertThat(COMPACT.findStamp(new ByteArrayInputStream(whole, 0, 24))).isEqualTo(STAMP);
         assertThat(COMPACT.findStamp(new ByteArrayInputStream(whole, 0, 23))).isNull();

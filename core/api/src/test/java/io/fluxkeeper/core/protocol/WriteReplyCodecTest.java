@@ -55,7 +55,7 @@ class WriteReplyCodecTest {
     }
 
     @Test
-    void everyKindOfReplyAndResultIsAmongThoseTested() {
+    void samplesCoverEveryReplyAndResultType() {
         assertThat(replies().stream().<Class<?>>map(Object::getClass).distinct())
                 .containsExactlyInAnyOrder(WriteReply.class.getPermittedSubclasses());
         assertThat(((ServerReply.MultiDone) replies().get(4)).results().stream().<Class<?>>map(Object::getClass))
@@ -63,7 +63,7 @@ class WriteReplyCodecTest {
     }
 
     @Test
-    void everyErrorCodeComesBack() {
+    void everyErrorCodeRoundTrips() {
         for (ErrorCode code : ErrorCode.values()) {
             WriteReply reply = ServerReply.Refused.of(ZXID, code, "no");
             assertThat(WriteReplyCodec.decode(encoded(reply))).isEqualTo(reply);
@@ -72,7 +72,7 @@ class WriteReplyCodecTest {
 
     @ParameterizedTest
     @MethodSource("replies")
-    void whatIsDecodedIsWhatWasEncoded(WriteReply reply) {
+    void replyRoundTrips(WriteReply reply) {
         assertThat(WriteReplyCodec.decode(encoded(reply)))
                 .usingRecursiveComparison()
                 .withStrictTypeChecking()
@@ -81,7 +81,7 @@ class WriteReplyCodecTest {
 
     @ParameterizedTest
     @MethodSource("replies")
-    void bytesCutAnywhereOrLeftOverAreMalformed(WriteReply reply) {
+    void truncatedOrTrailingBytesAreMalformed(WriteReply reply) {
         byte[] encoded = encoded(reply);
         for (int length = 0; length <= encoded.length + 1; length++) {
             byte[] other = Arrays.copyOf(encoded, length);
@@ -93,7 +93,7 @@ class WriteReplyCodecTest {
 
     @ParameterizedTest
     @MethodSource("replies")
-    void damagedBytesAreMalformedOrAnotherReplyAndNothingElse(WriteReply reply) {
+    void corruptReplyDecodesOrFailsAsMalformed(WriteReply reply) {
         byte[] encoded = encoded(reply);
         SplittableRandom random = new SplittableRandom(5);
         for (int i = 0; i < 5_000; i++) {

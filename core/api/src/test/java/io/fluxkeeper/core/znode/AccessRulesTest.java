@@ -26,7 +26,7 @@ class AccessRulesTest {
         "fe80::/10,           fe80::1%eth0,       true",
         "::/0,                127.0.0.1,          false"
     })
-    void anAddressIsInItsNetworks(String network, String address, boolean within) {
+    void ipAclMatchesAddressesInItsNetwork(String network, String address, boolean within) {
         List<Acl> acl = List.of(new Acl(Acl.READ, new Identity("ip", network)));
         assertThat(AccessRules.allow(acl, Acl.READ, List.of(new Identity("ip", address))))
                 .isEqualTo(within);
@@ -51,14 +51,14 @@ class AccessRulesTest {
                 "example.org",
                 "٣.0.0.1"
             })
-    void whatIsNoNetworkIsRefused(String text) {
+    void invalidNetworkIsRejected(String text) {
         assertThat(AccessRules.isNetwork(text)).isFalse();
         assertThat(Acls.validate(List.of(new Acl(Acl.READ, new Identity("ip", text))), List.of()))
                 .contains("10.0.0.0/8");
     }
 
     @Test
-    void authStandsForWhatWasProvedAndNotForAnAddress() {
+    void authSchemeExpandsToAuthenticatedIdentitiesButNotIpAddresses() {
         List<Acl> wanted = List.of(new Acl(Acl.ALL, new Identity("auth", "")), new Acl(Acl.READ, Identity.ANYONE));
         List<Identity> who = List.of(Identity.ANYONE, new Identity("ip", "10.0.0.1"), ANNA);
         assertThat(Acls.resolved(wanted, who))
@@ -68,7 +68,7 @@ class AccessRulesTest {
     }
 
     @Test
-    void aListSaysWhatIsWrongWithIt() {
+    void aclValidationExplainsTheError() {
         assertThat(Acls.validate(List.of(), List.of())).contains("at least one entry");
         assertThat(Acls.validate(List.of(new Acl(1, new Identity("digets", "a:b"))), List.of()))
                 .contains("digets")

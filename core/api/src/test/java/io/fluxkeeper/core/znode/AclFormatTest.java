@@ -61,7 +61,7 @@ class AclFormatTest {
                 "", "sasl:bob:r,", "sasl:bob:rx,world:anyone:r", "sasl:bob,world:anyone:r", "sasl:bob:r,anyone:r",
                 "bob,sasl:ann:r", "\"sasl:bob:r", "\"sasl:bob\"x:r", "\"sasl:bob\"", "\"sasl:\\q\":r"
             })
-    void aMistakeIsNotTakenForPartOfAnId(String text) {
+    void malformedAclIsRejectedNotParsedAsPartOfAnId(String text) {
         assertThatIllegalArgumentException().isThrownBy(() -> AclFormat.parse(text));
     }
 

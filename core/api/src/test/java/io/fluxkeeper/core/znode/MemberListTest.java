@@ -18,7 +18,7 @@ class MemberListTest {
     }
 
     @Test
-    void whatIsWrittenIsRead() {
+    void memberListRoundTrips() {
         MemberList list = new MemberList(new TreeMap<>(Map.of(
                 new PeerId(4), new Member("10.0.0.4", 7501, 7401, true),
                 new PeerId(5), new Member("[fd00::5]", 7501, 7401, false),
@@ -47,7 +47,7 @@ class MemberListTest {
                 "256=h:1:2 | a member must be ID=HOST:PEERPORT:CLIENTPORT, followed by :observer if it does not vote, not 256=h:1:2",
                 "1=h h:1:2 | a member must be ID=HOST:PEERPORT:CLIENTPORT, followed by :observer if it does not vote, not 1=h h:1:2"
             })
-    void whatNoEnsembleCanHaveIsRefusedInWords(String lines, String why) {
+    void invalidMemberListIsRejectedWithAClearMessage(String lines, String why) {
         assertThatThrownBy(() -> of(lines.replace(';', '\n')))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(why);

@@ -18,7 +18,7 @@ class QuotaLimitsTest {
     }
 
     @Test
-    void readsAndWritesWhatZooKeeperDoes() {
+    void parsesAndFormatsZooKeeperQuotaSyntax() {
         QuotaLimits limits = new QuotaLimits(80L, null, 100L, 5_000L);
         String text = "count=80,bytes=-1=;byteHardLimit=5000;countHardLimit=100";
         assertThat(new String(limits.toBytes(), StandardCharsets.UTF_8)).isEqualTo(text);
@@ -30,7 +30,7 @@ class QuotaLimitsTest {
     }
 
     @Test
-    void takesNothingElseForLimits() {
+    void rejectsMalformedAndNegativeLimits() {
         for (String text : new String[] {"x", "count", "count=", "count=many", ",count=1", "count=1.5"}) {
             assertThat(parse(text)).as(text).isNull();
         }
@@ -41,7 +41,7 @@ class QuotaLimitsTest {
     }
 
     @Test
-    void knowsWhatIsLimitedByWhichZnode() {
+    void mapsQuotaZnodesToTheLimitedPath() {
         assertThat(QuotaPaths.limitedBy("/zookeeper/quota/a/b/zookeeper_limits"))
                 .isEqualTo("/a/b");
         assertThat(QuotaPaths.usedIn("/zookeeper/quota/a/b/zookeeper_stats")).isEqualTo("/a/b");

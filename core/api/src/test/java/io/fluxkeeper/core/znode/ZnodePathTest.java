@@ -19,7 +19,7 @@ class ZnodePathTest {
             /.        | a path must not have a relative segment (. or ..): found at index 1 in "/."
             /a/../b   | a path must not have a relative segment (. or ..): found at index 3 in "/a/../b"
             """)
-    void isCanonical(String path, String sentence) {
+    void nonCanonicalPathIsRejected(String path, String sentence) {
         assertThatThrownBy(() -> ZnodePath.of(path))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(sentence);
@@ -27,7 +27,7 @@ class ZnodePathTest {
 
     /** Tests the boundaries of each range that ZooKeeper forbids, including a surrogate pair. */
     @Test
-    void hasNoCharacterThatZooKeeperForbids() {
+    void rejectsCharactersThatZooKeeperForbids() {
         for (char forbidden : new char[] {0, 1, 0x1f, 0x7f, 0x9f, 0xd800, 0xdfff, 0xe000, 0xf8ff, 0xfff0, 0xffff}) {
             assertThatThrownBy(() -> ZnodePath.of("/ab" + forbidden))
                     .hasMessage(String.format("character U+%04X at index 3 is not allowed in a path", (int) forbidden));
@@ -39,7 +39,7 @@ class ZnodePathTest {
     }
 
     @Test
-    void isNotRepeatedAtLengthAndNotWithControlCharacters() {
+    void pathInErrorMessageIsTruncatedAndSanitized() {
         assertThatThrownBy(() -> ZnodePath.of("\u0007" + "x".repeat(1_000)))
                 .hasMessage("a path must start with /: \"?" + "x".repeat(199) + "...\"");
     }

@@ -42,7 +42,7 @@ class EveryOrderTest {
 
     @ParameterizedTest
     @MethodSource("scenarios")
-    void allPromisesAreKept(Scenario scenario) {
+    void invariantsHoldInEveryInterleaving(Scenario scenario) {
         Search.Result result = new Search(scenario, null).run();
 
         if (FULL) {
@@ -78,7 +78,7 @@ class EveryOrderTest {
     }
 
     @Test
-    void aViolationIsToldInWords() {
+    void violationIsReportedAsAReadableTrace() {
         assertThat(without(Rule.NEW_SETS_CAN_VOTE, Algorithm.ZAB))
                 .startsWith("A wants to lead epoch 1\n")
                 .contains("A begins the set ABC\n")

@@ -13,7 +13,7 @@ class InMemoryLogTest {
     private final InMemoryLog history = new InMemoryLog(Zxid.ZERO, ChainHash.EMPTY, List.of());
 
     @Test
-    void keepsNoMoreEntriesThanItIsTold() {
+    void trimEnforcesTheEntryLimit() {
         append(40);
 
         history.trim(history.last(), 10, Long.MAX_VALUE);
@@ -23,7 +23,7 @@ class InMemoryLogTest {
 
     /** An entry count alone would not bound memory when entries are large. */
     @Test
-    void keepsNoMoreBytesThanItIsTold() {
+    void trimEnforcesTheByteLimit() {
         append(40);
         long each = history.bytesAfter(Zxid.of(1, 39));
 
@@ -35,7 +35,7 @@ class InMemoryLogTest {
 
     /** G1 rounds large arrays up to whole regions, so an entry slightly larger than one region takes two. */
     @Test
-    void countsWhatAnEntryTakesOfTheHeap() {
+    void entrySizeIsItsHeapFootprint() {
         history.append(Zxid.of(1, 1), new byte[600_000]);
         history.append(Zxid.of(1, 2), new byte[1_100_000]);
 
@@ -43,7 +43,7 @@ class InMemoryLogTest {
     }
 
     @Test
-    void keepsWhateverIsBehindThePosition() {
+    void trimKeepsAllEntriesAfterTheGivenZxid() {
         append(40);
 
         history.trim(Zxid.of(1, 25), 0, 0);
@@ -53,7 +53,7 @@ class InMemoryLogTest {
     }
 
     @Test
-    void whatWasDeliveredIsPackedAndKept() {
+    void deliveredEntriesArePackedAndRetained() {
         LogRetention retention = new LogRetention(history, Zxid.ZERO, 8, Long.MAX_VALUE, Long.MAX_VALUE);
         append(40);
 
@@ -65,7 +65,7 @@ class InMemoryLogTest {
 
     /** Packing entries does not change any result. */
     @Test
-    void saysOfPackedEntriesWhatItSaidBefore() {
+    void packingDoesNotChangeQueryResults() {
         InMemoryLog plain = new InMemoryLog(Zxid.ZERO, ChainHash.EMPTY, List.of());
         append(40);
         history.after(Zxid.ZERO, Long.MAX_VALUE).forEach(plain::append);
@@ -92,7 +92,7 @@ class InMemoryLogTest {
 
     /** A search starts where the previous one ended, so every starting point is tested. */
     @Test
-    void findsEachPositionFromAnyOther() {
+    void lookupIsCorrectAfterAnyPreviousLookup() {
         append(40);
         history.trim(Zxid.of(1, 12), 50, Long.MAX_VALUE);
 
@@ -106,7 +106,7 @@ class InMemoryLogTest {
     }
 
     @Test
-    void goesOnFromWhereverItIsCutAlsoAmongPackedEntries() {
+    void truncatesAtAnyZxidIncludingPackedEntries() {
         for (int cut = 0; cut <= 40; cut++) {
             InMemoryLog cutOne = new InMemoryLog(Zxid.ZERO, ChainHash.EMPTY, List.of());
             append(cutOne, 40);
@@ -127,7 +127,7 @@ class InMemoryLogTest {
 
     /** Entries are dropped as checkpoints advance, and the log exceeds its limit by at most one block. */
     @Test
-    void forgetsInPartsThatAreSmallBesideWhatItKeeps() {
+    void trimsInBlocksThatAreSmallRelativeToTheRetainedLog() {
         for (int i = 1; i <= 200; i++) {
             history.append(Zxid.of(1, i), new byte[PAYLOAD_BYTES]);
             history.trim(Zxid.of(1, i), 20, Long.MAX_VALUE);

@@ -30,7 +30,7 @@ class LogRetentionTest {
     }
 
     @Test
-    void historyIsKeptFromThePinnedStateUntilItIsTakenOrGivenUp() {
+    void logAfterAPinnedSnapshotIsRetainedUntilUnpinned() {
         write(10);
         retention.pin(1, at(10), true);
         write(20);
@@ -42,7 +42,7 @@ class LogRetentionTest {
     }
 
     @Test
-    void whoTookAStateIsKeptWhatItLacksAndNothingElse() {
+    void afterASnapshotOnlyEntriesTheFollowerLacksAreRetained() {
         write(10);
         retention.pin(1, at(10), true);
         write(20);
@@ -64,7 +64,7 @@ class LogRetentionTest {
     }
 
     @Test
-    void whoFallsFurtherAndFurtherBehindIsLost() {
+    void retentionEndsForAFollowerThatKeepsFallingBehind() {
         write(10);
         retention.pin(1, at(10), true);
         retention.snapshotReceived(1, TWO, at(10));
@@ -77,7 +77,7 @@ class LogRetentionTest {
     }
 
     @Test
-    void ofSeveralOnlyThoseAreLostThatLackTooMuch() {
+    void onlyTransfersThatLagTooFarLoseTheirRetention() {
         write(10);
         retention.pin(1, at(10), true);
         retention.pin(2, at(10), true);
@@ -95,7 +95,7 @@ class LogRetentionTest {
     }
 
     @Test
-    void whoIsGoneIsKeptNothing() {
+    void noEntriesAreRetainedForADepartedFollower() {
         write(10);
         retention.pin(1, at(10), true);
         retention.snapshotReceived(1, TWO, at(10));

@@ -19,7 +19,7 @@ class SnapshotThrottleTest {
     }
 
     @Test
-    void nobodyIsSlowedForTheFirstTransfer() {
+    void firstTransferDoesNotThrottleWrites() {
         pace.tick(100, KEPT);
 
         assertThat(pace.hasRoom(BYTES_MAX)).isTrue();
@@ -28,7 +28,7 @@ class SnapshotThrottleTest {
     }
 
     @Test
-    void afterOneThatWasOutrunTheSecondHalfIsGivenOutTickByTick() {
+    void afterAnOutrunTransferHalfOfTheBudgetIsReleasedGradually() {
         outrun();
         pace.tick(99, BYTES_MAX / 2);
         assertThat(pace.hasRoom(BYTES_MAX)).isTrue();
@@ -43,7 +43,7 @@ class SnapshotThrottleTest {
     }
 
     @Test
-    void eachThatIsOutrunGivesTheNextTwiceTheTime() {
+    void eachOutrunTransferDoublesTheTimeForTheNext() {
         outrun();
         outrun();
 
@@ -54,7 +54,7 @@ class SnapshotThrottleTest {
     }
 
     @Test
-    void severalThatAreOutrunAtOnceCountOnce() {
+    void transfersOutrunTogetherCountOnce() {
         pace.tick(1, BYTES_MAX + 1);
         for (int i = 0; i <= SnapshotThrottle.SLOWED_MAX; i++) {
             pace.ended(BYTES_MAX + 1);
@@ -67,7 +67,7 @@ class SnapshotThrottleTest {
 
     /** Regardless of its outcome; otherwise a peer that keeps falling behind would throttle writes forever. */
     @Test
-    void oneThatWritesWereSlowedForCountsToo() {
+    void throttledTransferCountsTowardsTheAttemptLimit() {
         outrun();
         for (int i = 0; i < SnapshotThrottle.SLOWED_MAX; i++) {
             pace.tick(100 + i, KEPT);
@@ -82,7 +82,7 @@ class SnapshotThrottleTest {
 
     /** A peer that cannot keep up even with throttled writes must not hold back the ensemble. */
     @Test
-    void writesAreNotSlowedForEver() {
+    void throttlingStopsAfterTheAttemptLimit() {
         for (int i = 0; i <= SnapshotThrottle.SLOWED_MAX; i++) {
             outrun();
         }
@@ -93,7 +93,7 @@ class SnapshotThrottleTest {
     }
 
     @Test
-    void afterAWhileAllIsForgotten() {
+    void throttleResetsAfterAQuietPeriod() {
         outrun();
         pace.tick(SnapshotThrottle.FORGET_TICKS, KEPT);
         assertThat(pace.hasRoom(BYTES_MAX)).isFalse();
@@ -106,7 +106,7 @@ class SnapshotThrottleTest {
 
     /** Otherwise a follower that gains only while writes are throttled would keep them throttled forever. */
     @Test
-    void theTimeOfOneTransferIsNotBegunAgain() {
+    void throttleTimerDoesNotRestartDuringATransfer() {
         outrun();
         pace.tick(100, KEPT);
         pace.tick(100 + SnapshotThrottle.SLOW_TICKS / 2, 1);

@@ -18,7 +18,7 @@ class BootstrapTest {
 
     /** No peer of this ensemble can be elected until an operator intervenes. */
     @Test
-    void aLonePeersDataBesideTwoPeersWithoutAnySayWhatIsMissing() {
+    void oneVoterWithTwoLearnersReportsWhyNoLeaderCanBeElected() {
         Bootstrap founding = founding(Membership.FOUNDED);
         hear(founding, 2, Membership.LEARNER);
         assertThat(founding.note("", QUORUM, () -> "")).isNull(); // peer 3 might be a voter
@@ -30,7 +30,7 @@ class BootstrapTest {
     }
 
     @Test
-    void aQuorumOfVotersNeedsNoWord() {
+    void quorumOfVotersProducesNoStatusNote() {
         Bootstrap founding = founding(Membership.LEARNER);
         hear(founding, 2, Membership.FOUNDED);
         hear(founding, 3, Membership.FOUNDED);

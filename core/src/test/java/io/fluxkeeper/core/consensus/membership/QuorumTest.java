@@ -19,13 +19,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 class QuorumTest {
     @ParameterizedTest
     @CsvSource({"1,1", "2,2", "3,2", "4,3", "5,3", "6,4", "7,4"})
-    void isMoreThanHalf(int voters, int size) {
+    void quorumIsAStrictMajority(int voters, int size) {
         assertThat(of(voters).size()).isEqualTo(size);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7})
-    void anyTwoShareAVoter(int voters) {
+    void anyTwoQuorumsIntersect(int voters) {
         Quorum quorum = of(voters);
         for (int some = 0; some < 1 << voters; some++) {
             if (quorum.isReachedBy(chosen(some))) {
@@ -37,14 +37,14 @@ class QuorumTest {
     }
 
     @Test
-    void doesNotCountWhoDoesNotVote() {
+    void nonVotersDoNotCount() {
         assertThat(of(3).isReachedBy(List.of(peer(1), peer(7), peer(8)))).isFalse();
         assertThat(of(3).isReachedBy(List.of(peer(1), peer(3)))).isTrue();
     }
 
     @ParameterizedTest
     @CsvSource({"5,5", "5 3,3", "5 3 9,5", "-1 -1 9,-1", "-1 4 9,4", "7 7 1 1,1", "8 2 5 1 9,5", "0 0 6 6 6,6"})
-    void knowsHowFarAMajorityIs(String values, long highest) {
+    void highestReturnsTheGreatestValueReachedByAMajority(String values, long highest) {
         long[] each =
                 Arrays.stream(values.split(" ")).mapToLong(Long::parseLong).toArray();
         assertThat(of(each.length).highest(voter -> each[voter.value() - 1])).isEqualTo(highest);
@@ -52,7 +52,7 @@ class QuorumTest {
 
     /** Checks the definition: a majority has reached the result, and no majority has reached a higher value. */
     @Test
-    void theHighestIsWhatItSaysForAnyValues() {
+    void highestIsCorrectForRandomValues() {
         SplittableRandom random = new SplittableRandom(11);
         for (int run = 0; run < 1_000; run++) {
             long[] each = random.longs(1 + random.nextInt(7), -1, 6).toArray();
@@ -68,7 +68,7 @@ class QuorumTest {
     }
 
     @Test
-    void agreesOnWhatAMajoritySays() {
+    void agreedReturnsTheValueOfAMajorityOfVoters() {
         assertThat(of(3).agreed(new TreeMap<>(Map.of(peer(1), "a", peer(2), "b"))))
                 .isNull();
         assertThat(of(3).agreed(new TreeMap<>(Map.of(peer(1), "a", peer(2), "b", peer(3), "b"))))

@@ -68,7 +68,7 @@ class PaxosCodecTest extends PeerMessageCodecContract {
 
     /** By default a message waits for the disk; only those that vouch for no durable state may be sent at once. */
     @Test
-    void onlyWhatPromisesNothingOfADiskMayLeaveAtOnce() {
+    void onlyMessagesThatDependOnDiskStateWaitForFsync() {
         assertThat(messages()
                         .filter(PaxosMessage.class::isInstance)
                         .map(PaxosMessage.class::cast)

@@ -19,7 +19,7 @@ class PaxosContractTest extends AtomicBroadcastContract {
 
     /** With all slots decided, the only fsyncs are the two peers' promises, in sequence. */
     @Test
-    void aFailOverCostsTheseMessagesAndFsyncs() {
+    void failoverCostsTheExpectedMessagesAndFsyncs() {
         Map<String, Integer> messages = Map.of(
                 "Probe", 1,
                 "ProbeAnswer", 1,

@@ -34,7 +34,7 @@ class PaxosDivergenceTest {
     }
 
     @Test
-    void aStateWithoutWhatIsDecidedHereIsThrownAway() {
+    void snapshotMissingLocallyDecidedEntriesIsDiscarded() {
         PaxosScript peer = follower();
         PaxosFollowerSession bond = peer.last(PaxosMessage.Join.class).session();
         peer.receive(TWO, new PaxosMessage.Snap(bond, 9, slot(7), 55, 66));
@@ -51,7 +51,7 @@ class PaxosDivergenceTest {
     }
 
     @Test
-    void aLeaderWhoseStateStaysOlderLacksWhatIsHere() {
+    void repeatedlyStaleLeaderSnapshotIsTreatedAsDivergence() {
         PaxosScript peer = follower();
         for (int offers = 0; offers < 6; offers++) {
             PaxosFollowerSession bond = peer.last(PaxosMessage.Join.class).session();
@@ -67,7 +67,7 @@ class PaxosDivergenceTest {
     }
 
     @Test
-    void aLeaderOffersItsStateToWhoeverHasAnotherHistoryAndDoesNotCountIt() {
+    void leaderOffersASnapshotToADivergedFollowerAndDoesNotCountIt() {
         PaxosScript leader = PaxosScript.peer(1, Ballot.NONE, history("a")).lead(TWO);
         Ballot ballot = leader.last(PaxosMessage.Prepare.class).ballot();
         leader.host.trace.clear();

@@ -18,7 +18,7 @@ class PaxosRandomTest {
     private static final int SEEDS = 300;
 
     @Test
-    void nothingDeliveredIsLostAndAfterHealingAllServe() {
+    void noDeliveredEntryIsLostAndAllPeersServeAfterHealing() {
         Long only = Long.getLong("paxos.seed");
         long first = only == null ? Long.getLong("paxos.first", 0) : only;
         long count = only == null ? Long.getLong("paxos.seeds", SEEDS) : 1;

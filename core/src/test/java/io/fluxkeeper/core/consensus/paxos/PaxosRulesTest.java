@@ -42,7 +42,7 @@ class PaxosRulesTest {
     // ---- the acceptor
 
     @Test
-    void aPromiseLeavesAfterItIsDurableAndTellsWhatWasAccepted() {
+    void promiseIsSentAfterFsyncAndReportsAcceptedValues() {
         PaxosScript peer = PaxosScript.peer(1, B1, history("a"), vote(B1, 2, "b"), vote(B1, 4, "d"));
 
         peer.receive(TWO, prepare(B2, 2));
@@ -58,7 +58,7 @@ class PaxosRulesTest {
     }
 
     @Test
-    void aLowerBallotIsRefusedWithTheOnePromised() {
+    void lowerBallotIsNackedWithThePromisedBallot() {
         PaxosScript peer = PaxosScript.peer(1, B3, NOTHING);
 
         peer.receive(TWO, prepare(B2, 1));
@@ -87,7 +87,7 @@ class PaxosRulesTest {
     }
 
     @Test
-    void promisesComeInPages() {
+    void promisesArePaginated() {
         PaxosLimits small = new PaxosLimits(60, 60, 5_000, 10, 100, 100_000, 40, 100_000);
         PaxosScript peer =
                 PaxosScript.peer(1, small, B1, NOTHING, vote(B1, 1, "a"), vote(B1, 2, "b"), vote(B1, 5, "e"));
@@ -101,7 +101,7 @@ class PaxosRulesTest {
     }
 
     @Test
-    void whoHearsALeaderPromisesNobodyElseUnlessTheLeaderAsksForIt() {
+    void followerOfALiveLeaderPromisesOnlyForALeaderTransfer() {
         PaxosScript peer = PaxosScript.peer(1, B1, NOTHING);
         peer.receive(TWO, new PaxosMessage.Heartbeat(B2, 1));
         assertThat(peer.host.role()).isEqualTo(Role.FOLLOWING);
@@ -138,7 +138,7 @@ class PaxosRulesTest {
     }
 
     @Test
-    void anAcceptanceLeavesAfterItIsDurable() {
+    void acceptedIsSentAfterFsync() {
         PaxosScript peer = PaxosScript.peer(1, B1, NOTHING);
         peer.receive(TWO, new PaxosMessage.Heartbeat(B2, 1)).persist();
         PaxosFollowerSession bond = peer.last(PaxosMessage.Join.class).session();
@@ -153,7 +153,7 @@ class PaxosRulesTest {
     }
 
     @Test
-    void aFetchedStateDoesNotMakeAnAcceptorForgetItsVotes() {
+    void installingASnapshotKeepsTheAcceptorsLaterVotes() {
         PaxosScript peer = PaxosScript.peer(1, B1, NOTHING, vote(B1, 2, "b"), vote(B1, 7, "g"));
         peer.receive(TWO, new PaxosMessage.Heartbeat(B2, 1)).persist();
         PaxosFollowerSession bond = peer.last(PaxosMessage.Join.class).session();
@@ -183,7 +183,7 @@ class PaxosRulesTest {
     }
 
     @Test
-    void prepareLeavesAfterTheOwnPromiseIsDurable() {
+    void prepareIsSentAfterTheProposersOwnPromiseIsDurable() {
         PaxosScript peer = PaxosScript.peer(1, B1, NOTHING);
         peer.host.diskHeld = true;
 
@@ -201,7 +201,7 @@ class PaxosRulesTest {
     }
 
     @Test
-    void aBallotGoesBeyondEveryOneHeardOf() {
+    void newBallotExceedsEveryBallotSeen() {
         PaxosScript peer = PaxosScript.peer(1, B1, NOTHING);
         peer.receive(TWO, new PaxosMessage.Nack(B1, Ballot.of(40, THREE)));
 
@@ -222,7 +222,7 @@ class PaxosRulesTest {
     }
 
     @Test
-    void aPreVoteIsNotGivenToOneThatLacksWhatIsDecidedNorBesideALeader() {
+    void preVoteIsDeniedToALaggingCandidateOrWhileALeaderIsLive() {
         PaxosScript peer = PaxosScript.peer(1, B1, history("a", "b"));
 
         peer.receive(TWO, new PaxosMessage.Probe(1, slot(1))).receive(TWO, new PaxosMessage.Probe(2, slot(2)));
@@ -252,7 +252,7 @@ class PaxosRulesTest {
     }
 
     @Test
-    void everythingFoundIsDecidedAnewBeforeTheLeaderServes() {
+    void recoveredValuesAreDecidedAgainBeforeTheLeaderServes() {
         PaxosScript peer = PaxosScript.peer(1, B1, NOTHING, vote(B1, 1, "a"));
         peer.lead(TWO).persist();
         Ballot ballot = peer.last(PaxosMessage.Heartbeat.class).ballot();
@@ -284,7 +284,7 @@ class PaxosRulesTest {
     }
 
     @Test
-    void aPromiseThatCameByALinkThatBrokeDoesNotCount() {
+    void partialPromiseFromABrokenConnectionDoesNotCount() {
         PaxosScript peer = PaxosScript.peer(1, PaxosCluster.LIMITS, B1, NOTHING);
         peer.propose();
         PaxosMessage.Prepare prepare = peer.last(PaxosMessage.Prepare.class);
@@ -298,7 +298,7 @@ class PaxosRulesTest {
     }
 
     @Test
-    void whatFollowsAStateIsKeptForACandidateUntilItHasAllOfIt() {
+    void logAfterASnapshotIsRetainedUntilTheCandidateCatchesUp() {
         List<ReplicatedEntry> decided = history("a", "b", "c", "d", "e", "f");
         PaxosLimits nothingKept = new PaxosLimits(60, 60, 5_000, 0, 0, 100_000, 40, 100_000);
         PaxosScript peer = PaxosScript.peer(1, nothingKept, B1, decided);
@@ -321,7 +321,7 @@ class PaxosRulesTest {
     }
 
     @Test
-    void nothingIsProposedWhereAnybodyKnowsADecisionItIsFetched() {
+    void slotsKnownToBeDecidedAreFetchedNotProposed() {
         PaxosScript peer = PaxosScript.peer(1, B1, NOTHING, vote(B1, 2, "not chosen"));
         List<ReplicatedEntry> decided = history("a", "b", "c");
         peer.propose();
@@ -345,7 +345,7 @@ class PaxosRulesTest {
     }
 
     @Test
-    void aCandidateThatLacksMoreThanIsKeptFetchesTheState() {
+    void candidateBehindTheRetainedLogFetchesASnapshot() {
         PaxosScript peer = PaxosScript.peer(1, B1, NOTHING);
         peer.propose();
         PaxosMessage.Prepare prepare = peer.last(PaxosMessage.Prepare.class);
@@ -361,7 +361,7 @@ class PaxosRulesTest {
     }
 
     @Test
-    void aLeaderThatHearsOfAHigherBallotGivesUp() {
+    void leaderStepsDownOnAHigherBallot() {
         PaxosScript peer = PaxosScript.peer(1, B1, NOTHING).lead(TWO);
         Ballot ballot = peer.last(PaxosMessage.Heartbeat.class).ballot();
 
@@ -371,7 +371,7 @@ class PaxosRulesTest {
     }
 
     @Test
-    void theLeaderCountsItselfOnlyByItsOwnDisk() {
+    void leaderCountsItsOwnVoteOnlyAfterFsync() {
         PaxosScript peer = PaxosScript.peer(1, B1, NOTHING).lead(TWO);
         Ballot ballot = peer.last(PaxosMessage.Heartbeat.class).ballot();
         PaxosFollowerSession bond = new PaxosFollowerSession(ballot, 1);
@@ -391,7 +391,7 @@ class PaxosRulesTest {
     // ---- the learner
 
     @Test
-    void whatIsDecidedBeyondWhatWasAcceptedIsAGapAndBreaksTheLink() {
+    void decisionBeyondTheAcceptedSlotsIsAGapAndDisconnects() {
         PaxosScript peer = PaxosScript.peer(1, B1, NOTHING, vote(B1, 1, "of another ballot"));
         peer.receive(TWO, new PaxosMessage.Heartbeat(B2, 1)).persist();
         PaxosFollowerSession bond = peer.last(PaxosMessage.Join.class).session();
@@ -417,7 +417,7 @@ class PaxosRulesTest {
     }
 
     @Test
-    void aVoteOfAnOlderBallotIsNotTakenForTheChosenOne() {
+    void voteOfAnOlderBallotIsNotMistakenForTheChosenValue() {
         PaxosLog log = new PaxosLog(
                 PaxosScript.peer(1, B1, NOTHING, vote(B1, 1, "old")).host.disk().recover(),
                 PaxosCluster.LIMITS,
@@ -429,7 +429,7 @@ class PaxosRulesTest {
     }
 
     @Test
-    void afterTheLastCounterOfAnEpochComesTheFirstOfTheNext() {
+    void slotCounterRollsOverIntoTheNextEpoch() {
         Zxid last = Zxid.of(0, Zxid.COUNTER_MAX);
 
         assertThat(AcceptedTail.next(last)).isEqualTo(Zxid.of(1, 1));
@@ -438,7 +438,7 @@ class PaxosRulesTest {
     }
 
     @Test
-    void timingAndLimitsThatContradictThemselvesAreRefusedInWords() {
+    void inconsistentTimingAndLimitsAreRejectedWithAClearMessage() {
         assertThatThrownBy(() -> new PaxosTiming(5, 3, 10, 20, 20, 200, 20))
                 .hasMessage("syncTicks (10) must be more than twice pingTicks (5)");
         assertThatThrownBy(() -> new PaxosLimits(100, 100, 1, 0, 10, 5, 1, 1))

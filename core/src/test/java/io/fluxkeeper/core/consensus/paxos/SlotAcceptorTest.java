@@ -59,7 +59,7 @@ class SlotAcceptorTest {
     }
 
     @Test
-    void toAcceptIsToPromise() {
+    void acceptingABallotAlsoPromisesIt() {
         SlotAcceptor<String> accepted = SlotAcceptor.<String>empty().accept(HIGH, "b");
 
         assertThat(accepted.promised()).isEqualTo(HIGH);
@@ -67,7 +67,7 @@ class SlotAcceptorTest {
     }
 
     @Test
-    void aPromiseTellsTheVoteOfTheHighestBallot() {
+    void promiseReportsTheVoteOfTheHighestBallot() {
         SlotAcceptor<String> voted =
                 SlotAcceptor.<String>empty().accept(LOW, "a").accept(HIGH, "b");
 
@@ -75,7 +75,7 @@ class SlotAcceptorTest {
     }
 
     @Test
-    void aProposerTakesTheValueOfTheHighestBallotAndIsFreeOnlyWhenThereIsNone() {
+    void proposerAdoptsTheHighestBallotValueOrElseUsesItsOwn() {
         assertThat(SlotAcceptor.valueToPropose(List.of(), "free")).isEqualTo("free");
         assertThat(SlotAcceptor.valueToPropose(
                         List.of(new SlotAcceptor.Vote<>(HIGH, "b"), new SlotAcceptor.Vote<>(LOW, "a")), "free"))
@@ -130,7 +130,7 @@ class SlotAcceptorTest {
     private record Vote(int acceptor, int ballot) {}
 
     @Test
-    void whateverHappensInWhateverOrderNoTwoValuesAreChosen() {
+    void noInterleavingChoosesTwoValues() {
         Set<World> seen = new HashSet<>();
         ArrayDeque<World> open = new ArrayDeque<>();
         Set<String> everChosen = new TreeSet<>();

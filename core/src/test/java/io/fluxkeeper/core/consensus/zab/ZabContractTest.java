@@ -27,7 +27,7 @@ class ZabContractTest extends AtomicBroadcastContract {
 
     /** The four fsyncs are sequential: both peers' promises of the new epoch, then both peers' logs in that epoch. */
     @Test
-    void aFailOverCostsTheseMessagesAndFsyncs() {
+    void failoverCostsTheExpectedMessagesAndFsyncs() {
         Map<String, Integer> messages = Map.of(
                 "Vote", 7,
                 "FollowerInfo", 1,

@@ -53,7 +53,7 @@ class ZabDivergenceTest {
     }
 
     @Test
-    void aTruncationBelowWhatIsCommittedIsRefusedForAsLongAsThatLeaderLeads() {
+    void truncationOfCommittedEntriesIsRejectedWhileThatLeaderLeads() {
         ZabScript follower = follower();
 
         follower.receive(THREE, new ZabMessage.Trunc(new ZabFollowerSession(3, 2), Zxid.of(1, 1), HISTORY[0].chain()));
@@ -68,7 +68,7 @@ class ZabDivergenceTest {
     }
 
     @Test
-    void aStateWithoutWhatIsCommittedHereIsThrownAway() {
+    void snapshotMissingLocallyCommittedEntriesIsDiscarded() {
         ZabScript follower = follower();
         follower.receive(THREE, new ZabMessage.Snap(new ZabFollowerSession(3, 2), 5, LATER, 7, 9));
         follower.host.disk().writeFile("state-5", BroadcastDisk.State.EMPTY);
@@ -80,7 +80,7 @@ class ZabDivergenceTest {
     }
 
     @Test
-    void aStateOfWhichNobodyKnowsTakesItsPlaceAndTheOldOneIsKept() {
+    void snapshotOfUnknownLineageIsInstalledAndTheOldStateKept() {
         ZabScript follower = follower();
         follower.receive(THREE, new ZabMessage.Snap(new ZabFollowerSession(3, 2), 5, LATER, 7, 9))
                 .receive(THREE, new ZabMessage.NewLeader(new ZabFollowerSession(3, 2), LATER, 7));
@@ -93,7 +93,7 @@ class ZabDivergenceTest {
     }
 
     @Test
-    void aLeaderWhoseStateStaysOlderLacksWhatIsHere() {
+    void repeatedlyStaleLeaderSnapshotIsTreatedAsDivergence() {
         ZabScript follower = follower();
         ZabFollowerSession bond = new ZabFollowerSession(3, 2);
         for (int offers = 0; offers < 6; offers++) {

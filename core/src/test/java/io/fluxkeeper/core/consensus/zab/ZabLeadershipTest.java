@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Leader election. Leader transfer and read indexes are covered by the algorithm-independent contract. */
 class ZabLeadershipTest {
     @Test
-    void theGreatestHistoryWinsNotTheGreatestId() {
+    void mostUpToDateLogWinsOverTheHighestId() {
         ZabCluster cluster = ZabCluster.serving(3);
         BroadcastHost behind = cluster.leader();
         cluster.crash(behind);
@@ -33,7 +33,7 @@ class ZabLeadershipTest {
     }
 
     @Test
-    void anElectionInWhichAllReachableAgreeTakesNoTick() {
+    void unanimousElectionCompletesWithoutWaitingForATick() {
         ZabCluster cluster = ZabCluster.serving(3);
         BroadcastHost old = cluster.leader();
 
@@ -44,7 +44,7 @@ class ZabLeadershipTest {
     }
 
     @Test
-    void anElectionTakesNoTickThoughTheGreaterVoterLooksBeforeTheOther() {
+    void electionNeedsNoTickEvenIfTheHigherIdStartsLookingFirst() {
         ZabCluster cluster = ZabCluster.serving(3);
         BroadcastHost old = cluster.leader();
         BroadcastHost first = cluster.host(2); // with equal logs, the higher id wins
@@ -74,7 +74,7 @@ class ZabLeadershipTest {
     }
 
     @Test
-    void whoeverFollowsThisPeerInThisRoundHasVotedForIt() {
+    void followingNotificationOfTheCurrentRoundCountsAsAVote() {
         ZabScript peer = ZabScript.peer(3, 0, 0).link(ZabScript.ONE).link(ZabScript.TWO);
         Candidate self = new Candidate(0, Zxid.ZERO, ZabScript.THREE);
 
@@ -86,7 +86,7 @@ class ZabLeadershipTest {
     }
 
     @Test
-    void whoeverFollowedThisPeerInAnEarlierRoundHasNotVotedInThisOne() {
+    void followingNotificationOfAnEarlierRoundDoesNotCountAsAVote() {
         ZabScript peer = ZabScript.peer(3, 0, 0).link(ZabScript.ONE);
         Candidate self = new Candidate(0, Zxid.ZERO, ZabScript.THREE);
 
@@ -96,7 +96,7 @@ class ZabLeadershipTest {
     }
 
     @Test
-    void aQuorumThatPromisedTheEpochInBrokenStaysIsOfferedTheNextOne() {
+    void quorumThatPromisedTheEpochInAbortedSessionsIsOfferedTheNextEpoch() {
         ZabScript peer = ZabScript.peer(3, 0, 0).electSelf(ZabScript.TWO, 0).persistAll();
         assertThat(peer.sent(ZabMessage.LeaderInfo.class)).hasSize(1);
 
@@ -113,7 +113,7 @@ class ZabLeadershipTest {
     }
 
     @Test
-    void anEpochThatAQuorumCanStillPromiseIsGoneOnWith() {
+    void leaderKeepsItsEpochWhileAQuorumCanStillPromiseIt() {
         ZabScript peer = ZabScript.peer(3, 0, 0).electSelf(ZabScript.TWO, 0).persistAll();
         peer.link(ZabScript.ONE).receive(ZabScript.ONE, new ZabMessage.FollowerInfo(ZabScript.ENSEMBLE, 1, 0, true));
 
@@ -123,7 +123,7 @@ class ZabLeadershipTest {
     }
 
     @Test
-    void aLookingPeerJoinsALeaderOnlyByItsOwnWordAndThatOfAQuorum() {
+    void lookingPeerFollowsOnlyIfBothTheLeaderAndAQuorumConfirmIt() {
         ZabLimits limits = ZabCluster.LIMITS;
         ZabCluster five = new ZabCluster(5, ZabCluster.TIMING, limits);
         BroadcastHost host = five.host(1);
@@ -143,7 +143,7 @@ class ZabLeadershipTest {
     }
 
     @Test
-    void followersOfALeaderThatCrashesGoOnAtOnceWithTheOther() {
+    void followersElectANewLeaderImmediatelyAfterACrash() {
         ZabCluster cluster = ZabCluster.serving(5);
         cluster.commit("a");
         cluster.crash(cluster.leader());
@@ -157,7 +157,7 @@ class ZabLeadershipTest {
     }
 
     @Test
-    void timingAndLimitsThatContradictThemselvesAreRefusedInWords() {
+    void inconsistentTimingAndLimitsAreRejectedWithAClearMessage() {
         assertThatThrownBy(() -> new ZabTiming(5, 3, 3, 10, 20, 20, 200, 20))
                 .hasMessage("syncTicks (10) must be more than twice pingTicks (5)");
         assertThatThrownBy(() -> new ZabLimits(100, 100, 150, 0, 0, 0, 1, 1, 1)).hasMessageContaining("stageBytesMax");

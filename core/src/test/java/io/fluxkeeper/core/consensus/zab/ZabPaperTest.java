@@ -64,7 +64,7 @@ class ZabPaperTest {
 
     /** Step f.1.2: on NEWEPOCH(e') with f.p < e', the follower sets f.p to e' and sends its history and f.a. */
     @Test
-    void aFollowerPromisesAndTellsItsHistoryAfterThePromiseIsDurable() {
+    void followerSendsAckEpochAfterItsPromiseIsDurable() {
         ZabScript follower = ZabScript.peer(1, 1, 1, TWO_ENTRIES).elect(THREE, 1, Z12);
 
         follower.receive(THREE, new ZabMessage.LeaderInfo(bond(2)));
@@ -77,7 +77,7 @@ class ZabPaperTest {
 
     /** 1.3, step 3: an earlier promise of the same epoch may have gone to another leader. */
     @Test
-    void aPromiseOfTheSameNumberDoesNotCountTwice() {
+    void repeatedPromiseOfTheSameEpochIsMarkedAsNotCounting() {
         ZabScript follower = ZabScript.peer(1, 2, 1, TWO_ENTRIES).elect(THREE, 1, Z12);
 
         follower.receive(THREE, new ZabMessage.LeaderInfo(bond(2)));
@@ -88,7 +88,7 @@ class ZabPaperTest {
     }
 
     @Test
-    void aLeaderDoesNotCountAPromiseOfTheSameNumber() {
+    void leaderDoesNotCountARepeatedPromiseOfTheSameEpoch() {
         ZabScript leader =
                 ZabScript.peer(3, 1, 1, TWO_ENTRIES).electSelf(ONE, 1).persistAll();
 
@@ -111,7 +111,7 @@ class ZabPaperTest {
 
     /** Step l.1.2, as in ZooKeeper: the leader must have the most recent history in its quorum. */
     @Test
-    void aLeaderGivesWayToAFollowerThatIsAhead() {
+    void leaderStepsDownIfAFollowerIsAhead() {
         ZabScript leader =
                 ZabScript.peer(3, 1, 1, history(Z11)).electSelf(ONE, 1).persistAll();
 
@@ -122,7 +122,7 @@ class ZabPaperTest {
     }
 
     @Test
-    void aGreaterCurrentEpochIsAheadOfALongerHistory() {
+    void higherCurrentEpochBeatsALongerLog() {
         ZabScript leader =
                 ZabScript.peer(3, 2, 1, TWO_ENTRIES).electSelf(ONE, 2).persistAll();
 
@@ -133,7 +133,7 @@ class ZabPaperTest {
 
     /** 1.3, step 2: a peer that has promised a higher epoch could never join this leader. */
     @Test
-    void aLateFollowerThatPromisedMoreEndsTheLeadershipAndTheNextGoesBeyond() {
+    void lateFollowerWithAHigherAcceptedEpochForcesANewHigherEpoch() {
         ZabScript leader = ZabScript.peer(3, 1, 1, TWO_ENTRIES).establish(ONE, 2);
         leader.link(TWO).receive(TWO, new ZabMessage.FollowerInfo(ZabScript.ENSEMBLE, 1, 9, true));
         assertThat(leader.host.role()).isEqualTo(Role.LOOKING);
@@ -149,7 +149,7 @@ class ZabPaperTest {
 
     /** Step f.2.1: the follower persists the leader's history and f.a before it sends ACK-LD. */
     @Test
-    void aFollowerAcknowledgesNewLeaderAfterHistoryAndEpochAreOneBatch() {
+    void followerAcksNewLeaderAfterPersistingHistoryAndEpochInOneBatch() {
         ZabScript follower = followerOfEpochTwo();
         ReplicatedEntry next = after(TWO_ENTRIES[1], Zxid.of(1, 3));
         follower.receive(THREE, new ZabMessage.Diff(bond(2), Z12, TWO_ENTRIES[1].chain()));
@@ -168,7 +168,7 @@ class ZabPaperTest {
 
     /** Step f.2.1: "if f.p = e'"; otherwise a new iteration starts. */
     @Test
-    void aNewLeaderOfAnotherEpochIsALeftover() {
+    void newLeaderMessageOfAnotherEpochIsIgnored() {
         ZabScript follower = followerOfEpochTwo();
         follower.receive(THREE, new ZabMessage.Diff(bond(2), Z12, TWO_ENTRIES[1].chain()));
 
@@ -198,7 +198,7 @@ class ZabPaperTest {
 
     /** 1.3, step 5: the leader's own epoch is durable before NEWLEADER. */
     @Test
-    void newLeaderLeavesAfterTheLeadersOwnEpochIsDurable() {
+    void newLeaderIsSentAfterTheLeadersOwnEpochIsDurable() {
         ZabScript leader =
                 ZabScript.peer(3, 1, 1, TWO_ENTRIES).electSelf(ONE, 1).persistAll();
 
@@ -226,7 +226,7 @@ class ZabPaperTest {
 
     /** Step l.3.1: the leader proposes in increasing zxid order, in epoch e'. */
     @Test
-    void proposalsAreNumberedWithinTheEpochAndLeaveBeforeTheLeadersOwnFsync() {
+    void proposalsAreNumberedWithinTheEpochAndSentBeforeTheLeadersFsync() {
         ZabScript leader =
                 ZabScript.peer(3, 1, 1, TWO_ENTRIES).establish(ONE, 2).forget();
 
@@ -256,7 +256,7 @@ class ZabPaperTest {
 
     /** Step l.3.2: the leader sends COMMIT once a quorum has acknowledged. */
     @Test
-    void theLeaderCommitsByOthersAcksAndDeliversOnceItsOwnDiskHasIt() {
+    void leaderCommitsOnFollowerAcksAndDeliversAfterItsOwnFsync() {
         ZabCluster cluster = ZabCluster.serving(3);
         BroadcastHost leader = cluster.leader();
         leader.diskHeld = true;
@@ -276,7 +276,7 @@ class ZabPaperTest {
 
     /** Step f.3.2: on COMMIT, the follower delivers a transaction once all earlier ones are committed. */
     @Test
-    void aFollowerDeliversWhatIsCommittedAndDurableHereInOrder() {
+    void followerDeliversCommittedAndLocallyDurableEntriesInOrder() {
         ZabScript follower = servingFollower();
         ReplicatedEntry third = after(TWO_ENTRIES[1], Zxid.of(2, 1));
         ReplicatedEntry fourth = after(third, Zxid.of(2, 2));
@@ -291,7 +291,7 @@ class ZabPaperTest {
 
     /** Steps l.3.3 and l.3.4: a follower that joins later receives NEWEPOCH, NEWLEADER and COMMIT-LD. */
     @Test
-    void aLateFollowerIsBroughtInByTheEstablishedLeader() {
+    void lateFollowerSyncsWithTheEstablishedLeader() {
         ZabCluster cluster = ZabCluster.serving(3);
         BroadcastHost late = cluster.follower();
         cluster.crash(late);

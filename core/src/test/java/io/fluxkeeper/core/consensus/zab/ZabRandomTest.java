@@ -17,7 +17,7 @@ class ZabRandomTest {
     private static final int SEEDS = 300;
 
     @Test
-    void nothingDeliveredIsLostAndAfterHealingAllServe() {
+    void noDeliveredEntryIsLostAndAllPeersServeAfterHealing() {
         Long only = Long.getLong("zab.seed");
         long first = only == null ? 0 : only;
         long count = only == null ? Long.getLong("zab.seeds", SEEDS) : 1;

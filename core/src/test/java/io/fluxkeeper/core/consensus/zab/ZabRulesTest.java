@@ -121,7 +121,7 @@ class ZabRulesTest {
     }
 
     @Test
-    void r5_votesTellOnlyWhatTheDiskHolds_ZOOKEEPER_2845() {
+    void r5_votesReportOnlyDurableEntries_ZOOKEEPER_2845() {
         ZabScript follower = servingFollower();
         ReplicatedEntry live = after(HISTORY[1], Zxid.of(2, 1));
         follower.receive(THREE, new ZabMessage.Proposals(bond(2), List.of(live)));
@@ -149,7 +149,7 @@ class ZabRulesTest {
     }
 
     @Test
-    void r6_aFetchedStateIsThrownAwayWhenTheSynchronisationEnds() {
+    void r6_fetchedSnapshotIsDiscardedWhenSyncIsAborted() {
         ZabScript follower = ZabScript.peer(1, 1, 0).elect(THREE, 1, Z12);
         follower.receive(THREE, new ZabMessage.LeaderInfo(bond(2))).persistAll();
         follower.receive(THREE, new ZabMessage.Snap(bond(2), 5, Z12, CHAIN, 9));
@@ -163,7 +163,7 @@ class ZabRulesTest {
     }
 
     @Test
-    void r6_aStateThatComesAfterTheSynchronisationEndedIsThrownAway() {
+    void r6_snapshotArrivingAfterSyncEndedIsDiscarded() {
         ZabScript follower = ZabScript.peer(1, 1, 0);
         follower.host.disk().writeFile("state-5", BroadcastDisk.State.EMPTY);
 
@@ -173,7 +173,7 @@ class ZabRulesTest {
     }
 
     @Test
-    void r7_whatAnOldRoleLeftInTheJournalStaysInOrder_ZOOKEEPER_4712() {
+    void r7_pendingJournalWritesOfAnOldRoleStayOrdered_ZOOKEEPER_4712() {
         // A batch from the previous role is truncated before it is durable; its completion says nothing about new
         // entries.
         ReplicatedEntry old = after(HISTORY[1], Zxid.of(2, 1));
@@ -235,7 +235,7 @@ class ZabRulesTest {
     }
 
     @Test
-    void r9_anEntryOfAnotherHistoryUnderTheNextZxidIsRefused() {
+    void r9_entryWithTheNextZxidButADifferentChainHashIsRejected() {
         ReplicatedEntry foreign = ReplicatedEntry.after(Z12, CHAIN + 1, Zxid.of(2, 1), ZabCluster.bytes("foreign"));
         ZabScript follower = servingFollower();
 
@@ -245,7 +245,7 @@ class ZabRulesTest {
     }
 
     @Test
-    void r9_aCommitOfWhatNeverArrivedClosesTheLink() {
+    void r9_commitOfAnUnreceivedProposalClosesTheLink() {
         ZabScript follower = servingFollower();
 
         follower.receive(THREE, new ZabMessage.Commit(bond(2), Zxid.of(2, 1)));
@@ -280,7 +280,7 @@ class ZabRulesTest {
     }
 
     @Test
-    void whoWasSentNewLeaderGetsEveryLaterProposal() {
+    void followerGetsEveryProposalAfterNewLeader() {
         ZabScript leader = ZabScript.peer(3, 1, 1, HISTORY).establish(ONE, 2);
         leader.link(TWO).receive(TWO, new ZabMessage.FollowerInfo(ZabScript.ENSEMBLE, 1, 1, true));
         leader.receive(TWO, new ZabMessage.AckEpoch(bond(2), true, 1, Z12, CHAIN))
@@ -295,7 +295,7 @@ class ZabRulesTest {
     }
 
     @Test
-    void commitsGoOnlyToWhoeverHadUpToDate() {
+    void commitsAreSentOnlyAfterUpToDate() {
         ZabScript leader = ZabScript.peer(3, 1, 1, HISTORY).establish(ONE, 2);
         leader.link(TWO).receive(TWO, new ZabMessage.FollowerInfo(ZabScript.ENSEMBLE, 1, 1, true));
         leader.receive(TWO, new ZabMessage.AckEpoch(bond(2), true, 1, Z12, CHAIN))
@@ -311,7 +311,7 @@ class ZabRulesTest {
     }
 
     @Test
-    void anExactDuplicateIsTakenAndAcknowledgedAgain() {
+    void duplicateProposalIsAcknowledgedAgainButNotRewritten() {
         ZabScript follower = servingFollower();
 
         follower.receive(THREE, new ZabMessage.Proposals(bond(2), List.of(HISTORY[1])));
@@ -322,7 +322,7 @@ class ZabRulesTest {
     }
 
     @Test
-    void upToDateCarriesWhatIsCommittedNow() {
+    void upToDateCarriesTheCurrentCommittedZxid() {
         ZabScript leader = ZabScript.peer(3, 1, 1, HISTORY).establish(ONE, 2);
         leader.link(TWO).receive(TWO, new ZabMessage.FollowerInfo(ZabScript.ENSEMBLE, 1, 1, true));
         leader.receive(TWO, new ZabMessage.AckEpoch(bond(2), true, 1, Z12, CHAIN));
@@ -335,14 +335,14 @@ class ZabRulesTest {
     }
 
     @Test
-    void aRestartExecutesOnlyWhatIsKnownCommitted() {
+    void restartAppliesOnlyEntriesKnownToBeCommitted() {
         ZabScript peer = ZabScript.peer(1, 1, 1, HISTORY);
         assertThat(peer.host.applied()).isEmpty();
         assertThat(peer.host.broadcast().lastLogged()).isEqualTo(Z12);
     }
 
     @Test
-    void aRestartExecutesTheCommittedPartAtOnce() {
+    void restartAppliesTheCommittedPrefixImmediately() {
         ZabCluster cluster = ZabCluster.serving(3);
         cluster.commit("a");
         cluster.commit("b");
@@ -356,7 +356,7 @@ class ZabRulesTest {
     }
 
     @Test
-    void rule1_thePeerCountsItselfOnlyByItsOwnDisk() {
+    void rule1_leaderCountsItselfOnlyAfterItsOwnFsync() {
         ZabScript leader = ZabScript.peer(3, 1, 1, HISTORY).electSelf(ONE, 1);
 
         // The leader's own promise is not durable yet.
@@ -390,7 +390,7 @@ class ZabRulesTest {
     }
 
     @Test
-    void aLeaderWithAStalledDiskGivesUp() {
+    void leaderWithStalledDiskStepsDown() {
         ZabCluster cluster = ZabCluster.serving(3);
         BroadcastHost leader = cluster.leader();
         leader.diskHeld = true;
@@ -405,7 +405,7 @@ class ZabRulesTest {
     }
 
     @Test
-    void aLeaderGivesUpAtTheEndOfItsNumbers() {
+    void leaderStepsDownWhenTheZxidCounterIsExhausted() {
         ZabLimits few = new ZabLimits(1000, 1000, 5000, 0, 0, 5000, 100, 10_000, 2);
         ZabCluster cluster = new ZabCluster(3, ZabCluster.TIMING, few);
         cluster.serve();
@@ -421,7 +421,7 @@ class ZabRulesTest {
     }
 
     @Test
-    void whatIsOfAnotherLinkOrStayIsDropped() {
+    void messagesOfAStaleLinkOrFollowerSessionAreDropped() {
         ZabScript follower = servingFollower();
         ReplicatedEntry live = after(HISTORY[1], Zxid.of(2, 1));
 

@@ -33,7 +33,7 @@ class ZabSynchronizationTest {
     }
 
     @Test
-    void aFollowerThatHoldsEverythingGetsAnEmptyDiff() {
+    void caughtUpFollowerGetsAnEmptyDiff() {
         ZabScript leader = leaderTold(LEADERS[3]);
 
         assertThat(leader.sent(ZabMessage.Diff.class)).hasSize(1);
@@ -53,7 +53,7 @@ class ZabSynchronizationTest {
     }
 
     @Test
-    void aFollowerWithATailOfItsOwnIsCutToTheLastEntryBelowItThatTheLeaderHolds() {
+    void divergentFollowerTailIsTruncatedToTheLeadersPrecedingEntry() {
         ReplicatedEntry own = after(LEADERS[2], Zxid.of(2, 1));
         ZabScript leader = leaderTold(own);
         assertThat(leader.sent(ZabMessage.Trunc.class))
@@ -69,7 +69,7 @@ class ZabSynchronizationTest {
     }
 
     @Test
-    void aFollowerThatDoesNotHoldTheEntryToCutToNamesALowerOne() {
+    void truncIsRetriedAtTheLowerZxidThatTheFollowerNames() {
         ReplicatedEntry own = after(LEADERS[1], Zxid.of(2, 1));
         ZabScript leader = leaderTold(own);
 
@@ -81,7 +81,7 @@ class ZabSynchronizationTest {
     }
 
     @Test
-    void aFollowerThatCanNameNothingGetsTheState() {
+    void followerWithoutACommonZxidGetsASnapshot() {
         ZabScript leader = leaderTold(after(LEADERS[1], Zxid.of(2, 1)));
 
         leader.receive(ONE, new ZabMessage.TruncRefused(bond(4), null, 0));
@@ -90,7 +90,7 @@ class ZabSynchronizationTest {
     }
 
     @Test
-    void r9_somethingElseUnderTheSameZxidMeansTheState() {
+    void r9_differentEntryAtTheSameZxidTriggersASnapshot() {
         ReplicatedEntry foreign = ReplicatedEntry.after(Zxid.of(1, 1), 99, Zxid.of(1, 2), ZabCluster.bytes("foreign"));
 
         ZabScript leader = leaderTold(foreign);
@@ -99,7 +99,7 @@ class ZabSynchronizationTest {
     }
 
     @Test
-    void aFollowerRefusesToBeCutToWhatItDoesNotHoldAndNamesWhatItHolds() {
+    void followerRejectsTruncToAnUnknownZxidAndNamesOneItHas() {
         ReplicatedEntry[] mine = history(Zxid.of(1, 1), Zxid.of(1, 2), Zxid.of(2, 1));
         ZabScript follower = ZabScript.peer(1, 2, 2, mine).elect(ZabScript.THREE, 3, Zxid.of(3, 1));
         follower.receive(ZabScript.THREE, new ZabMessage.LeaderInfo(bond(4))).persistAll();
@@ -111,7 +111,7 @@ class ZabSynchronizationTest {
     }
 
     @Test
-    void truncationAndWhatFollowsAreOneBatchAtNewLeader() {
+    void truncationAndNewEntriesArePersistedInOneBatchAtNewLeader() {
         ReplicatedEntry[] mine = history(Zxid.of(1, 1), Zxid.of(1, 2), Zxid.of(1, 3), Zxid.of(2, 1));
         ZabScript follower = ZabScript.peer(1, 2, 2, mine).elect(ZabScript.THREE, 3, Zxid.of(3, 1));
         follower.receive(ZabScript.THREE, new ZabMessage.LeaderInfo(bond(4))).persistAll();
@@ -134,7 +134,7 @@ class ZabSynchronizationTest {
     }
 
     @Test
-    void aFollowerSaysHowItWasSynchronisedOnceItHasTakenTheHistoryOver() {
+    void followerReportsItsSyncModeAfterSyncing() {
         ZabCluster cluster = ZabCluster.serving(3);
         BroadcastHost late = cluster.follower();
         cluster.commit("before");
@@ -152,7 +152,7 @@ class ZabSynchronizationTest {
     }
 
     @Test
-    void anEntryThatAMinorityGotIsCutAwayWhenItsLeaderComesBack() {
+    void uncommittedEntryIsTruncatedWhenTheOldLeaderRejoins() {
         ZabCluster cluster = ZabCluster.serving(3);
         cluster.commit("kept");
         BroadcastHost old = cluster.leader();
@@ -191,7 +191,7 @@ class ZabSynchronizationTest {
     }
 
     @Test
-    void aFollowerBelowWhatIsKeptGetsTheStateAndWhatFollows() {
+    void followerBehindTheRetainedLogGetsASnapshotAndLaterEntries() {
         ZabCluster cluster = farBehind();
         BroadcastHost late = late(cluster);
         late.trace.clear();
@@ -223,7 +223,7 @@ class ZabSynchronizationTest {
     }
 
     @Test
-    void r10_historyAfterThePinnedStateIsKeptWhileItIsFetched_ZOOKEEPER_3104() {
+    void r10_logAfterThePinnedSnapshotIsRetainedDuringTransfer_ZOOKEEPER_3104() {
         ZabCluster cluster = farBehind();
         BroadcastHost late = late(cluster);
         late.fetchHeld = true;
@@ -245,7 +245,7 @@ class ZabSynchronizationTest {
     }
 
     @Test
-    void r10_andUntilTheFollowerHasWhatWasWrittenWhileItTookTheStateIntoUse() {
+    void r10_logIsRetainedUntilTheFollowerCatchesUpAfterSnapshotInstall() {
         ZabCluster cluster = farBehind();
         BroadcastHost late = late(cluster);
         BroadcastHost leader = cluster.leader();
@@ -271,7 +271,7 @@ class ZabSynchronizationTest {
     }
 
     @Test
-    void aStateTransferThatTakesTooLongIsGivenUp() {
+    void snapshotTransferTimesOut() {
         ZabCluster cluster = farBehind();
         BroadcastHost late = late(cluster);
         late.fetchHeld = true;
@@ -288,7 +288,7 @@ class ZabSynchronizationTest {
     }
 
     @Test
-    void noMoreThanAWindowIsOnItsWayToAFollower() {
+    void inFlightProposalsPerFollowerAreLimitedToTheWindow() {
         ZabLimits window = new ZabLimits(200, 200, 100_000, 100, 10_000, 100_000, 1_000, 100_000, Zxid.COUNTER_MAX);
         ZabCluster cluster = new ZabCluster(3, ZabCluster.TIMING, window);
         cluster.serve();
@@ -332,7 +332,7 @@ class ZabSynchronizationTest {
     }
 
     @Test
-    void aWindowIsCountedEvenIfTheHistoryHasForgottenWhatIsInIt() {
+    void windowStillCountsInFlightEntriesTrimmedFromTheLog() {
         ZabCluster cluster = new ZabCluster(3, ZabCluster.TIMING, NOTHING_KEPT);
         cluster.serve();
         BroadcastHost leader = cluster.leader();
@@ -371,14 +371,14 @@ class ZabSynchronizationTest {
     }
 
     @Test
-    void aSynchronisationThatIsTooLongForTheStageUsesTheState() {
+    void diffTooLargeToStageFallsBackToASnapshot() {
         requireStateForTwentyEntries(
                 new ZabLimits(100, 100, 400, 100, 100_000, 100_000, 1_000, 100_000, Zxid.COUNTER_MAX));
     }
 
     /** With a small heap the in-memory log is small, and the follower has no room for a second copy of it. */
     @Test
-    void aSynchronisationOfMoreThanHalfAHistoryUsesTheState() {
+    void diffOverHalfOfTheRetainedLogFallsBackToASnapshot() {
         requireStateForTwentyEntries(
                 new ZabLimits(100, 100, 100_000, 100, 1_000, 1_000, 1_000, 100_000, Zxid.COUNTER_MAX));
     }

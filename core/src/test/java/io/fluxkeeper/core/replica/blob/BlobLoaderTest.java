@@ -45,7 +45,7 @@ class BlobLoaderTest {
     }
 
     @Test
-    void aReadWaitsForTheDiskWithThoseBehindItAndNobodyElse() throws IOException {
+    void blobReadBlocksOnlyLaterReadsOfTheSameConnection() throws IOException {
         peer.take(ReplicaHarness.asks(1, "large", SinglePeerOnDisk.getData("/large")));
         peer.take(ReplicaHarness.asks(1, "behind", SinglePeerOnDisk.getData("/small")));
         peer.take(ReplicaHarness.asks(2, "other", SinglePeerOnDisk.getData("/small")));
@@ -59,7 +59,7 @@ class BlobLoaderTest {
     }
 
     @Test
-    void aClientOfZooKeeperDoesNotSeeTheWriteThatItSentBehindItsRead() throws IOException {
+    void zooKeeperClientReadDoesNotSeeItsLaterPipelinedWrite() throws IOException {
         inLine(new FifoRequest.Connect(Zxid.ZERO, 10_000, null, new byte[16]));
         peer.told.clear();
         inLine(new FifoRequest.Read(
@@ -82,7 +82,7 @@ class BlobLoaderTest {
     }
 
     @Test
-    void theCacheHasWhatWasReadLastAndNoMore() throws IOException {
+    void cacheKeepsOnlyTheMostRecentlyReadBlobs() throws IOException {
         peer.put("/b", FIRST);
         peer.put("/c", FIRST);
         for (String path : List.of("/large", "/b", "/large", "/c")) {
@@ -97,7 +97,7 @@ class BlobLoaderTest {
 
     /** Each response is tiny but needs the whole blob in the heap. */
     @Test
-    void readsOfPartsHaveOnlySoMuchUnderWay() throws IOException {
+    void inFlightBytesOfPartialReadsAreBounded() throws IOException {
         int bytes = (int) BlobLoader.IN_FLIGHT_BYTES_MAX / 4;
         for (int i = 0; i < 6; i++) {
             peer.put("/" + i, SinglePeerOnDisk.value(i, bytes));
@@ -126,7 +126,7 @@ class BlobLoaderTest {
     }
 
     @Test
-    void anObservationReadsOnOnlyWhenItsValuesHaveLeft() throws IOException {
+    void observationLoadsMoreBlobsOnlyAfterSendingEarlierOnes() throws IOException {
         for (int i = 0; i < 5; i++) {
             peer.put("/large/" + i, SinglePeerOnDisk.value(i, 300_000));
         }

@@ -15,14 +15,14 @@ class PeerFrameCodecTest {
     private final PeerFrameCodec codec = new PeerFrameCodec(List.of(new Numbers(1), new Numbers(64)));
 
     @Test
-    void messagesOfSeveralFamiliesComeBackInTheirOrder() {
+    void messagesOfSeveralCodecsRoundTripInOrder() {
         List<PeerMessage> sent = List.of(new Counted(1, 10), new Counted(64, 20), new Counted(1, 30));
         assertThat(codec.read(new BinaryReader(written(sent)))).isEqualTo(sent);
         assertThat(codec.read(new BinaryReader(new byte[0]))).isEmpty();
     }
 
     @Test
-    void framesPutTogetherAreAFrame() {
+    void concatenatedFramesDecodeAsOneFrame() {
         BinaryWriter both = new BinaryWriter();
         for (byte[] frame : List.of(written(List.of(new Counted(1, 10))), written(List.of(new Counted(64, 20))))) {
             both.writeRaw(frame, 0, frame.length);
@@ -32,14 +32,14 @@ class PeerFrameCodecTest {
     }
 
     @Test
-    void aMessageOfNoFamilyIsNotWritten() {
+    void messageWithoutACodecIsRejected() {
         assertThatThrownBy(() -> codec.write(new Counted(2, 1), new BinaryWriter()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("no codec for");
     }
 
     @Test
-    void anUnknownTagAndAFrameCutShortAreRefused() {
+    void unknownTagAndTruncatedFrameAreRejected() {
         assertThatThrownBy(() -> codec.read(new BinaryReader(new byte[] {2, 0, 0})))
                 .isInstanceOf(MalformedBytesException.class)
                 .hasMessage("unknown peer message tag 2");
@@ -54,7 +54,7 @@ class PeerFrameCodecTest {
     }
 
     @Test
-    void twoFamiliesWithTheSameTagAreRefused() {
+    void twoCodecsWithTheSameTagAreRejected() {
         assertThatThrownBy(() -> new PeerFrameCodec(List.of(new Numbers(5), new Numbers(5))))
                 .hasMessage("peer message tag 5 is claimed by two codecs");
     }

@@ -30,7 +30,7 @@ class ReplicaMessageCodecTest {
     private final ReplicaMessageCodec codec = new ReplicaMessageCodec();
 
     @Test
-    void everyMessageComesBackAsItWas() {
+    void everyMessageRoundTrips() {
         Set<Class<?>> covered = MESSAGES.stream().map(Object::getClass).collect(Collectors.toSet());
         assertThat(covered).containsExactlyInAnyOrder(ReplicaMessage.class.getPermittedSubclasses());
         for (ReplicaMessage message : MESSAGES) {
@@ -41,7 +41,7 @@ class ReplicaMessageCodecTest {
     }
 
     @Test
-    void whatIsCutShortIsRefused() {
+    void truncatedMessageIsRejected() {
         for (ReplicaMessage message : MESSAGES) {
             byte[] bytes = bytes(message);
             for (int length = 1; length < bytes.length; length++) {
@@ -52,7 +52,7 @@ class ReplicaMessageCodecTest {
     }
 
     @Test
-    void randomBytesAreReadOrRefusedAndNothingElse() {
+    void randomBytesDecodeOrFailAsMalformed() {
         SplittableRandom random = new SplittableRandom(1);
         for (int i = 0; i < 20_000; i++) {
             byte[] bytes = new byte[1 + random.nextInt(60)];

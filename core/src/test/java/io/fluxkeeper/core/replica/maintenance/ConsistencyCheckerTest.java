@@ -26,7 +26,7 @@ class ConsistencyCheckerTest {
     private final ReplicaHarness peer = new ReplicaHarness();
 
     @Test
-    void aFollowerTellsItsDigestAtEachInterval() {
+    void followerReportsItsDigestAtEachInterval() {
         peer.follows();
         Zxid first = execute(ConsistencyChecker.INTERVAL);
         long digest = peer.state().digest();
@@ -39,7 +39,7 @@ class ConsistencyCheckerTest {
     }
 
     @Test
-    void aFollowerThatDiffersFromTheOthersIsToldSo() {
+    void divergedFollowerIsSentADigestMismatch() {
         peer.leads();
         Zxid at = execute(ConsistencyChecker.INTERVAL);
         long digest = peer.state().digest();
@@ -63,7 +63,7 @@ class ConsistencyCheckerTest {
     }
 
     @Test
-    void aLeaderThatDiffersFromAQuorumGoesAndRefutesNobody() {
+    void leaderThatDiffersFromAQuorumReportsItselfDiverged() {
         peer.leads();
         Zxid at = execute(ConsistencyChecker.INTERVAL);
         long digest = peer.state().digest();
@@ -75,7 +75,7 @@ class ConsistencyCheckerTest {
     }
 
     @Test
-    void withoutAQuorumNobodyIsWrongAndItIsSaidOnce() {
+    void mismatchWithoutAQuorumIsReportedOnceAndBlamesNoPeer() {
         peer.leads();
         Zxid at = execute(ConsistencyChecker.INTERVAL);
         long digest = peer.state().digest();
@@ -96,7 +96,7 @@ class ConsistencyCheckerTest {
     }
 
     @Test
-    void whatIsRefutedOfAStateThatWasReplacedIsNotThisOnes() {
+    void digestMismatchForAStateReplacedByASnapshotIsIgnored() {
         peer.follows();
         Zxid at = execute(ConsistencyChecker.INTERVAL);
         long digest = peer.state().digest();
@@ -111,7 +111,7 @@ class ConsistencyCheckerTest {
     }
 
     @Test
-    void aRefutedFollowerGoesOnceAndOneThatHasTheDigestStays() {
+    void followerReportsDivergenceOnceAndOnlyIfItsDigestDiffers() {
         peer.follows();
         Zxid at = execute(ConsistencyChecker.INTERVAL);
         long digest = peer.state().digest();
@@ -126,7 +126,7 @@ class ConsistencyCheckerTest {
     }
 
     @Test
-    void whatIsLongPastIsNotCompared() {
+    void staleDigestReportsAreIgnored() {
         peer.leads();
         Zxid first = execute(ConsistencyChecker.INTERVAL);
         execute(64 * ConsistencyChecker.INTERVAL);
@@ -137,7 +137,7 @@ class ConsistencyCheckerTest {
     }
 
     @Test
-    void whatWasToldAnEarlierLeaderOfThisPeerIsForgotten() {
+    void digestReportsFromAnEarlierLeadershipAreDiscarded() {
         peer.leads();
         Zxid next = Zxid.of(1, ConsistencyChecker.INTERVAL);
         othersTell(new DigestReport(EPOCH, next, 1), new DigestReport(EPOCH, next, 1));

@@ -80,7 +80,7 @@ class ContainerReaperTest {
     }
 
     @Test
-    void aContainerGoesWithTheNextLookAfterItsLastChildAndNotBefore() {
+    void containerIsDeletedAtTheFirstCheckAfterItsLastChildIsDeleted() {
         leadsWithContainers();
         createContainer("/never");
         createContainer("/used");
@@ -115,7 +115,7 @@ class ContainerReaperTest {
     }
 
     @Test
-    void theNextLeaderDeletesWhatTheLastOneDidNot() {
+    void newLeaderDeletesContainersThatTheOldLeaderLeft() {
         leadsWithContainers();
         createAndLeave("/c");
         peer.looks().follows().ticks(2 * CHECK_TICKS);
@@ -127,7 +127,7 @@ class ContainerReaperTest {
     }
 
     @Test
-    void manyGoAFewWithEachTickAndEachOnce() {
+    void deletionsAreLimitedPerTickAndProposedOnce() {
         leadsWithContainers();
         int many = 2 * ContainerReaper.DELETIONS_PER_TICK_MAX + 3;
         for (int i = 0; i < many; i++) {
@@ -142,7 +142,7 @@ class ContainerReaperTest {
     }
 
     @Test
-    void whatFindsNoRoomComesWithALaterTick() {
+    void deletionBlockedByBackPressureIsProposedOnALaterTick() {
         leadsWithContainers();
         createAndLeave("/a");
         createAndLeave("/b");
@@ -157,7 +157,7 @@ class ContainerReaperTest {
 
     /** An older release could not read the create mode. */
     @Test
-    void beforeThereAreContainersAPersistentZnodeIsLogged() {
+    void containerIsLoggedAsPersistentBeforeTheContainerVersion() {
         peer.leads();
         session = peer.session(1);
 

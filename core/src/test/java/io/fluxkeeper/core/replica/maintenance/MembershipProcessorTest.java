@@ -62,7 +62,7 @@ class MembershipProcessorTest {
     }
 
     @Test
-    void linksFollowFromTheList() {
+    void peerConnectionsFollowTheMemberList() {
         peer.leads();
         raise();
         assertThat(peer.asked(PeersWanted.class)).isEmpty();
@@ -77,7 +77,7 @@ class MembershipProcessorTest {
     }
 
     @Test
-    void aPeerThatDoesNotServeAlsoTriesThoseItWasStartedWith() {
+    void nonServingPeerAlsoConnectsToItsConfiguredPeers() {
         peer.leads();
         raise();
         ask(ANYBODY, write(LIST));
@@ -89,7 +89,7 @@ class MembershipProcessorTest {
     }
 
     @Test
-    void aLeaderThatWasRemovedStaysLinkedUntilItHasHandedOver() {
+    void removedLeaderStaysConnectedUntilLeadershipIsTransferred() {
         peer.leads();
         raise();
         ask(ANYBODY, write("1=a:1:2\n3=c:1:2\n"));
@@ -106,7 +106,7 @@ class MembershipProcessorTest {
     }
 
     @Test
-    void aListInALoadedStateCounts() {
+    void memberListInALoadedStateTakesEffect() {
         peer.leads();
         raise();
         ask(ANYBODY, write(LIST));
@@ -124,7 +124,7 @@ class MembershipProcessorTest {
     }
 
     @Test
-    void whatNoPeerCouldFollowIsNotWritten() {
+    void invalidMemberListWriteIsRejected() {
         peer.leads();
         raise();
         assertThat(ask(ANYBODY, write("1=a:1")))
@@ -143,7 +143,7 @@ class MembershipProcessorTest {
     }
 
     @Test
-    void thereIsNoListBeforeItsVersion() {
+    void memberListRequiresItsSemanticsVersion() {
         peer.leads();
         assertThat(ask(ANYBODY, write(LIST)))
                 .isInstanceOfSatisfying(
@@ -151,7 +151,7 @@ class MembershipProcessorTest {
     }
 
     @Test
-    void operatorsAloneChangeItOnceThereAreUsers() {
+    void onlyOperatorsChangeTheMemberListOnceUsersExist() {
         peer.leads();
         raise();
         List<Identity> operator = List.of(Identity.SUPER);
@@ -164,7 +164,7 @@ class MembershipProcessorTest {
     }
 
     @Test
-    void whoeverAsksIsToldWhoBelongs() {
+    void anyClientCanListMembers() {
         peer.leads();
         raise();
         ask(ANYBODY, write(LIST));

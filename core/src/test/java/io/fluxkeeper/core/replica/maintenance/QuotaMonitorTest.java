@@ -45,7 +45,7 @@ class QuotaMonitorTest {
     }
 
     @Test
-    void whatExceedsASoftLimitIsLoggedNowAndThen() {
+    void exceededSoftLimitIsLoggedPeriodically() {
         peer.leads();
         start(new QuotaLimits(2L, null, null, null));
         write(StateHarness.create("/app/a"));
@@ -62,7 +62,7 @@ class QuotaMonitorTest {
     }
 
     @Test
-    void whatAHardLimitRefusesIsLoggedOnceForAll() {
+    void repeatedHardLimitRejectionsAreLoggedOnce() {
         peer.leads();
         start(new QuotaLimits(null, null, 1L, 100L));
         for (int i = 0; i < 5; i++) {
@@ -72,7 +72,7 @@ class QuotaMonitorTest {
     }
 
     @Test
-    void ofNestedLimitsThoseAreLoggedThatRefuse() {
+    void onlyTheNestedQuotaThatRejectsIsLogged() {
         peer.leads();
         start(new QuotaLimits(null, null, 2L, null));
         write(StateHarness.create("/app/a"));
@@ -85,7 +85,7 @@ class QuotaMonitorTest {
     }
 
     @Test
-    void onlyTheLeaderSaysSo() {
+    void onlyTheLeaderLogsQuotaViolations() {
         peer.follows();
         start(new QuotaLimits(1L, null, 2L, null));
         write(StateHarness.create("/app/a"));

@@ -43,7 +43,7 @@ class PinnedListingsTest {
     }
 
     @Test
-    void everyPageIsOfTheMomentTheListingBegan() {
+    void everyPageReflectsTheStateWhenTheListingBegan() {
         SplittableRandom random = new SplittableRandom(7);
         TreeSet<String> names = new TreeSet<>();
         List<Listing> open = new ArrayList<>();
@@ -87,7 +87,7 @@ class PinnedListingsTest {
     }
 
     @Test
-    void itGoesOnWhenTheZnodeItselfIsGone() {
+    void pinnedListingContinuesAfterTheZnodeIsDeleted() {
         children("a", "b", "c");
         ChildNames first = (ChildNames) page(null, 1, NEW_PIN);
         for (String path : List.of("/p/a", "/p/b", "/p/c", "/p")) {
@@ -111,7 +111,7 @@ class PinnedListingsTest {
     }
 
     @Test
-    void asManyArePinnedAsMayUntilOneEnds() {
+    void pinsAreLimitedUntilOneIsReleased() {
         children("a", "b", "c");
         List<Long> pins = new ArrayList<>();
         for (int i = 0; i < PinnedListings.PINS_MAX; i++) {
@@ -133,7 +133,7 @@ class PinnedListingsTest {
     }
 
     @Test
-    void itsTimeIsOverAfterAMinuteAndTheRefusalSaysWhereToGoOn() {
+    void pinExpiresAfterAMinuteAndTheErrorSaysWhereToResume() {
         children("a", "b", "c");
         long pin = ((ChildNames) page(null, 1, NEW_PIN)).pin();
         harness.ticks(PinnedListings.PIN_MILLIS_MAX / ReplicaHarness.TICK_MILLIS - 1);
@@ -150,7 +150,7 @@ class PinnedListingsTest {
     }
 
     @Test
-    void tooManyChangesEndIt() {
+    void tooManyChangesEndThePin() {
         children("a", "b", "c");
         long pin = ((ChildNames) page(null, 1, NEW_PIN)).pin();
         int perMulti = 1_000;
@@ -165,7 +165,7 @@ class PinnedListingsTest {
     }
 
     @Test
-    void itBelongsToItsConnectionAndItsZnode() {
+    void pinIsValidOnlyForItsConnectionAndZnode() {
         children("a", "b", "c");
         long pin = ((ChildNames) page(null, 1, NEW_PIN)).pin();
 
@@ -189,7 +189,7 @@ class PinnedListingsTest {
     }
 
     @Test
-    void longNamesEndThePinThatRemembersMost() {
+    void nameByteLimitEndsThePinRetainingTheMost() {
         children("a", "b", "c");
         long busy = ((ChildNames) page(null, 1, NEW_PIN)).pin();
         ask(create("/q"));

@@ -83,7 +83,7 @@ class ResponseBudgetTest {
     }
 
     @Test
-    void aLargeAnswerIsMadeWhenTheOneBeforeItIsTakenAndSmallOnesAtOnce() {
+    void largeResponseWaitsForThePreviousOneButSmallOnesDoNot() {
         ask(1, "first", GET_BIG);
         ask(1, "second", GET_BIG);
         ask(1, "third", GET_BIG);
@@ -99,7 +99,7 @@ class ResponseBudgetTest {
     }
 
     @Test
-    void aLineKeepsItsOrderAndItsHeartbeatsWhileItWaits() {
+    void fifoQueueKeepsOrderAndAnswersHeartbeatsWhileWaiting() {
         connect(1);
         inLine(1, "first", read(GET_BIG));
         inLine(1, "second", read(GET_BIG));
@@ -112,7 +112,7 @@ class ResponseBudgetTest {
     }
 
     @Test
-    void allConnectionsTogetherHaveABoundAndOneThatTakesNothingIsClosedForTheOthers() {
+    void totalBudgetIsBoundedAndAStalledConnectionIsClosed() {
         for (int i = 0; i < FULL; i++) {
             ask(100 + i, "full " + i, GET_BIG);
         }
@@ -135,7 +135,7 @@ class ResponseBudgetTest {
     }
 
     @Test
-    void whatAClosedConnectionWaitedForIsForgotten() {
+    void waitingReadsOfAClosedConnectionAreDropped() {
         ask(1, "first", GET_BIG);
         ask(1, "second", GET_BIG);
         assertThat(peer.replica.view().waitingReads()).isEqualTo(1);
@@ -146,7 +146,7 @@ class ResponseBudgetTest {
     }
 
     @Test
-    void aLateAnswerIsRefusedWhenThePeerServesNoMore() {
+    void deferredReadIsRejectedIfThePeerStoppedServing() {
         ask(1, "first", GET_BIG);
         ask(1, "second", GET_BIG);
         peer.looks().ticks(ReplicaConfig.Bounds.DEFAULT.readWaitTicks() + 1);
@@ -156,7 +156,7 @@ class ResponseBudgetTest {
 
     /** One small frame may ask for the same large znode thousands of times. */
     @Test
-    void severalReadsTogetherHaveTheBoundOfOne() {
+    void multiReadSharesOneResponseSizeLimit() {
         connect(1);
         inLine(1, "all", new FifoRequest.ReadAll(Collections.nCopies(1_000, GET_BIG)));
         ServerReply.AllRead all = (ServerReply.AllRead)
@@ -168,7 +168,7 @@ class ResponseBudgetTest {
     }
 
     @Test
-    void aConnectionThatHoldsNothingGetsAnAnswerOfSomeKibibytesWhileOthersFillTheBudget() {
+    void idleConnectionGetsAMediumResponseWhileOthersExhaustTheBudget() {
         ZnodePath medium = new ZnodePath("/medium");
         create(medium, 3_000);
         for (int i = 0; i < 2 * FULL; i++) {
@@ -242,7 +242,7 @@ class ResponseBudgetTest {
     }
 
     @Test
-    void readsThatWaitForAZxidLeaveRoomForOtherConnectionsAndEndWithTheirOwn() {
+    void readsWaitingForAZxidAreLimitedPerConnectionAndDroppedOnClose() {
         ClientRequest never = new ClientRequest.Exists(SMALL, new ReadStamp(null, 0, Zxid.of(1_000, 1)));
         int max = ReplicaConfig.Bounds.DEFAULT.waitingReadsMax();
         peer.drain(IntStream.range(0, max)
@@ -262,7 +262,7 @@ class ResponseBudgetTest {
     }
 
     @Test
-    void aLargeRecordedReplyIsRepeatedOnlySoOftenPerTick() {
+    void replaysOfALargeRecordedReplyAreLimitedPerTick() {
         WriteStamp stamp = new WriteStamp(peer.session(1), 1, 0);
         Operation create = new Operation.Create("/" + "n".repeat(500), null, CreateMode.PERSISTENT_SEQUENTIAL, null);
         ask(1, "multi", new ClientRequest.Multi(Collections.nCopies(1_000, create), stamp));

@@ -26,7 +26,7 @@ class WaitingReadsTest {
     private final List<WaitingRead> late = new ArrayList<>();
 
     @Test
-    void aReadThatTimedOutStaysNowhereEvenIfWhatItWaitedForNeverComes() {
+    void timedOutReadIsRemovedFromAllIndexes() {
         SessionId session =
                 new SessionId(state.apply(Zxid.of(1, 1), open()).attached().value());
         reads.add(read(session, 0, FAR), state);

@@ -21,7 +21,7 @@ class ZooKeeperQueriesTest {
     private final StateHarness harness = new StateHarness();
 
     @Test
-    void countsNoMoreThanItHasTimeFor() {
+    void descendantCountIsRejectedAboveTheScanLimit() {
         harness.tellsEach = false;
         create("/a", null);
         create("/a/b", null);
@@ -43,7 +43,7 @@ class ZooKeeperQueriesTest {
     }
 
     @Test
-    void anAclIsKeptAndNotChanged() {
+    void keepAclSucceedsOnlyIfTheAclIsUnchanged() {
         create("/open", null);
         create("/readable", READABLE);
 

@@ -29,7 +29,7 @@ class SessionKeysTest {
     }
 
     @Test
-    void withoutAUserItBelongsToTheCertificate() {
+    void sessionWithoutAUserBelongsToItsCertificate() {
         assertThat(takesOver(List.of(CERTIFIED), List.of(ANNA, CERTIFIED), PASSWORD))
                 .isTrue();
         assertThat(takesOver(List.of(CERTIFIED), List.of(ADDRESS), PASSWORD)).isFalse();
@@ -43,7 +43,7 @@ class SessionKeysTest {
     }
 
     @Test
-    void peersOfEarlierVersionsGetTheOneKeyThatTheyKnow() {
+    void earlierVersionsUseThePasswordOnlyKey() {
         int earlier = SemanticsVersion.USERS - 1;
         byte[] plain = SessionKeys.toOpen(PASSWORD, List.of(), earlier);
 
@@ -52,14 +52,14 @@ class SessionKeysTest {
     }
 
     @Test
-    void withoutEitherThePasswordAloneDoes() {
+    void passwordAloneAttachesASessionWithoutUserOrCertificate() {
         assertThat(takesOver(List.of(ADDRESS), List.of(ADDRESS), PASSWORD)).isTrue();
         assertThat(takesOver(List.of(ADDRESS), List.of(ADDRESS, ANNA), PASSWORD))
                 .isTrue();
     }
 
     @Test
-    void noOtherPasswordStandsForAPasswordWithAUser() {
+    void forgedPasswordCannotImpersonateAUser() {
         for (String forged : List.of("user:anna\0", "anna\0", "a")) {
             byte[] before = (forged + new String(PASSWORD, StandardCharsets.UTF_8)).getBytes(StandardCharsets.UTF_8);
             byte[] behind = (new String(PASSWORD, StandardCharsets.UTF_8) + forged).getBytes(StandardCharsets.UTF_8);

@@ -33,7 +33,7 @@ class SessionProcessorTest {
     }
 
     @Test
-    void sessionsWhoseEndThereIsNoRoomForEndAsSoonAsThereIs() {
+    void expiriesBlockedByBackPressureAreProposedOnceItClears() {
         SessionId first = peer.session(5);
         peer.session(6);
         peer.session(7);
@@ -50,7 +50,7 @@ class SessionProcessorTest {
     }
 
     @Test
-    void anEndThatIsUnderWayIsProposedAgainOnlyAfterAnotherTimeout() {
+    void inFlightExpiryIsProposedAgainOnlyAfterAnotherTimeout() {
         int timeoutTicks = timeoutTicks(peer.session(5));
 
         peer.ticks(timeoutTicks + 1);
@@ -62,7 +62,7 @@ class SessionProcessorTest {
     }
 
     @Test
-    void aWordThatWaitedWhenTheDeadlinePassedKeepsTheSession() {
+    void heartbeatQueuedAtTheDeadlineKeepsTheSessionAlive() {
         SessionId session = peer.session(5);
         peer.ticks(timeoutTicks(session));
         assertThat(peer.proposed()).isZero();
@@ -98,7 +98,7 @@ class SessionProcessorTest {
 
     /** Found by seed 1016: a paused peer acknowledged a heartbeat although it knew that the session had expired. */
     @Test
-    void aHeartbeatOfASessionWhoseExpiryWasOnItsWayIsToldThatItIsOver() {
+    void heartbeatDuringAnInFlightExpiryReportsSessionExpired() {
         SessionId session = peer.session(5);
         long generation = peer.state().session(session).generation();
         peer.follows();

@@ -45,7 +45,7 @@ class DiskReserveTest {
     }
 
     @Test
-    void aClientOpensASessionDeletesAndCloses() {
+    void clientCanOpenASessionDeleteAndCloseOnLowDisk() {
         createAndFill(CreateMode.PERSISTENT, null);
 
         SessionId session = peer.session(5);
@@ -66,7 +66,7 @@ class DiskReserveTest {
     }
 
     @Test
-    void deletesAreLimitedInRateAndEndAtHalfOfTheFloor() {
+    void deletesAreRateLimitedAndStopAtHalfTheMinimumFreeSpace() {
         createAndFill(CreateMode.PERSISTENT, null);
         int pathLength = 200;
         ClientRequest futile = new ClientRequest.Delete(ZnodePath.of("/" + "x".repeat(pathLength)), -1, null);
@@ -111,7 +111,7 @@ class DiskReserveTest {
     }
 
     @Test
-    void theChangeLogIsTruncatedOnlyAfterADeleteAndOnlyIfAllPeersKnowHow() {
+    void changeLogIsTruncatedOnlyAfterADeleteAndIfAllPeersSupportIt() {
         createAndFill(CreateMode.PERSISTENT, null);
         assertThat(peer.ticks(10).proposals()).isEmpty();
         call(new ClientRequest.Delete(A, -1, null));

@@ -56,7 +56,7 @@ class QuotaChecksTest {
     }
 
     @Test
-    void beforeTheVersionThatBringsThemThereAreNone() {
+    void quotasRequireTheirSemanticsVersion() {
         ServerReply.Refused refused = create(LIMITS, "count=1,bytes=-1");
         assertThat(refused.code()).isEqualTo(ErrorCode.UNIMPLEMENTED);
         assertThat(refused.message())
@@ -64,7 +64,7 @@ class QuotaChecksTest {
     }
 
     @Test
-    void whatLimitsNothingIsRefusedInWords() {
+    void invalidQuotaIsRejectedWithAClearMessage() {
         others();
         assertThat(raise()).isInstanceOf(ServerReply.SettingsChanged.class);
 
@@ -79,7 +79,7 @@ class QuotaChecksTest {
     }
 
     @Test
-    void limitsThatAnOlderVersionTookKeepTheNextOneFromComingIntoForce() {
+    void limitsWrittenUnderAnOlderVersionBlockTheVersionUpgrade() {
         others();
         List<Operation> planted = List.of(
                 StateHarness.create("/zookeeper/quota/a"),

@@ -38,7 +38,7 @@ class UserChecksTest {
     }
 
     @Test
-    void beforeThereAreUsersNobodyAddsAnyAndEverybodyDeletesWhatWasPlanted() {
+    void beforeTheUsersVersionAccountsCanBeDeletedButNotAdded() {
         int before = SemanticsVersion.USERS - 1;
         assertThat(code(ADD, before, true)).isEqualTo(ErrorCode.UNIMPLEMENTED);
         assertThat(code(ADD, before, false)).isEqualTo(ErrorCode.UNIMPLEMENTED);
@@ -46,7 +46,7 @@ class UserChecksTest {
     }
 
     @Test
-    void operatorsAloneWriteAccounts() {
+    void onlyOperatorsWriteAccounts() {
         for (Operation operation : new Operation[] {
             ADD, new Operation.SetData(ANNA, null, null), new Operation.Delete(ANNA, null), new Operation.Check(ANNA, 0)
         }) {

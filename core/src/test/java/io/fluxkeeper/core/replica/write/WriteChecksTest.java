@@ -42,7 +42,7 @@ class WriteChecksTest {
     /** An earlier release could not read the entry in its log. */
     @ParameterizedTest
     @MethodSource("later")
-    void whatTheVersionInForceHasNoRuleForIsNotLogged(Operation operation) {
+    void operationUnsupportedByTheCurrentVersionIsRejected(Operation operation) {
         StateHarness harness = new StateHarness();
         raise(harness, SemanticsVersion.ACCESS_CONTROL - 1L);
         WriteChecks checks = checks(harness);
@@ -57,7 +57,7 @@ class WriteChecksTest {
     }
 
     @Test
-    void whatAnOlderPeerCouldNotTakeInOneFrameWaitsForItsVersion() {
+    void writeTooLargeForOlderPeersRequiresTheNewerVersion() {
         StateHarness harness = new StateHarness();
         raise(harness, SemanticsVersion.VALUES_IN_JOURNAL - 1L);
         WriteChecks checks = checks(harness);
@@ -70,7 +70,7 @@ class WriteChecksTest {
     }
 
     @Test
-    void conditionsComeWithTheirVersionAndBothListsAreChecked() {
+    void conditionalWriteRequiresItsVersionAndBothBranchesAreChecked() {
         StateHarness harness = new StateHarness();
         raise(harness, SemanticsVersion.ACCESS_CONTROL - 1L);
         WriteChecks checks = checks(harness);

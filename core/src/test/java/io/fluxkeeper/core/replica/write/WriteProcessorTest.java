@@ -32,7 +32,7 @@ class WriteProcessorTest {
     private final ReplicaHarness peer = new ReplicaHarness();
 
     @Test
-    void aLateWriteOfTheAttachmentBeforeDoesNotKeepTheSameWriteOfTheNewOneOut() {
+    void lateWriteOfAnOldGenerationDoesNotBlockItsRetryInTheNewOne() {
         peer.leads();
         long moved = openedElsewhere(1, new byte[32]).value();
         SessionId session = new SessionId(moved);
@@ -46,7 +46,7 @@ class WriteProcessorTest {
     }
 
     @Test
-    void aNumberThatWasRefusedWithoutBeingTakenMayComeAgain() {
+    void cxidRejectedWithoutBeingConsumedCanBeReused() {
         peer.leads();
         SessionId session = new SessionId(openedElsewhere(1, new byte[32]).value());
         long generation = session.value();
@@ -64,7 +64,7 @@ class WriteProcessorTest {
     }
 
     @Test
-    void aWriteThatComesTwiceHasTwoPlacesIsExecutedOnceAndAnsweredTwice() {
+    void duplicateWriteIsProposedTwiceAppliedOnceAndAnsweredTwice() {
         peer.leads();
         SessionId session = peer.session(5);
         peer.drain(asks(5, "first", create("/a", session, 1)));
@@ -83,7 +83,7 @@ class WriteProcessorTest {
      * cxid gap and resubmit them while they are still in flight at the leader. Found by seed 1232 of the simulation.
      */
     @Test
-    void whatIsUnderWayHasAnotherPlaceWhenItComesAgainSinceItsOriginMayHaveSeenItRefused() {
+    void retryOfAnInFlightWriteIsProposedAgain() {
         peer.leads();
         SessionId session = new SessionId(openedElsewhere(1, new byte[32]).value());
         long generation = peer.log(new Transaction(0, new Transaction.Origin(OTHER, 1, 2), attach(session)))
@@ -104,7 +104,7 @@ class WriteProcessorTest {
     }
 
     @Test
-    void whatComesAgainAndWasExecutedFillsNoGap() {
+    void duplicateOfAnAppliedWriteDoesNotFillACxidGap() {
         ReplicaHarness narrow = new ReplicaHarness(settings(2, 64)).leads();
         SessionId session = new SessionId(narrow.deliver(new Transaction(
                         0, new Transaction.Origin(OTHER, 1, 1), new Transaction.OpenSession(1_000, new byte[32])))
@@ -130,7 +130,7 @@ class WriteProcessorTest {
      * The first proposal's outcome says nothing about the second; if told of a gap, the client might reuse the cxid.
      */
     @Test
-    void aWriteThatIsHandedInAgainWaitsForWhatComesOfItsLastPlace() {
+    void resubmittedWriteWaitsForTheResultOfItsLatestProposal() {
         SessionId session = handedInTwice("second", "/b", 2);
         List<ForwardedRequest> forwarded = peer.told(ForwardedRequest.class);
         assertThat(forwarded).hasSize(2);
@@ -148,7 +148,7 @@ class WriteProcessorTest {
     }
 
     @Test
-    void norDoesItsFirstPlaceCountWhereThisPeerLeadsNextAndFindsItInItsOwnLog() {
+    void resubmittedWriteIgnoresItsFirstProposalIfThisPeerBecomesLeader() {
         peer.leads();
         SessionId session = peer.session(5);
         peer.follows();
@@ -169,7 +169,7 @@ class WriteProcessorTest {
 
     /** A session opened by the previous leader's proposal stays open; a second session would only waste memory. */
     @Test
-    void aSessionIsOpenedOnceThoughThePeerThatWasAskedLeadsMeanwhile() {
+    void sessionIsOpenedOnceIfTheForwardingPeerBecomesLeader() {
         peer.follows();
         peer.drain(asks(5, "open", ReplicaHarness.open()));
         peer.looks();
@@ -187,7 +187,7 @@ class WriteProcessorTest {
      * An overloaded leader reports that it did not accept the write, but an earlier submission may have been accepted.
      */
     @Test
-    void aWriteThatMayHaveAPlaceIsNotToldThatNothingWasTaken() {
+    void possiblyProposedWriteIsRetriedInsteadOfFailingAsNotApplied() {
         handedInTwice("a", "/a", 1);
         long number = last(peer.told(ForwardedRequest.class)).number();
 
@@ -203,7 +203,7 @@ class WriteProcessorTest {
     }
 
     @Test
-    void afterAWhileItIsToldSoAndThatItMayHaveBeenTakenBefore() {
+    void retriesEndWithTooBusyWarningThatTheWriteMayHaveBeenApplied() {
         handedInTwice("a", "/a", 1);
 
         leaderHasNoRoom();
@@ -223,7 +223,7 @@ class WriteProcessorTest {
     }
 
     @Test
-    void aPeerThatTakesNoWritesAnswersThoseThatWereExecuted() {
+    void peerRejectingNewWritesStillAnswersRetriesOfAppliedOnes() {
         peer.leads();
         SessionId session = peer.session(5);
         peer.drain(asks(5, "first", create("/a", session, 1)));
@@ -243,7 +243,7 @@ class WriteProcessorTest {
     }
 
     @Test
-    void whatNobodyWaitsForAnyMoreIsNotHandedInToTheNextLeader() {
+    void requestsOfAClosedConnectionAreNotResubmittedToTheNextLeader() {
         SessionId session = new SessionId(openedElsewhere(1, new byte[32]).value());
         peer.follows();
         peer.drain(
@@ -263,7 +263,7 @@ class WriteProcessorTest {
 
     /** The host charges a write with a cxid to its budget until it is answered, even if the connection has closed. */
     @Test
-    void aNumberedWriteOfAClosedConnectionIsAnsweredEvenIfNoLeaderEverGotIt() {
+    void writeWithCxidOfAClosedConnectionIsAnsweredEvenIfNeverForwarded() {
         peer.leads();
         SessionId session = peer.session(5);
         peer.looks();
@@ -276,7 +276,7 @@ class WriteProcessorTest {
     }
 
     @Test
-    void whoClosesItsSessionTwiceIsToldTwiceThatItIsClosedThoughNoReplyIsKept() {
+    void duplicateCloseSessionSucceedsEvenWithoutARecordedReply() {
         ReplicaHarness forgetful = new ReplicaHarness(settings(1_024, 0)).leads();
         SessionId session = forgetful.session(5);
         ClientRequest close = new ClientRequest.CloseSession(new WriteStamp(session, 1, 0));
@@ -290,7 +290,7 @@ class WriteProcessorTest {
     }
 
     @Test
-    void whatCameBeforeTheLeaderWasReadyGoesInBeforeWhatComesThen() {
+    void forwardedWritesQueuedBeforeTheLeaderIsReadyAreProposedFirst() {
         SessionId session = new SessionId(openedElsewhere(1, new byte[32]).value());
         peer.log(new Transaction(
                 0, new Transaction.Origin(OTHER, 1, 5), new Transaction.OpenSession(1_000, new byte[32])));
@@ -307,7 +307,7 @@ class WriteProcessorTest {
     }
 
     @Test
-    void whatAClientAskedBeforeTheLeaderWasReadyGoesInBeforeWhatItAsksThen() {
+    void localWritesQueuedBeforeTheLeaderIsReadyAreProposedFirst() {
         peer.leads();
         SessionId session = peer.session(5);
         peer.log(new Transaction(

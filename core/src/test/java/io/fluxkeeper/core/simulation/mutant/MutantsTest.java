@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
  */
 class MutantsTest {
     @Test
-    void everyMutantChangesSomethingThatIsThere() {
+    void everyMutantMatchesTheCurrentSource() {
         assertThat(Mutants.ALL).hasSizeGreaterThanOrEqualTo(20);
         for (Mutant mutant : Mutants.ALL) {
             assertThat(MutantLoader.sources(mutant)).as(mutant.name()).isNotEmpty();
@@ -23,13 +23,13 @@ class MutantsTest {
     }
 
     @Test
-    void oneThatDoesNotFitIsRefusedByName() {
+    void staleMutantIsRejectedByName() {
         Mutant stale = Mutant.of("stale", "none", "Zxid", "no such words", "");
         assertThatThrownBy(() -> MutantLoader.sources(stale)).hasMessageContaining("mutant 'stale'");
     }
 
     @Test
-    void anAckBeforeTheFsyncIsCaughtByTheCheckerOfDisks() {
+    void ackBeforeFsyncIsCaughtByTheDurabilityChecker() {
         Mutant mutant = Mutants.ALL.get(0);
         MutantRun.Outcome outcome = MutantRun.run("zab", mutant, 5);
         assertThat(outcome.isCaught()).as(outcome.toString()).isTrue();

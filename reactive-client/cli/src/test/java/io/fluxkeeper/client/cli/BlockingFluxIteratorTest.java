@@ -11,7 +11,7 @@ import reactor.core.publisher.Flux;
 
 class BlockingFluxIteratorTest {
     @Test
-    void aFailureDoesNotOvertakeWhatWasFetchedAhead() {
+    void errorIsDeliveredAfterPrefetchedItems() {
         BlockingFluxIterator<String> pulled = new BlockingFluxIterator<>(
                 Flux.just("a", "b").concatWith(Flux.error(new IllegalStateException("late"))), 64);
         List<String> seen = new ArrayList<>();
@@ -22,7 +22,7 @@ class BlockingFluxIteratorTest {
     }
 
     @Test
-    void itEndsBehindTheLast() {
+    void endsAfterTheLastItem() {
         BlockingFluxIterator<Integer> pulled = new BlockingFluxIterator<>(Flux.range(1, 3), 2);
 
         assertThat(pulled.hasNext()).isTrue();

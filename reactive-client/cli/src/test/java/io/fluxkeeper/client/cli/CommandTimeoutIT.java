@@ -34,7 +34,7 @@ class CommandTimeoutIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"1s", "2s", "10s", "24h"})
-    void aPeerAcceptsTheConnectionWhateverTheTimeoutAndHoweverManyAddresses(String timeout) {
+    void keepAliveStaysWithinServerLimitsForAnyTimeoutAndAddressCount(String timeout) {
         CliResult.of("--timeout", timeout, "-c", amongOthers(6), "stat", "/a");
 
         assertThat(peer.keepAlivesMillis())
@@ -43,7 +43,7 @@ class CommandTimeoutIT {
     }
 
     @Test
-    void eachPeerHasTheWholeTimeoutToSayHowItIs() {
+    void statusGivesEachPeerTheFullTimeout() {
         peer.slowly(Duration.ofMillis(1_500));
 
         CliResult run = CliResult.of("--timeout", "10s", "-c", amongOthers(9), "status");
@@ -53,7 +53,7 @@ class CommandTimeoutIT {
     }
 
     @Test
-    void whatConnectingTookIsGoneForTheAnswer() {
+    void connectTimeCountsAgainstTheCommandTimeout() {
         peer.slowly(Duration.ofMillis(1_200)).silentTo(ClientRequest.GetData.class);
 
         assertThat(CliResult.of("--timeout", "2s", "-c", peer.address(), "get", "/a"))
@@ -61,7 +61,7 @@ class CommandTimeoutIT {
     }
 
     @Test
-    void aWriteThatIsNotAnsweredMayHaveBeenApplied() {
+    void unansweredWriteIsReportedAsPossiblyApplied() {
         peer.silentTo(ClientRequest.SetData.class);
 
         CliResult run = CliResult.of("--timeout", "300ms", "-c", peer.address(), "set", "/a", "x");
@@ -71,7 +71,7 @@ class CommandTimeoutIT {
     }
 
     @Test
-    void afterSomeSilenceItSaysWhatItWaitsFor() {
+    void printsWaitingNoticeWhenThePeerIsSlowToRespond() {
         peer.silentTo(ClientRequest.EnsembleStatus.class);
 
         CliResult run = CliResult.of(

@@ -99,7 +99,7 @@ class CommandsIT {
     private Thread shellThread;
 
     @Test
-    void createPrintsThePathThatWasMade() {
+    void createPrintsTheCreatedPath() {
         createAnswers("/jobs/j-0000000007");
 
         CliResult run = run("create", "-s", "/jobs/j-", "grün");
@@ -127,7 +127,7 @@ class CommandsIT {
     }
 
     @Test
-    void createAsksForEverythingInOneRequest() {
+    void createSendsAllOptionsInOneRequest() {
         createAnswers("/a/b");
 
         assertThat(run("create", "-p", "--or-get", "/a/b").out()).isEqualTo("/a/b\n");
@@ -142,7 +142,7 @@ class CommandsIT {
     }
 
     @Test
-    void createMakesTheParentsAtAnEarlierPeerToo() {
+    void createWithParentsAlsoWorksAgainstAnOlderServer() {
         List<String> there = new ArrayList<>(List.of("/", "/a"));
         peer.on(ClientRequest.Create.class, request -> {
             if (request.options() != null) {
@@ -166,7 +166,7 @@ class CommandsIT {
     }
 
     @Test
-    void multiDoesWhatAFileSaysAndPrintsALineForEach(@TempDir Path directory) throws Exception {
+    void multiRunsOperationsFromAFileAndPrintsOneLineEach(@TempDir Path directory) throws Exception {
         List<OperationResult> results = List.of(
                 new OperationResult.Created(ZnodePath.of("/a"), STAT),
                 new OperationResult.DataSet(STAT),
@@ -194,7 +194,7 @@ class CommandsIT {
     }
 
     @Test
-    void setAndDeletePrintWhatWasThere() {
+    void setAndDeletePrintThePreviousValue() {
         Previous previous = new Previous("old".getBytes(StandardCharsets.UTF_8), STAT);
         peer.on(
                 ClientRequest.SetData.class,
@@ -213,7 +213,7 @@ class CommandsIT {
     }
 
     @Test
-    void multiNamesWhatWasRefused() {
+    void multiNamesTheRejectedOperation() {
         peer.on(
                 ClientRequest.Multi.class,
                 request ->
@@ -226,7 +226,7 @@ class CommandsIT {
     }
 
     @Test
-    void multiDoesOneThingOrAnother() {
+    void conditionalMultiPrintsTheBranchTaken() {
         peer.on(
                 ClientRequest.When.class,
                 request -> new ServerReply.Chosen(AT, false, List.of(new OperationResult.Deleted())));
@@ -270,7 +270,7 @@ class CommandsIT {
     }
 
     @Test
-    void anEphemeralZnodeIsHeldUntilTheInterruptWhichEndsTheSession() throws Exception {
+    void ephemeralZnodeIsHeldUntilAnInterruptClosesTheSession() throws Exception {
         createAnswers("/me");
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         PrintStream printed = new PrintStream(out, true, StandardCharsets.UTF_8);
@@ -290,7 +290,7 @@ class CommandsIT {
     }
 
     @Test
-    void getPrintsTextAsItIsAndNeedsNoSession() {
+    void getPrintsTextVerbatimAndNeedsNoSession() {
         getAnswers("zwei\nZeilen".getBytes(StandardCharsets.UTF_8));
 
         assertThat(run("get", "/a")).isEqualTo(new CliResult(0, "zwei\nZeilen\n", ""));
@@ -298,7 +298,7 @@ class CommandsIT {
     }
 
     @Test
-    void readsAreAsFreshAsTheCommandLineSays() {
+    void readsUseTheFreshnessGivenOnTheCommandLine() {
         getAnswers(null);
         peer.on(ClientRequest.Exists.class, request -> new ServerReply.Existence(AT, STAT));
         peer.on(ClientRequest.Children.class, request -> new ServerReply.ChildNames(AT, List.of("a"), false, STAT));
@@ -316,20 +316,20 @@ class CommandsIT {
     }
 
     @Test
-    void oneFreshnessIsEnough() {
+    void conflictingFreshnessOptionsAreAUsageError() {
         assertThat(run("get", "--linearizable", "--at-least", "4:17", "/a").code())
                 .isEqualTo(Cli.USAGE);
     }
 
     @Test
-    void getMarksWhatIsNotText() {
+    void getMarksBinaryData() {
         getAnswers(new byte[] {(byte) 0xff, 0, 1});
 
         assertThat(run("get", "/a").out()).isEqualTo("base64:/wAB\n");
     }
 
     @Test
-    void getDoesNotLetDataDriveTheTerminal() {
+    void getDoesNotPrintRawTerminalControlCharacters() {
         getAnswers("\u001b[2J".getBytes(StandardCharsets.UTF_8));
 
         assertThat(run("get", "/a").out()).isEqualTo("base64:G1sySg==\n");
@@ -356,7 +356,7 @@ class CommandsIT {
     }
 
     @Test
-    void getAsJsonTellsTextBytesAndNothingApart() throws Exception {
+    void getAsJsonDistinguishesTextBinaryAndNullData() throws Exception {
         getAnswers("a\"b\n".getBytes(StandardCharsets.UTF_8));
         JsonNode text = json(run("--json", "get", "/a").out());
         assertThat(text.get("data").asText()).isEqualTo("a\"b\n");
@@ -373,7 +373,7 @@ class CommandsIT {
     }
 
     @Test
-    void aRefusalIsOneLineWithCodeAndPath() {
+    void rejectionIsPrintedAsOneLineWithCodeAndPath() {
         peer.on(
                 ClientRequest.GetData.class,
                 request -> ServerReply.Refused.at(AT, ErrorCode.NO_NODE, "/a/b", "there is no such znode"));
@@ -383,7 +383,7 @@ class CommandsIT {
     }
 
     @Test
-    void aPathThatTheMessageNamesIsNotSaidTwice() {
+    void errorLineDoesNotRepeatAPathAlreadyInTheMessage() {
         peer.on(
                 ClientRequest.GetData.class,
                 request -> ServerReply.Refused.at(AT, ErrorCode.NO_NODE, "/a/b", "/a/b does not exist"));
@@ -403,7 +403,7 @@ class CommandsIT {
     }
 
     @Test
-    void setTakesAnyVersionUnlessToldOtherwise() {
+    void setMatchesAnyVersionByDefault() {
         peer.on(ClientRequest.SetData.class, request -> new ServerReply.DataSet(AT, STAT));
 
         assertThat(run("set", "--version", "-1", "/a", "x").code()).isZero();
@@ -442,7 +442,7 @@ class CommandsIT {
     }
 
     @Test
-    void lsWithStatsListsWhatMayNotBeReadByName() throws Exception {
+    void lsWithStatsListsUnreadableZnodesByNameOnly() throws Exception {
         peer.on(
                 ClientRequest.ListChildren.class,
                 request -> request.after() == null
@@ -460,7 +460,7 @@ class CommandsIT {
     }
 
     @Test
-    void lsRecursiveListsParentsFirstAndSkipsWhatHasGoneMeanwhile() throws Exception {
+    void lsRecursiveListsParentsFirstAndSkipsConcurrentlyDeletedZnodes() throws Exception {
         peer.on(ClientRequest.Children.class, request -> switch (request.path().value()) {
             case "/a" -> new ServerReply.ChildNames(AT, List.of("b", "gone", "z"), false, STAT);
             case "/a/b" -> new ServerReply.ChildNames(AT, List.of("c"), false, STAT);
@@ -477,7 +477,7 @@ class CommandsIT {
     }
 
     @Test
-    void lsRecursiveGoesOnBehindWhatMayNotBeRead() {
+    void lsRecursiveContinuesPastUnreadableZnodes() {
         peer.on(ClientRequest.Children.class, request -> switch (request.path().value()) {
             case "/" -> new ServerReply.ChildNames(AT, List.of("mine", "open"), false, STAT);
             case "/mine" -> ServerReply.Refused.at(AT, ErrorCode.NO_AUTH, "/mine", "no READ on /mine");
@@ -512,7 +512,7 @@ class CommandsIT {
     }
 
     @Test
-    void getaclPrintsWhatSetaclTakes() {
+    void getaclOutputIsValidSetaclInput() {
         List<Acl> acl = List.of(
                 new Acl(Acl.ALL, new Identity("digest", "anna:hash=")),
                 new Acl(Acl.READ | Acl.CREATE, new Identity("ip", "2001:db8::/32")),
@@ -528,7 +528,7 @@ class CommandsIT {
     }
 
     @Test
-    void whoeverSaysWhoTheyAreAddsAPassword() {
+    void authOptionRequiresAPassword() {
         CliResult refused = run("--auth", "anna", "whoami");
 
         assertThat(refused.code()).isEqualTo(2);
@@ -536,7 +536,7 @@ class CommandsIT {
     }
 
     @Test
-    void whoamiSaysWhoYouAreAndWhatIsOpenToEverybody() {
+    void whoamiPrintsIdentitiesAndReportsOpenAccess() {
         List<Identity> anna = List.of(new Identity("ip", "127.0.0.1"), new Identity("user", "anna"));
         peer.on(ClientRequest.Authenticate.class, request -> new ServerReply.WhoIs(AT, anna));
         peer.on(ClientRequest.WhoAmI.class, request -> new ServerReply.WhoIs(AT, anna));
@@ -565,7 +565,7 @@ class CommandsIT {
     }
 
     @Test
-    void lsGoesOnBehindANameAndSaysWhereAPinnedListingEnded() {
+    void lsResumesAfterANameAndReportsWhereAPinnedListingEnded() {
         peer.on(
                 ClientRequest.Children.class,
                 request -> "b".equals(request.after())
@@ -580,14 +580,14 @@ class CommandsIT {
     }
 
     @Test
-    void statOfNothingIsARefusal() {
+    void statOfAMissingZnodeFails() {
         peer.on(ClientRequest.Exists.class, request -> new ServerReply.Existence(AT, null));
 
         assertThat(run("stat", "/a")).isEqualTo(new CliResult(1, "", "fluxkeeper: NO_NODE: /a does not exist\n"));
     }
 
     @Test
-    void statPrintsTheFieldsInEitherForm() throws Exception {
+    void statPrintsTheFieldsAsTextOrJson() throws Exception {
         peer.on(ClientRequest.Exists.class, request -> new ServerReply.Existence(AT, STAT));
 
         assertThat(run("stat", "/a").lines()).hasSize(11).contains("version         3");
@@ -617,7 +617,7 @@ class CommandsIT {
     }
 
     @Test
-    void watchSendsScopeAndPositionInEitherForm() {
+    void watchSendsItsScopeAndAcceptsBothZxidFormats() {
         peer.events(
                 new WatchItem.Started(Zxid.of(4, 17)),
                 new WatchItem.Changed(Zxid.of(4, 18), 0, true, EventType.DELETED, ZnodePath.of("/a/b"), null, null));
@@ -659,7 +659,7 @@ class CommandsIT {
     }
 
     @Test
-    void settingsAreListedWithWhatTheyCanBe() throws Exception {
+    void settingsAreListedWithTheirAllowedRanges() throws Exception {
         settingsAnswer();
 
         CliResult run = run("settings");
@@ -691,7 +691,7 @@ class CommandsIT {
     }
 
     @Test
-    void aValueThatIsNoNumberIsWrongUsage() {
+    void nonNumericSettingValueIsAUsageError() {
         CliResult run = run("settings", "ephemeralsMax=many");
 
         assertThat(run.code()).isEqualTo(Cli.USAGE);
@@ -715,7 +715,7 @@ class CommandsIT {
     }
 
     @Test
-    void theShellRunsItsLinesInOneSessionAndEndsWithTheLastCode() {
+    void shellRunsAllLinesInOneSessionAndExitsWithTheLastCode() {
         createAnswers("/a");
         getAnswers("x y".getBytes(StandardCharsets.UTF_8));
         peer.on(
@@ -749,7 +749,7 @@ class CommandsIT {
     }
 
     @Test
-    void anEmptyWordInQuotesIsDataAndHelpIsGivenInTheShellToo() {
+    void shellAcceptsEmptyQuotedDataAndTheHelpCommand() {
         peer.on(ClientRequest.SetData.class, request -> new ServerReply.DataSet(AT, STAT));
 
         CliResult run = CliResult.withInput("set /a \"\"\nset /a '' \nhelp set\n", atPeer("shell"));
@@ -771,7 +771,7 @@ class CommandsIT {
     }
 
     @Test
-    void theShellOpensANewSessionWhenItsOwnIsOver() {
+    void shellOpensANewSessionAfterExpiry() {
         Queue<ServerReply> replies = new ConcurrentLinkedQueue<>(
                 List.of(ServerReply.Refused.of(AT, ErrorCode.SESSION_EXPIRED, "over"), new ServerReply.Deleted(AT)));
         peer.on(ClientRequest.Delete.class, request -> replies.remove());
@@ -784,7 +784,7 @@ class CommandsIT {
     }
 
     @Test
-    void theShellHasASessionAgainAlsoWhenAReadComesFirst() {
+    void shellReopensItsSessionEvenIfTheNextCommandIsARead() {
         createAnswers("/me");
         getAnswers("x".getBytes(StandardCharsets.UTF_8));
         peer.on(ClientRequest.Delete.class, request -> ServerReply.Refused.of(AT, ErrorCode.SESSION_EXPIRED, "over"));
@@ -799,7 +799,7 @@ class CommandsIT {
 
     /** After a signal has ended a command, the rest of the script must not run. */
     @Test
-    void aSignalEndsTheScriptAndNotItsCommandAlone() throws Exception {
+    void signalAbortsTheWholeScript() throws Exception {
         AtomicBoolean ending = new AtomicBoolean();
         FutureTask<Integer> shell = shell("watch /never\ndelete /a\n", ending);
         await().until(() -> !peer.received(ClientRequest.Watch.class).isEmpty());
@@ -843,7 +843,7 @@ class CommandsIT {
     }
 
     @Test
-    void anEphemeralZnodeThatGoesWithItsSessionIsSaidToBeGone() {
+    void reportsAnEphemeralZnodeLostWithItsSession() {
         createAnswers("/me");
         peer.on(
                 ClientRequest.Heartbeat.class,
@@ -868,7 +868,7 @@ class CommandsIT {
     }
 
     @Test
-    void aWatchFromAPositionThatIsNotKeptPrintsWhatThereIs() {
+    void watchFromACompactedPositionPrintsTheCurrentState() {
         peer.events(
                 new WatchItem.Reset(Zxid.of(4, 5)),
                 new WatchItem.Present(Zxid.of(4, 5), ZnodePath.of("/a"), STAT, null),
@@ -899,7 +899,7 @@ class CommandsIT {
     }
 
     @Test
-    void aWatchThatStalledIsToldWhereToGoOn() {
+    void stalledWatchPrintsItsResumePosition() {
         peer.refuseWatches(new ServerReply.Refused(
                 AT, ErrorCode.SUBSCRIBER_STALLED, null, "took nothing", null, null, null, ChangePosition.after(AT)));
 
@@ -909,7 +909,7 @@ class CommandsIT {
     }
 
     @Test
-    void whatWasFetchedAheadIsPrintedBeforeTheFailureBehindIt() {
+    void prefetchedEventsArePrintedBeforeTheError() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Console console =
                 new Console(System.in, new PrintStream(out), System.err, new AtomicBoolean(), Console.NOTICE_DELAY);
@@ -943,7 +943,7 @@ class CommandsIT {
     }
 
     @Test
-    void aWatchThatStalledInTheMiddleOfATransactionGoesOnThere() {
+    void watchStalledMidTransactionResumesAtThatPosition() {
         peer.events(new WatchItem.Changed(Zxid.of(4, 7), 2, false, EventType.DELETED, ZnodePath.of("/a"), null, null))
                 .refuseWatches(new ServerReply.Refused(
                         AT,
@@ -963,7 +963,7 @@ class CommandsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"watch", "observe"})
-    void aStreamThatNoPeerAnswersEndsAtTheTimeout(String command) {
+    void unansweredStreamTimesOut(String command) {
         peer.silentTo(ClientRequest.Exists.class);
 
         CliResult run = CliResult.of("--timeout", "200ms", "-c", peer.address(), command, "/a");
@@ -981,7 +981,7 @@ class CommandsIT {
     }
 
     @Test
-    void pathsAreCompletedFromWhatThereIs() {
+    void pathCompletionUsesExistingZnodes() {
         peer.on(ClientRequest.Exists.class, request -> new ServerReply.Existence(AT, STAT));
         peer.on(
                 ClientRequest.Children.class,

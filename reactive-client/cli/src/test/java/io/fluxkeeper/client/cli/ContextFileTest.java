@@ -55,7 +55,7 @@ class ContextFileTest {
                 "[\"a\"]\nconnect = \"h:1\"  # quoted",
                 "[a]\nCONNECT\u00a0=\u00a0'h:1'\n;connect = other:1"
             })
-    void itIsReadAsPeopleWriteIt(String text) throws IOException {
+    void toleratesFormattingAndEncodingVariants(String text) throws IOException {
         assertThat(read(text.getBytes(UTF_8)).get("a").values()).isEqualTo(Map.of("connect", "h:1"));
         String wide = text.startsWith("\uFEFF") ? text : "\uFEFF" + text;
         assertThat(read(wide.getBytes(UTF_16LE)).get("a").values()).isEqualTo(Map.of("connect", "h:1"));
@@ -72,28 +72,28 @@ class ContextFileTest {
             `[a b]` | line 1: a context name must have at most 64 letters, digits, '.', '_' and '-', not 'a b'
             `[a]\ntls = yes` | line 2: tls must be true or false, not 'yes'
             """)
-    void whatIsWrongIsSaidWithItsLine(String text, String message) {
+    void parseErrorReportsItsLineNumber(String text, String message) {
         assertThatThrownBy(() -> read(text.getBytes(UTF_8)))
                 .isInstanceOf(ContextException.class)
                 .hasMessageContaining(message);
     }
 
     @Test
-    void aSwitchIsReadInAnyCaseAndAnotherEncodingIsNamed() throws IOException {
+    void booleanIsCaseInsensitiveAndNonUtf8FileIsRejected() throws IOException {
         assertThat(read("[a]\ntls = True".getBytes(UTF_8)).get("a").values()).isEqualTo(Map.of("tls", "True"));
         assertThatThrownBy(() -> read(new byte[] {'#', (byte) 0xfc, '\n'}))
                 .hasMessage(file + " is not UTF-8; save it as UTF-8");
     }
 
     @Test
-    void aPasswordInTheFileIsRefusedAndNotRepeated() {
+    void inlinePasswordIsRejectedAndNotEchoed() {
         assertThatThrownBy(() -> read("[a]\nauth = user:anna:secret".getBytes(UTF_8)))
                 .hasMessageContaining("line 2: auth must be NAME or user:NAME; supply the password with password-file")
                 .hasMessageNotContaining("secret");
     }
 
     @Test
-    void changesKeepTheRestAndTheFileIsOnesOwn() throws IOException {
+    void savePreservesOtherContentAndKeepsTheFilePrivate() throws IOException {
         ContextFile contexts = read(PLAIN.getBytes(UTF_8));
         assertThat(contexts.current()).isEqualTo("production");
         contexts.set("production", Map.of("connect", "10.0.0.3:7400", "tls", "true", "ca", ""));
@@ -122,7 +122,7 @@ class ContextFileTest {
     }
 
     @Test
-    void aFileThatIsNotThereHasNone() throws IOException {
+    void missingFileHasNoContexts() throws IOException {
         ContextFile none = ContextFile.read(file);
         assertThat(none.names()).isEmpty();
         none.set("a", Map.of("connect", "h:1"));
@@ -133,7 +133,7 @@ class ContextFileTest {
     }
 
     @Test
-    void thePasswordIsReadWhereItIsKept() throws IOException {
+    void passwordIsReadFromAFileOrEnvironmentVariable() throws IOException {
         Path secret = directory.resolve("secret");
         Files.write(secret, "\uFEFFs3cret\r\n".getBytes(UTF_8));
         ContextFile contexts = read(("[a]\nauth = user:anna\npassword-file = " + secret
@@ -147,7 +147,7 @@ class ContextFileTest {
     }
 
     @Test
-    void itIsInTheUsersConfiguration() {
+    void defaultLocationIsTheUserConfigDirectory() {
         assertThat(ContextFile.location(Map.of("XDG_CONFIG_HOME", "/x"))).hasToString("/x/fluxkeeper/contexts");
         assertThat(ContextFile.location(Map.of("FLUXKEEPER_CONTEXTS", "/y"))).hasToString("/y");
         assertThat(ContextFile.location(Map.of()).toString()).endsWith("/.config/fluxkeeper/contexts");

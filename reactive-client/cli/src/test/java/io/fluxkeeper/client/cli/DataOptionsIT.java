@@ -58,7 +58,7 @@ class DataOptionsIT {
     }
 
     @Test
-    void aWordThatLooksLikeAFileIsStoredAsTyped() {
+    void atFileArgumentIsStoredLiterallyWithAHint() {
         assertThat(run("", "set", "/a", "@" + FILE_THAT_EXISTS))
                 .isEqualTo(new CliResult(
                         0,
@@ -69,20 +69,20 @@ class DataOptionsIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"@nobody", "@", "a@b"})
-    void noWordIsSaidWhereNoFileCouldBeMeant(String data) {
+    void noHintIsPrintedForDataThatCannotBeAFileName(String data) {
         assertThat(run("", "set", "/a", data)).isEqualTo(new CliResult(0, "version 1\n", ""));
         assertThat(storedText()).isEqualTo(data);
     }
 
     @Test
-    void bothSignsOfADiffAreStored() {
+    void doubleAtSignIsStoredLiterally() {
         assertThat(run("", "set", "/a", "@@ -1 +1 @@").err())
                 .isEqualTo("fluxkeeper: '@@ -1 +1 @@' is stored as typed, including both @ signs\n");
         assertThat(storedText()).isEqualTo("@@ -1 +1 @@");
     }
 
     @Test
-    void inTheShellDataAreDataToo() {
+    void shellStoresAtFileAndDashLiterally() {
         CliResult run = run("set /a @pom.xml\nset /a -\n", "shell");
 
         assertThat(run.code()).isZero();
@@ -93,7 +93,7 @@ class DataOptionsIT {
 
     /** Scripts may keep options in a file. */
     @Test
-    void argumentsInFrontOfThePathMayStandInAFile(@TempDir Path directory) throws Exception {
+    void argumentsBeforeThePathCanComeFromAnArgumentFile(@TempDir Path directory) throws Exception {
         Path arguments = Files.writeString(directory.resolve("production"), "-c " + peer.address() + "\nset\n");
 
         assertThat(CliResult.of("@" + arguments, "/a", "x").code()).isZero();
@@ -123,7 +123,7 @@ class DataOptionsIT {
     }
 
     @Test
-    void anEmptyInputIsEmptyDataWhereTheOptionAsksForIt() {
+    void emptyStdinIsStoredAsEmptyDataWhenExplicitlyRequested() {
         assertThat(run("", "set", "--file", "-", "/a")).isEqualTo(new CliResult(0, "version 1\n", ""));
         assertThat(stored()).isEmpty();
     }
@@ -139,7 +139,7 @@ class DataOptionsIT {
     }
 
     @Test
-    void whatNoRequestCanHoldIsNotReadToItsEnd(@TempDir Path directory) throws Exception {
+    void oversizedInputIsRejectedWithoutReadingItAll(@TempDir Path directory) throws Exception {
         Path file = Files.write(directory.resolve("large"), new byte[(15 << 20) + 1]);
 
         CliResult run = run("", "set", "/a", "--file", file.toString());

@@ -15,7 +15,7 @@ class PeerLatencyTest {
     }
 
     @Test
-    void aSlowDiskIsMarkedWithWhatOthersTake() {
+    void slowDiskIsFlaggedWithTheOtherPeersLatency() {
         PeerLatency slow = peer(38_000, 0);
         List<PeerLatency> all = List.of(peer(1_000, 0), slow, peer(1_200, 5));
         assertThat(slow.slowReasons(all)).containsExactly("disk write 38.0ms, others 1.0ms");
@@ -24,7 +24,7 @@ class PeerLatencyTest {
     }
 
     @Test
-    void twoSlowOnesOfThreeAreBothMarked() {
+    void twoSlowPeersOfThreeAreBothFlagged() {
         List<PeerLatency> all = List.of(peer(40_000, 0), peer(50_000, 0), peer(900, 0));
         assertThat(all.get(0).slowReasons(all)).hasSize(1);
         assertThat(all.get(1).slowReasons(all)).hasSize(1);
@@ -32,7 +32,7 @@ class PeerLatencyTest {
     }
 
     @Test
-    void whatIsQuickEnoughIsNotSlow() {
+    void peerBelowTheThresholdsIsNotFlagged() {
         List<PeerLatency> all = List.of(peer(9_000, 900), peer(100, 0), peer(100, 0));
         assertThat(all.get(0).slowReasons(all)).isEmpty();
         PeerLatency behind = peer(100, 5_000);

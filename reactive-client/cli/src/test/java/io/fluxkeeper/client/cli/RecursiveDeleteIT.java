@@ -83,7 +83,7 @@ class RecursiveDeleteIT {
     }
 
     @Test
-    void anEnsembleThatCanDeletesItByItself() {
+    void usesServerSideSubtreeDeleteWhenSupported() {
         List<ServerReply> answers = new ArrayList<>(List.of(
                 new ServerReply.SubtreeDeleted(AT, 1_000, true),
                 new ServerReply.SubtreeDeleted(AT, 1_000, true),
@@ -98,7 +98,7 @@ class RecursiveDeleteIT {
     }
 
     @Test
-    void aSmallSubtreeGoesInOneTransactionChildrenFirst() {
+    void smallSubtreeIsDeletedInOneTransactionChildrenFirst() {
         create("/a", "/a/b", "/a/b/c", "/a/b-c", "/a/d");
 
         assertThat(delete("/a")).isEqualTo(new CliResult(0, "5 znodes deleted\n", ""));
@@ -107,7 +107,7 @@ class RecursiveDeleteIT {
     }
 
     @Test
-    void aLargeOneGoesInSeveral() {
+    void largeSubtreeIsDeletedInSeveralTransactions() {
         create("/a");
         create(IntStream.range(0, 2_500).mapToObj(i -> "/a/" + i).toArray(String[]::new));
 
@@ -117,7 +117,7 @@ class RecursiveDeleteIT {
     }
 
     @Test
-    void whatIsCreatedMeanwhileGoesToo() {
+    void concurrentlyCreatedZnodesAreDeletedToo() {
         create("/a", "/a/b", "/a/c");
         meanwhile.add(() -> create("/a/b/new"));
 
@@ -126,7 +126,7 @@ class RecursiveDeleteIT {
     }
 
     @Test
-    void whatOthersDeleteMeanwhileIsNotCounted() {
+    void concurrentlyDeletedZnodesAreNotCounted() {
         create("/a", "/a/b", "/a/c");
         meanwhile.add(() -> tree.remove(ZnodePath.of("/a/b")));
 
@@ -135,7 +135,7 @@ class RecursiveDeleteIT {
     }
 
     @Test
-    void itEndsWhereOthersCreateAllTheTime() {
+    void givesUpWhenNewZnodesKeepAppearing() {
         create("/a");
         IntStream.range(0, 100).forEach(i -> meanwhile.add(() -> create("/a/" + i)));
 
@@ -147,7 +147,7 @@ class RecursiveDeleteIT {
     }
 
     @Test
-    void anErrorInTheMiddleSaysHowManyAreGone() {
+    void errorMidwayReportsHowManyZnodesWereDeleted() {
         create("/a");
         create(IntStream.range(0, 1_500).mapToObj(i -> "/a/" + i).toArray(String[]::new));
         peer.on(
@@ -163,7 +163,7 @@ class RecursiveDeleteIT {
     }
 
     @Test
-    void whatIsNotThereIsARefusal() {
+    void deletingAMissingZnodeFails() {
         assertThat(delete("/a")).isEqualTo(new CliResult(1, "", "fluxkeeper: NO_NODE: /a does not exist\n"));
     }
 }

@@ -7,25 +7,25 @@ import org.junit.jupiter.api.Test;
 
 class ShellWordsTest {
     @Test
-    void blanksPartWordsExceptBetweenQuotes() {
+    void whitespaceSplitsWordsExceptInsideQuotes() {
         assertThat(ShellWords.of("  set /a  \"two words\" ")).containsExactly("set", "/a", "two words");
         assertThat(ShellWords.of("set /a 'say \"no\"'x")).containsExactly("set", "/a", "say \"no\"x");
         assertThat(ShellWords.of(" \t ")).isEmpty();
     }
 
     @Test
-    void quotesWithNothingBetweenAreAnEmptyWord() {
+    void emptyQuotesYieldAnEmptyWord() {
         assertThat(ShellWords.of("set /a \"\"")).containsExactly("set", "/a", "");
         assertThat(ShellWords.of("set '' /a")).containsExactly("set", "", "/a");
     }
 
     @Test
-    void aBackslashTakesTheNextCharacterAsItIsSaveInSingleQuotes() {
+    void backslashEscapesTheNextCharacterExceptInSingleQuotes() {
         assertThat(ShellWords.of("a\\ b \"c\\\"d\" 'e\\f' g\\")).containsExactly("a b", "c\"d", "e\\f", "g\\");
     }
 
     @Test
-    void betweenDoubleQuotesABackslashIsDataSaveBeforeWhatItEscapes() {
+    void backslashInDoubleQuotesIsLiteralExceptBeforeEscapableCharacters() {
         assertThat(ShellWords.of("set /pattern \"\\d+\\n\\\\ \\$ it\\'s\""))
                 .containsExactly("set", "/pattern", "\\d+\\n\\ $ it's");
     }

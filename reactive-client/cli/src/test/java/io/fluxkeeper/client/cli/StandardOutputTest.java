@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the handling of write errors on standard output, whose cause a {@code PrintStream} hides. */
 class StandardOutputTest {
     @Test
-    void writesWhatItIsGiven() {
+    void passesOutputThrough() {
         ByteArrayOutputStream target = new ByteArrayOutputStream();
         StandardOutput output = new StandardOutput(target);
 
@@ -24,7 +24,7 @@ class StandardOutputTest {
     }
 
     @Test
-    void saysWhyOutputWasLost() {
+    void reportsWhyOutputWasLost() {
         StandardOutput output = new StandardOutput(failing("No space left on device"));
 
         print(output, "a line");
@@ -33,7 +33,7 @@ class StandardOutputTest {
     }
 
     @Test
-    void nothingIsLostWhenTheReaderWantsNoMore() {
+    void brokenPipeIsNotReportedAsLostOutput() {
         StandardOutput output = new StandardOutput(failing("Broken pipe"));
 
         print(output, "a line");

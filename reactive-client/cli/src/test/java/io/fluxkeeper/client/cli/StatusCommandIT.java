@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Tests {@code status} as a health check: it queries one peer and reports through the exit code. */
 class StatusCommandIT {
     @Test
-    void aPeerThatDoesNotServeIsNoSuccess() {
+    void statusFailsWhenThePeerIsNotServing() {
         try (StubPeer peer = new StubPeer()) {
             assertThat(CliResult.of("-c", peer.address(), "status").code()).isZero();
             peer.on(

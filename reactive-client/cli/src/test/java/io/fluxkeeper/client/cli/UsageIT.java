@@ -147,7 +147,7 @@ class UsageIT {
     }
 
     @Test
-    void helpIsAWordToo() {
+    void helpIsAlsoASubcommand() {
         assertThat(CliResult.of("help")).isEqualTo(CliResult.of("--help")).isEqualTo(CliResult.of("-h"));
         assertThat(CliResult.of("help", "get")).isEqualTo(CliResult.of("get", "--help"));
     }
@@ -166,12 +166,12 @@ class UsageIT {
         "1min, 60000",
         "20msec, 20"
     })
-    void aTimeIsReadAsPeopleWriteIt(String text, long millis) {
+    void parsesHumanReadableDurations(String text, long millis) {
         assertThat(new Arguments.TimeConverter().convert(text)).hasMillis(millis);
     }
 
     @Test
-    void statusHasALineForEachAddressWhereNobodyListens() {
+    void statusPrintsALineForEachUnreachableAddress() {
         CliResult run = CliResult.of("-c", "127.0.0.1:1,127.0.0.1:2", "status");
 
         assertThat(run.code()).isEqualTo(Cli.NOT_REACHABLE);
@@ -181,7 +181,7 @@ class UsageIT {
     }
 
     @Test
-    void whereNobodyListensTheExitCodeIsThree() {
+    void unreachableServerExitsWithCodeThree() {
         CliResult run = CliResult.of("-c", "127.0.0.1:1", "--timeout", "300ms", "get", "/a");
 
         assertThat(run.code()).isEqualTo(Cli.NOT_REACHABLE);
@@ -192,7 +192,7 @@ class UsageIT {
     }
 
     @Test
-    void optionsForEveryCommandMayStandBehindIt() {
+    void globalOptionsMayFollowTheCommand() {
         CliResult run = CliResult.of("get", "/a", "--json", "--timeout", "300ms", "-c", "127.0.0.1:1");
 
         assertThat(run.code()).isEqualTo(Cli.NOT_REACHABLE);

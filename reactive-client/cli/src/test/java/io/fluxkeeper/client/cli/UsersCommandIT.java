@@ -79,7 +79,7 @@ class UsersCommandIT {
     }
 
     @Test
-    void aPasswordComesFromStandardInputAndOnlyItsHashLeaves() {
+    void passwordIsReadFromStdinAndOnlyItsHashIsSent() {
         assertThat(run("secret\n", "add", "anna")).isEqualTo(new CliResult(0, "anna\n", ""));
         assertThat(Account.of(account).password().matches("secret")).isTrue();
         assertThat(run("other", "passwd", "anna").code()).isZero();
@@ -92,7 +92,7 @@ class UsersCommandIT {
     }
 
     @Test
-    void aTokenIsPrintedOnceAndOnlyItsHashLeaves() {
+    void tokenIsPrintedOnceAndOnlyItsHashIsSent() {
         parentExists = true;
         account = new Account(null, new TreeMap<>()).toBytes();
         String token = run("", "token", "anna", "backup").lines().get(0);
@@ -105,7 +105,7 @@ class UsersCommandIT {
     }
 
     @Test
-    void whatIsWrongIsSaidInWords() {
+    void usageErrorsHaveClearMessages() {
         assertWrong("the users action must be add, passwd, token or remove, not 'delete'", "delete", "anna");
         assertWrong("usage: users add NAME", "add");
         assertWrong("usage: users token NAME PROGRAM", "token", "anna");

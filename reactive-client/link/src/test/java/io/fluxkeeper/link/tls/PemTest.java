@@ -46,7 +46,7 @@ class PemTest {
     }
 
     @Test
-    void keysOfAnyFormAreTheSameKey() throws Exception {
+    void allKeyFormatsParseToTheSameKey() throws Exception {
         PrivateKey key = rsa();
         byte[] pkcs8 = key.getEncoded();
 
@@ -79,7 +79,7 @@ class PemTest {
     }
 
     @Test
-    void editorsMaySaveItAsTheyLike() throws Exception {
+    void toleratesByteOrderMarksCrlfUtf16AndIndentation() throws Exception {
         PrivateKey key = rsa();
         String text = "what openssl says before\n" + pem("PRIVATE KEY", key.getEncoded());
 
@@ -101,7 +101,7 @@ class PemTest {
                 "-----BEGIN CERTIFICATE-----\nMTIz\n-----END CERTIFICATE----- | has no private key in PEM format",
                 " | has no private key in PEM format",
             })
-    void whatIsWrongIsSaidWithTheFile(String textAndReason) throws Exception {
+    void parseErrorNamesTheFile(String textAndReason) throws Exception {
         String[] parts = textAndReason.split("\\|", 2);
         Files.writeString(file, parts[0]);
 

@@ -48,7 +48,7 @@ class WholeApplicationTest {
     }
 
     @Test
-    void isFoundAndReportsAnOutage(@Autowired EmbeddedEnsemble ensemble, @Autowired DiscoveryClient discovery)
+    void applicationIsDiscoverableAndReportsAnOutage(@Autowired EmbeddedEnsemble ensemble, @Autowired DiscoveryClient discovery)
             throws Exception {
         eventually(() -> assertThat(discovery.getInstances("shop")).hasSize(1));
         eventually(() -> assertThat(meters.get("fluxkeeper.client.leader")

@@ -107,7 +107,7 @@ class BalanceTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void movesNoMoreThanItMustAndEndsBalanced(long seed) {
+    void rebalancesWithMinimalMoves(long seed) {
         Random random = new Random(seed);
         for (int event = 0; event < 200; event++) {
             somethingHappens(random);
@@ -132,7 +132,7 @@ class BalanceTest {
 
     @ParameterizedTest
     @ValueSource(longs = {11, 12, 13, 14})
-    void staysSafeWhileWorkersTakeTheirTimeAndOthersComeAndGo(long seed) {
+    void staysSafeWithSlowWorkersAndMembershipChurn(long seed) {
         Random random = new Random(seed);
         for (int event = 0; event < 500; event++) {
             if (random.nextInt(3) == 0) {
@@ -146,7 +146,7 @@ class BalanceTest {
     }
 
     @Test
-    void whoDrainsGivesEverythingAwayAndOfNobodyNothingIsExpected() {
+    void drainingWorkerReleasesAllPartitionsAndNoWorkersMeansNoChanges() {
         workers.put("a", entry(1));
         workers.put("b", entry(1));
         settle();

@@ -32,14 +32,14 @@ class SaslExchangeTest {
     }
 
     @Test
-    void aTokenHasABound() {
+    void tokenSizeIsLimited() {
         assertThat(patient().step(new byte[SaslExchange.TOKEN_BYTES_MAX]).refused())
                 .isFalse();
         assertThat(patient().step(new byte[SaslExchange.TOKEN_BYTES_MAX + 1])).isEqualTo(SaslStep.REFUSED);
     }
 
     @Test
-    void theNumberOfTokensHasABound() {
+    void tokenCountIsLimited() {
         SaslExchange endless = patient();
         for (int i = 0; i < SaslExchange.TOKENS_MAX; i++) {
             assertThat(endless.step(new byte[0]).refused()).isFalse();
@@ -48,12 +48,12 @@ class SaslExchangeTest {
     }
 
     @Test
-    void whatBreaksTheMechanismIsRefused() {
+    void tokenThatCrashesTheMechanismIsRejected() {
         assertThat(patient().step(EndlessMechanism.UNREADABLE)).isEqualTo(SaslStep.REFUSED);
     }
 
     @Test
-    void whoeverWasRefusedCannotGoOn() {
+    void exchangeCannotContinueAfterRejection() {
         assertThat(exchange.step(new byte[0]).answer()).isNotEmpty();
         assertThat(exchange.step(new byte[] {1})).isEqualTo(SaslStep.REFUSED);
         assertThat(exchange.step(new byte[0])).isEqualTo(SaslStep.REFUSED);

@@ -27,7 +27,7 @@ class EnsembleIT extends Installation {
         "timing.syncTicks",
         "mailbox.liveInputsMax"
     })
-    void peersLinkByTlsAndFollowTheirTiming() throws Exception {
+    void peersConnectOverTlsAndHonorTimingSettings() throws Exception {
         TestCertificates certificates = new TestCertificates(directory);
         Path ca = certificates.ca();
         Path certificate = certificates.of("peer");
@@ -128,7 +128,7 @@ class EnsembleIT extends Installation {
 
     @Test
     @ChecksKeys("found")
-    void twoOfThreePeersFoundAnEnsemble() throws Exception {
+    void twoOfThreePeersBootstrapAnEnsemble() throws Exception {
         List<LaunchedPeer> peers = ensemble(3, peer -> peer.set("found", "1,2").set("timing.tickTime", "10ms"));
 
         startAll(peers.subList(0, 2));
@@ -138,7 +138,7 @@ class EnsembleIT extends Installation {
 
     @Test
     @ChecksKeys("shutdownTimeout")
-    void aPeerThatCannotHandOverStopsAfterItsTimeout() throws Exception {
+    void peerStopsAfterItsTimeoutIfLeaderTransferFails() throws Exception {
         LaunchedPeer peer = peer().debuggable()
                 .set("replica.thread", "own")
                 .set("shutdownTimeout", "0s")

@@ -138,7 +138,7 @@ class StorageIT extends Installation {
 
     @Test
     @ChecksKeys("journal.freeBytesMin")
-    void writesAreRefusedBelowTheFreeSpaceToKeep() throws Exception {
+    void writesAreRejectedBelowTheMinimumFreeSpace() throws Exception {
         ApiClient api =
                 peer().set("journal.freeBytesMin", "100000000GiB").start().api();
 

@@ -167,7 +167,7 @@ class ConsoleIT {
     }
 
     @Test
-    void aValueIsLaidOutAndChanged() throws Exception {
+    void valueIsPrettyPrintedAndEdited() throws Exception {
         choose("/settings");
         browser.awaitText("#json", "As JSON");
         unfold("#json");
@@ -204,7 +204,7 @@ class ConsoleIT {
     }
 
     @Test
-    void aZnodeThatWasCreatedAgainIsNotOverwrittenUnasked() throws Exception {
+    void recreatedZnodeIsNotOverwrittenWithoutConfirmation() throws Exception {
         set("/reborn", "old");
         choose("/reborn");
         awaitTyped("old");
@@ -223,7 +223,7 @@ class ConsoleIT {
     }
 
     @Test
-    void editsOutliveAClickAndKeepLineEnds() throws Exception {
+    void editsSurviveAClickAndKeepLineEndings() throws Exception {
         set("/windows", "a\r\nb");
         choose("/windows");
         awaitTyped("a\nb");
@@ -268,7 +268,7 @@ class ConsoleIT {
     }
 
     @Test
-    void onlyAZnodeThatWasShownIsSaidToBeDeleted() throws Exception {
+    void onlyADisplayedZnodeIsReportedAsDeleted() throws Exception {
         set("/doomed", "");
         choose("/doomed");
         client.delete("/doomed").block(SOON);
@@ -287,7 +287,7 @@ class ConsoleIT {
     }
 
     @Test
-    void theTreeIsWalkedByKeys() throws Exception {
+    void treeSupportsKeyboardNavigation() throws Exception {
         client.createWithParents("/!keys/below", null).block(SOON);
         browser.awaitText("#tree", "!keys");
         browser.click("#tree > li > button:not([aria-expanded])");
@@ -301,7 +301,7 @@ class ConsoleIT {
     }
 
     @Test
-    void everyViewFitsATelephoneAndHasDarkColours() throws Exception {
+    void everyViewFitsAPhoneScreenAndSupportsDarkMode() throws Exception {
         String path = "/a-name-that-is-much-longer-than-a-telephone-is-wide_" + "x".repeat(40);
         set(path, "{\"long\":\"" + "y".repeat(100) + "\"}");
         choose(path);
@@ -347,7 +347,7 @@ class ConsoleIT {
     }
 
     @Test
-    void whatUsersWroteStaysText() throws Exception {
+    void userContentIsEscaped() throws Exception {
         String written = "<img src=x onerror=\"document.title='run'\">\u202egnp.exe";
         client.create("/" + "<b>bold<b>", written.getBytes(StandardCharsets.UTF_8))
                 .block(SOON);
@@ -364,7 +364,7 @@ class ConsoleIT {
     }
 
     @Test
-    void aLineBreakInAnAclBeginsNoEntry() throws Exception {
+    void lineBreakInAnAclDoesNotStartANewEntry() throws Exception {
         Acl forged = new Acl(Acl.READ, new Identity("sasl", "x\nworld:anyone"));
         client.create("/forged", null, CreateMode.PERSISTENT, List.of(forged)).block(SOON);
         choose("/forged");
@@ -374,7 +374,7 @@ class ConsoleIT {
     }
 
     @Test
-    void theTreeFollowsAndShowsWhoHasALock() throws Exception {
+    void treeUpdatesLiveAndShowsLockHolders() throws Exception {
         client.create("/lock", null).block(SOON);
         choose("/lock");
         for (String reader : List.of("ada", "bob")) {
@@ -400,7 +400,7 @@ class ConsoleIT {
     }
 
     @Test
-    void itGoesOnWhenTheLeaderDies() throws Exception {
+    void consoleSurvivesLeaderFailure() throws Exception {
         signInAtFollower();
         PeerId leader = ensemble.leader().orElseThrow();
         ensemble.kill(leader).block(SOON);

@@ -78,7 +78,7 @@ class ApiDocumentTest {
     }
 
     @Test
-    void everyExampleDoesOnAFreshServerWhatItSays() throws Exception {
+    void everyExampleBehavesAsDocumentedOnAFreshServer() throws Exception {
         onAFreshServer(client -> replay(client, example -> {}));
     }
 
@@ -94,7 +94,7 @@ class ApiDocumentTest {
     /** Existing clients must keep working: documented responses may gain fields, but must not change otherwise. */
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.core.released.ReleasedData#commits")
-    void everyExampleOfAReleasedVersionDoesWhatItSaid(String commit) throws Exception {
+    void everyReleasedExampleStillBehavesAsDocumented(String commit) throws Exception {
         String released;
         try (InputStream document = ApiDocumentTest.class.getResourceAsStream("/released/" + commit + "/api.md")) {
             released = withTodaysSemantics(new String(document.readAllBytes(), UTF_8));
@@ -294,7 +294,7 @@ class ApiDocumentTest {
     }
 
     @Test
-    void aPlaceholderIsLearnedOnceAndTheSameAfterwards() throws Exception {
+    void placeholderBindsOnFirstMatchAndMustMatchAfterwards() throws Exception {
         Map<String, String> learned = new HashMap<>();
         ApiDocument.match("{\"zxid\":\"<z>\",\"path\":\"/a\"}", "{\"zxid\":\"5\",\"path\":\"/a\"}", learned);
         assertThat(ApiDocument.filled("{\"from\":\"<z>\"}", learned)).isEqualTo("{\"from\":\"5\"}");

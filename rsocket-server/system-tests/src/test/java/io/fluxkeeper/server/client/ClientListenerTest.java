@@ -105,7 +105,7 @@ class ClientListenerTest {
     }
 
     @Test
-    void anAnswerThatCannotBeWrittenEndsTheConnectionInsteadOfKeepingItsClientWaiting() {
+    void unencodableResponseClosesTheConnection() {
         String noText = "\ud800"; // an unpaired surrogate
         Stat stat = new Stat(ZXID, ZXID, 1, 1, 0, 0, 0, SessionId.NONE, 0, 1, ZXID);
         server.mailbox.answer(asked -> new ServerReply.ChildNames(ZXID, List.of(noText), false, stat));
@@ -117,7 +117,7 @@ class ClientListenerTest {
     }
 
     @Test
-    void openingASessionBringsFreshBytesForItsPasswordEachTime() {
+    void eachSessionGetsFreshRandomPasswordBytes() {
         RSocket client = server.connect();
         ask(client, "session.open", "{\"timeoutMillis\":4000}");
         ask(client, "session.open", "{\"timeoutMillis\":4000}");
@@ -131,7 +131,7 @@ class ClientListenerTest {
     }
 
     @Test
-    void whatIsWrongWithARequestIsSaidAndTheConnectionLives() {
+    void invalidRequestGetsAnErrorAndTheConnectionStaysOpen() {
         RSocket client = server.connect();
         assertRefused(
                 client,
@@ -226,7 +226,7 @@ class ClientListenerTest {
     }
 
     @Test
-    void aRequestAtTheLimitIsTakenAndOneByteMoreIsNot() {
+    void requestAtTheSizeLimitIsAcceptedAndOneByteMoreIsRejected() {
         RSocket client = server.connect();
         int max = ClientLimits.DEFAULT.requestBytesMax();
         Payload smallest = request("znode.sync", "{}");
@@ -238,7 +238,7 @@ class ClientListenerTest {
     }
 
     @Test
-    void aMetadataEntryWhoseTypeIsSpelledOutIsUnderstoodBehindAForeignOne() {
+    void metadataWithAnExplicitMimeTypeIsParsedAfterAnUnknownEntry() {
         String type = "message/x.rsocket.routing.v0";
         byte[] metadata = Unpooled.buffer()
                 .writeByte("text/x".length() - 1)
@@ -269,7 +269,7 @@ class ClientListenerTest {
     }
 
     @Test
-    void whatHasNoAnswerIsDropped() {
+    void framesThatExpectNoResponseAreDropped() {
         RSocket client = server.connect();
         client.fireAndForget(request("znode.sync", "{}")).block(SOON);
         client.metadataPush(DefaultPayload.create(new byte[0], new byte[3])).block(SOON);
@@ -283,7 +283,7 @@ class ClientListenerTest {
     }
 
     @Test
-    void aSetupOutsideTheRulesIsRejectedInWords() {
+    void invalidSetupIsRejectedWithAReason() {
         assertThatThrownBy(() -> ask(server.connect(c -> c.dataMimeType("text/plain")), "znode.sync", "{}"))
                 .hasMessage("the data MIME type must be application/json or application/cbor, not \"text/plain\"");
         assertThatThrownBy(() -> ask(server.connect(c -> c.metadataMimeType("text/plain")), "znode.sync", "{}"))
@@ -304,13 +304,13 @@ class ClientListenerTest {
         "5000, 2147483647", // a client that waits forever
         "200, 1000", // our command line with a short timeout, up to version 0.1
     })
-    void clientsOfOtherLanguagesAreTakenAsTheyAre(int interval, int lifetime) {
+    void defaultKeepAlivesOfOtherLanguagesClientsAreAccepted(int interval, int lifetime) {
         RSocket client = server.connect(c -> c.keepAlive(Duration.ofMillis(interval), Duration.ofMillis(lifetime)));
         assertThat(ask(client, "znode.sync", "{}")).contains("zxid");
     }
 
     @Test
-    void aFullMailboxIsTooBusyAndNothingIsTaken() {
+    void fullMailboxRejectsRequestsAsTooBusy() {
         RSocket client = server.connect();
         server.mailbox.full(true);
         ServerReply.Refused busy =
@@ -325,7 +325,7 @@ class ClientListenerTest {
     }
 
     @Test
-    void aCancelledRequestGivesUpItsAnswerAndNothingElse() {
+    void cancellingARequestDropsOnlyItsResponse() {
         server.mailbox.script((input, out) -> {});
         RSocket client = server.connect();
         Disposable given = client.requestResponse(request("znode.sync", "{}")).subscribe(reply -> {}, error -> {});
@@ -342,7 +342,7 @@ class ClientListenerTest {
     }
 
     @Test
-    void aPinThatComesForNobodyIsLetGo() {
+    void pinOfACancelledListingIsReleased() {
         server.mailbox.script((input, out) -> {});
         RSocket client = server.connect();
         Disposable given = client.requestResponse(request("znode.children", "{\"path\":\"/\",\"limit\":1,\"pin\":0}"))
@@ -365,7 +365,7 @@ class ClientListenerTest {
     }
 
     @Test
-    void repliesOfOneDrainLeaveInTheOrderOfTheEffects() {
+    void repliesOfOneBatchAreSentInEffectOrder() {
         server.mailbox.script((input, out) -> {});
         RSocket client = server.connect();
         List<Integer> order = Collections.synchronizedList(new java.util.ArrayList<>());
@@ -419,7 +419,7 @@ class ClientListenerTest {
     }
 
     @Test
-    void aWatchThatTheReplicaEndsEndsWithItsError() {
+    void watchTerminatedByTheReplicaFailsWithItsError() {
         server.mailbox.script((input, out) -> {
             if (input instanceof ReplicaInput.Subscribed subscribed) {
                 out.emit(subscribed.subscription(), List.of(new WatchItem.Started(ZXID)));
@@ -436,7 +436,7 @@ class ClientListenerTest {
     }
 
     @Test
-    void demandCancelsAndTheEndOfAConnectionWaitForAFullMailboxAndKeepTheirOrder() {
+    void demandCancelAndCloseAreQueuedInOrderWhileTheMailboxIsFull() {
         RSocket client = server.connect();
         List<org.reactivestreams.Subscription> subscriptions = new java.util.concurrent.CopyOnWriteArrayList<>();
         client.requestStream(request("watch", "{\"path\":\"/a\"}"))
@@ -536,7 +536,7 @@ class ClientListenerTest {
     }
 
     @Test
-    void nothingOnTheWayOfARequestBlocksItsEventLoop() {
+    void requestPathNeverBlocksTheEventLoop() {
         assertThatThrownBy(() -> Mono.fromRunnable(() -> {
                             try {
                                 Thread.sleep(1);

@@ -141,7 +141,7 @@ class HostileClientTest {
 
     /** Otherwise RSocket would log an ERROR for each such request. */
     @Test
-    void aRequestWithTheStreamIdOfAServerClosesItsConnectionInWords() throws Exception {
+    void requestWithAServerStreamIdClosesTheConnectionWithAReason() throws Exception {
         assertClosedWith(
                 frame(0, 0, 0, 2, 0x10, 0), "a client's REQUEST_RESPONSE must have a positive odd stream id, not 2");
         assertClosedWith(
@@ -152,7 +152,7 @@ class HostileClientTest {
     }
 
     @Test
-    void aStreamThatAsksForNothingIsRefusedAndTheConnectionLives() throws Exception {
+    void streamWithZeroDemandIsRejectedAndTheConnectionStaysOpen() throws Exception {
         try (RawClient client = new RawClient(server.listening.tcpAddress())) {
             client.setup().send(frame(0, 0, 0, 3, 0x18, 0, 0, 0, 0, 0)).watch(1);
             await().until(() ->
@@ -192,7 +192,7 @@ class HostileClientTest {
     }
 
     @Test
-    void whoSendsNoSetupInTimeIsClosedOnTcpAndOnWebSocket() throws Exception {
+    void setupTimeoutClosesTcpAndWebSocketConnections() throws Exception {
         server.close();
         server = serve(limits(3, 2, 2, Duration.ofMillis(300), 8 << 20));
         try (RawClient silent = new RawClient(server.listening.tcpAddress());
@@ -206,7 +206,7 @@ class HostileClientTest {
     }
 
     @Test
-    void beyondTheHandshakesThatMayBeOpenAConnectionIsClosedAtOnce() throws Exception {
+    void connectionOverTheHandshakeLimitIsClosedImmediately() throws Exception {
         server.close();
         server = serve(limits(0, 0, 2, SOON, 8 << 20));
         try (RawClient first = new RawClient(server.listening.tcpAddress());
@@ -222,7 +222,7 @@ class HostileClientTest {
     }
 
     @Test
-    void beyondTheConnectionsOfAnAddressASetupIsRejectedUntilOneIsFree() {
+    void setupOverThePerAddressLimitIsRejectedUntilASlotIsFree() {
         RSocket first = server.connect();
         RSocket second = server.connect();
         ask(first, "znode.sync", "{}");
@@ -235,7 +235,7 @@ class HostileClientTest {
     }
 
     @Test
-    void beyondTheConnectionsOfThePeerASetupIsRejectedUntilOneIsFree() {
+    void setupOverTheConnectionLimitIsRejectedUntilASlotIsFree() {
         server.close();
         server = serve(limits(2, 0, 5, SOON, 8 << 20));
         RSocket first = server.connect();
@@ -249,7 +249,7 @@ class HostileClientTest {
     }
 
     @Test
-    void beyondItsUnansweredRequestsAConnectionIsTooBusyEvenIfItCancelledThem() {
+    void inFlightRequestLimitAlsoCountsCancelledRequests() {
         server.mailbox.script((input, out) -> {});
         RSocket client = server.connect();
         List<Disposable> given = Collections.nCopies(5, 0).stream()
@@ -268,7 +268,7 @@ class HostileClientTest {
     }
 
     @Test
-    void beyondTheRoomForWatchesAClientIsRefusedUntilOneIsOver() {
+    void watchOverTheMemoryBudgetIsRejectedUntilAnotherEnds() {
         RSocket client = server.connect();
         Disposable first =
                 client.requestStream(request("watch", "{\"path\":\"/a\"}")).subscribe(i -> {}, e -> {});
@@ -284,7 +284,7 @@ class HostileClientTest {
     }
 
     @Test
-    void whoDoesNotReadIsCongestedAndThenNoMore() throws Exception {
+    void nonReadingClientIsMarkedCongestedUntilItReads() throws Exception {
         server.close();
         server = serve(limits(3, 2, 2, SOON, 64 << 20));
         int items = 2_500; // more than the kernel's socket buffers hold
@@ -313,7 +313,7 @@ class HostileClientTest {
      * By default the kernel buffers megabytes for a client that does not read, before back-pressure pauses its streams.
      */
     @Test
-    void theKernelTakesLittleForWhoDoesNotRead() throws Exception {
+    void socketSendBufferStaysSmallForANonReadingClient() throws Exception {
         RSocket neighbour = server.connect();
         try (RawClient client = new RawClient(server.listening.tcpAddress())) {
             client.setup().watch(Integer.MAX_VALUE);
@@ -328,7 +328,7 @@ class HostileClientTest {
     }
 
     @Test
-    void whoLeavesTooMuchUnreadIsClosedAndItsMemoryIsFree() throws Exception {
+    void clientWithTooManyUnreadBytesIsClosedAndItsMemoryFreed() throws Exception {
         try (RawClient client = new RawClient(server.listening.tcpAddress())) {
             client.setup().watch(Integer.MAX_VALUE);
             await().until(() -> server.mailbox.told(ReplicaInput.Demanded.class).size() == 1);
@@ -365,7 +365,7 @@ class HostileClientTest {
 
     /** Each client could otherwise make the server buffer 16 MiB. */
     @Test
-    void whoBeginLargeFramesAndLeaveThemHoldNoMoreThanTheBoundAndOthersAreServed() throws Exception {
+    void incompleteLargeFramesAreBoundedAndOtherClientsAreServed() throws Exception {
         server.close();
         server = serve(new ApiServer(limits(0, 0, 100, SOON, 8 << 20), TWO_LOOPS));
         LeakCollector.requireNoLeak();
@@ -394,7 +394,7 @@ class HostileClientTest {
     }
 
     @Test
-    void aMessageThatIsBegunOnWebSocketCountsAsWellAndAWholeOneDoesNot() throws Exception {
+    void onlyIncompleteWebSocketMessagesCountAgainstTheLimit() throws Exception {
         try (RawClient client = new RawClient(server.listening.webSocketAddress()).upgrade()) {
             client.webSocketFrame(0x82, 1 << 20, new byte[200_000]);
             await().until(() -> gauge("unfinished.bytes") >= 200_000);

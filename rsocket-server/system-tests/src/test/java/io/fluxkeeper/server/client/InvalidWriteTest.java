@@ -47,7 +47,7 @@ class InvalidWriteTest {
     }
 
     @Test
-    void aBadPathIsRefusedUnderItsNumberForEver() {
+    void badPathIsPermanentlyRejectedAndConsumesItsCxid() {
         String bad = "{\"path\":\"no-slash\"," + stamp(1) + "}";
 
         Refused refused = refused("znode.create", bad);
@@ -61,7 +61,7 @@ class InvalidWriteTest {
     }
 
     @Test
-    void anUnknownFieldIsRefusedUnderItsNumber() {
+    void unknownFieldIsRejectedAndConsumesItsCxid() {
         Refused refused = refused("znode.delete", "{\"path\":\"/a\",\"colour\":1," + stamp(1) + "}");
 
         assertThat(refused.code()).isEqualTo(ErrorCode.MALFORMED);
@@ -71,7 +71,7 @@ class InvalidWriteTest {
     }
 
     @Test
-    void aWriteThatIsTooLargeIsRefusedUnderItsNumber() {
+    void oversizedWriteIsRejectedAndConsumesItsCxid() {
         Refused refused =
                 refused("znode.set", "{\"path\":\"/a\",\"data\":\"" + "A".repeat(1_600_000) + "\"," + stamp(1) + "}");
 
@@ -82,7 +82,7 @@ class InvalidWriteTest {
     }
 
     @Test
-    void whatNoNumberCanBeReadFromTakesNone() {
+    void unparsableWriteConsumesNoCxid() {
         Refused refused = refused("znode.delete", "{\"path\":\"/a\"," + stamp(1));
 
         assertThat(refused.code()).isEqualTo(ErrorCode.MALFORMED);

@@ -89,7 +89,7 @@ class PipelineResponderTest {
     }
 
     @Test
-    void theAnswersOfADrainComeInOnePayloadInTheirOrder() {
+    void responsesOfOneBatchAreSentInOrderInOnePayload() {
         holdAnswers();
         PipelineClient pipeline = new PipelineClient(client)
                 .send(entry(7, "znode.sync", "{}"), entry(-8, "znode.get", "{\"path\":\"/a\"}"))
@@ -117,7 +117,7 @@ class PipelineResponderTest {
     }
 
     @Test
-    void whatIsRefusedAtOnceIsRefusedAloneAndTheOthersAreCarriedOut() {
+    void immediateRejectionDoesNotAffectOtherRequestsInThePayload() {
         PipelineClient pipeline = new PipelineClient(client)
                 .send(
                         entry(1, "znode.fly", "{}"),
@@ -136,7 +136,7 @@ class PipelineResponderTest {
     }
 
     @Test
-    void aWriteThatIsRefusedForGoodKeepsItsNumber() {
+    void permanentlyRejectedWriteConsumesItsCxid() {
         server.mailbox.script((input, out) -> {
             if (input instanceof ReplicaInput.InvalidWrite invalid) {
                 out.reply(invalid.handle(), ServerReply.Refused.of(ZXID, invalid.code(), invalid.message()));
@@ -155,7 +155,7 @@ class PipelineResponderTest {
     }
 
     @Test
-    void aRequestIsNoLargerHereThanAlone() {
+    void requestSizeLimitAlsoAppliesInThePipeline() {
         server.close();
         serve(ClientLimits.DEFAULT.withRequestBytesMax(1_024));
         List<Answer> answers = new PipelineClient(client)
@@ -166,7 +166,7 @@ class PipelineResponderTest {
     }
 
     @Test
-    void aPayloadThatIsNoListOfEntriesEndsTheChannelAndNothingOfItIsCarriedOut() {
+    void malformedPayloadEndsTheChannelAndNoneOfItIsExecuted() {
         byte[] sound = entry(1, "znode.sync", "{}");
         byte[] tooShort = {0, 0, 4, 0, 0, 0, 2};
         for (byte[] wrong :
@@ -241,7 +241,7 @@ class PipelineResponderTest {
     }
 
     @Test
-    void whatIsWrongInTheCompactFormIsItsAnswer() {
+    void malformedCompactRequestGetsAnErrorResponse() {
         PipelineClient pipeline = new PipelineClient(client)
                 .sendTo(
                         "pipeline.compact",
@@ -258,7 +258,7 @@ class PipelineResponderTest {
     }
 
     @Test
-    void aCompactWriteThatIsRefusedForGoodKeepsItsNumber() {
+    void permanentlyRejectedCompactWriteConsumesItsCxid() {
         byte[] unknownOperation = HexFormat.of().parseHex(STAMP + "63");
         new PipelineClient(client)
                 .sendTo("pipeline.compact", PipelineClient.list(entry(1, "znode.delete", unknownOperation)));
@@ -271,7 +271,7 @@ class PipelineResponderTest {
     }
 
     @Test
-    void noOtherRouteIsAChannelAndThePipelineIsNothingElse() {
+    void onlyPipelineRoutesAreChannelsAndTheyAllowNoOtherInteraction() {
         PipelineClient get = new PipelineClient(client).sendTo("znode.get", new byte[0]);
         assertThat(get.awaitRefusal().message())
                 .isEqualTo("znode.get is not a request-channel; only pipeline and pipeline.compact are");
@@ -287,7 +287,7 @@ class PipelineResponderTest {
     }
 
     @Test
-    void whoAsksForAnswersBoundedIsRefused() {
+    void channelWithBoundedDemandIsRejected() {
         Flux<Payload> one = Flux.just(request("pipeline", ""));
         ServerReply.Refused refused =
                 refusal(client.requestChannel(one).limitRate(4).next());
@@ -299,7 +299,7 @@ class PipelineResponderTest {
     }
 
     @Test
-    void theChannelEndsWithItsLastAnswer() {
+    void channelCompletesAfterItsLastResponse() {
         holdAnswers();
         PipelineClient pipeline = new PipelineClient(client)
                 .send(entry(1, "znode.sync", "{}"), entry(2, "znode.sync", "{}"))
@@ -317,7 +317,7 @@ class PipelineResponderTest {
 
     /** The server releases the pin on its own, so the release must not count against request limits or in metrics. */
     @Test
-    void aPinThatNobodyWaitsForIsGivenBack() {
+    void pinOfAnAbandonedListingIsReleased() {
         server.close();
         serve(requestsMax(2));
         for (int cycle = 0; cycle < 3; cycle++) {
@@ -370,7 +370,7 @@ class PipelineResponderTest {
     }
 
     @Test
-    void aSecondAnswerIsNone() {
+    void duplicateResponseIsIgnored() {
         holdAnswers();
         PipelineClient pipeline = new PipelineClient(client).send(entry(1, "znode.sync", "{}"));
         ReplicaInput.Requested asked = hold(1).get(0);
@@ -385,7 +385,7 @@ class PipelineResponderTest {
 
     /** Otherwise the client would wait for the response until it times out. */
     @Test
-    void anAnswerThatCannotBeWrittenEndsTheConnectionBehindThoseThatCould() {
+    void unencodableResponseClosesTheConnectionAfterEarlierResponses() {
         holdAnswers();
         PipelineClient pipeline = new PipelineClient(client)
                 .send(
@@ -414,7 +414,7 @@ class PipelineResponderTest {
     }
 
     @Test
-    void whatWasAnsweredGoesOutBeforeTheConnectionIsClosed() {
+    void pendingResponsesAreFlushedBeforeClose() {
         holdAnswers();
         PipelineClient pipeline = new PipelineClient(client).send(entry(1, "znode.sync", "{}"));
         ReplicaInput.Requested asked = hold(1).get(0);
@@ -428,7 +428,7 @@ class PipelineResponderTest {
 
     /** Immediate rejections bypass the replica, so its batches must find nothing left to flush. */
     @Test
-    void nothingIsKeptOfRefusedPayloads() {
+    void rejectedPayloadsAreNotRetained() {
         PipelineClient pipeline = new PipelineClient(client);
         for (int number = 0; number < 1_000; number++) {
             pipeline.send(entry(number, "znode.fly", "{}"));
@@ -451,7 +451,7 @@ class PipelineResponderTest {
     }
 
     @Test
-    void answersAreCutWhereAPayloadIsFull() {
+    void responsesAreSplitAtThePayloadLimit() {
         holdAnswers();
         PipelineClient pipeline = new PipelineClient(client);
         for (int number = 1; number <= 5; number++) {
@@ -471,7 +471,7 @@ class PipelineResponderTest {
     }
 
     @Test
-    void answersOfExactlyOnePayloadShareIt() {
+    void responsesThatExactlyFillAPayloadAreNotSplit() {
         holdAnswers();
         String children = "{\"path\":\"/\"}";
         PipelineClient pipeline = new PipelineClient(client);
@@ -534,7 +534,7 @@ class PipelineResponderTest {
     }
 
     @Test
-    void itsRequestsCountAmongThoseOfTheConnection() {
+    void pipelinedRequestsCountAgainstTheConnectionLimit() {
         holdAnswers();
         int max = ClientLimits.DEFAULT.requestsMax();
         PipelineClient pipeline = new PipelineClient(client);
@@ -592,20 +592,20 @@ class PipelineResponderTest {
     }
 
     @Test
-    void aPayloadInPiecesClosesItsConnectionInWords() throws Exception {
+    void fragmentedPayloadClosesTheConnectionWithAReason() throws Exception {
         assertThat(said(payload(3, true, 0), open(1, false, false), payload(1, true, 0)))
                 .endsWith("a PAYLOAD frame is fragmented: send it without fragmentation");
     }
 
     @Test
-    void aPayloadThatIsNeitherOneNorTheLastClosesItsConnectionInWords() throws Exception {
+    void payloadWithoutNextOrCompleteFlagClosesTheConnectionWithAReason() throws Exception {
         ByteBuf neither = Unpooled.wrappedBuffer(new byte[] {0, 0, 0, 1, 0x28, 0});
         assertThat(said(open(1, false, false), neither))
                 .endsWith("a PAYLOAD frame must have the NEXT or the COMPLETE flag");
     }
 
     @Test
-    void aPayloadWithMuchBesideItsEntriesClosesItsConnectionInWords() throws Exception {
+    void payloadFrameWithExcessiveOverheadClosesTheConnectionWithAReason() throws Exception {
         server.close();
         serve(ClientLimits.DEFAULT.withRequestBytesMax(1_024));
         assertThat(said(open(1, false, false), payload(1, false, 70_000)))
@@ -613,7 +613,7 @@ class PipelineResponderTest {
     }
 
     @Test
-    void aChannelWithAnEvenStreamIdClosesItsConnectionInWords() throws Exception {
+    void channelWithAnEvenStreamIdClosesTheConnectionWithAReason() throws Exception {
         for (int streamId : List.of(0, 2)) {
             assertThat(said(open(streamId, false, false)))
                     .endsWith("a client's REQUEST_CHANNEL must have a positive odd stream id, not " + streamId);
@@ -621,7 +621,7 @@ class PipelineResponderTest {
     }
 
     @Test
-    void aChannelThatIsRefusedAtTheGateLeavesRoomForAnother() throws Exception {
+    void channelRejectedOnOpenDoesNotOccupyThePipelineSlot() throws Exception {
         holdAnswers();
         try (RawClient raw = new RawClient(server.listening.tcpAddress())) {
             raw.setup().watch(1).frame(open(1, false, false)); // the watch already uses this stream id
@@ -638,7 +638,7 @@ class PipelineResponderTest {
 
     /** Otherwise RSocket would log each such error. */
     @Test
-    void anErrorBehindTheEndOfTheRequestsIsPassedOver() throws Exception {
+    void errorFrameAfterRequestCompletionIsIgnored() throws Exception {
         holdAnswers();
         Queue<Throwable> dropped = new ConcurrentLinkedQueue<>();
         Hooks.onErrorDropped(dropped::add);
@@ -661,7 +661,7 @@ class PipelineResponderTest {
     }
 
     @Test
-    void itServesOverWebSocketAsWell() {
+    void pipelineWorksOverWebSocket() {
         assertThat(new PipelineClient(server.connectWebSocket())
                         .send(entry(1, "znode.sync", "{}"))
                         .await(1))
@@ -669,7 +669,7 @@ class PipelineResponderTest {
     }
 
     @Test
-    void noBufferIsLost() {
+    void noBufferIsLeaked() {
         LeakCollector.requireNoLeak();
         for (int i = 0; i < 20; i++) {
             RSocket own = server.connect();

@@ -44,7 +44,7 @@ class RequestMemoryTest {
     }
 
     @Test
-    void beyondItRequestsAreRefusedOnAllConnectionsUntilSomeAreAnswered() {
+    void requestsOverTheBudgetAreRejectedOnAllConnectionsUntilSomeComplete() {
         client.requestResponse(write(60_000)).subscribe();
         ReplicaInput.Requested first = taken(1).get(0);
         long counted = counted();
@@ -63,7 +63,7 @@ class RequestMemoryTest {
     }
 
     @Test
-    void oneIsLetInWhereNothingIsCountedWhateverItsSize() {
+    void requestOfAnySizeIsAdmittedWhenTheBudgetIsUnused() {
         server.mailbox.answer(requested -> new ServerReply.Synced(ZXID));
         client.requestResponse(write(2 * BYTES_MAX)).block(ApiServer.SOON);
         client.requestResponse(write(2 * BYTES_MAX)).block(ApiServer.SOON);
@@ -71,7 +71,7 @@ class RequestMemoryTest {
     }
 
     @Test
-    void oneSmallRequestAtATimeIsAlwaysTaken() {
+    void oneSmallRequestAtATimeIsAlwaysAdmitted() {
         client.requestResponse(write(2 * BYTES_MAX)).subscribe();
         taken(1);
         long counted = counted();
@@ -81,7 +81,7 @@ class RequestMemoryTest {
     }
 
     @Test
-    void oneThatTheMailboxHasNoRoomForIsNotCounted() {
+    void requestRejectedByAFullMailboxIsNotCharged() {
         server.mailbox.full(true);
         assertThat(refusal(client.requestResponse(write(60_000))).message())
                 .isEqualTo("the request queue of this peer is full; try again later");
@@ -90,7 +90,7 @@ class RequestMemoryTest {
 
     /** The replica may never answer these requests. If it does, their bytes must not be released twice. */
     @Test
-    void thoseOfAClosedConnectionAreGivenBackOnce() {
+    void closedConnectionsBytesAreReleasedExactlyOnce() {
         client.requestResponse(write(60_000))
                 .onErrorResume(closed -> Mono.empty())
                 .subscribe();
@@ -110,7 +110,7 @@ class RequestMemoryTest {
      * The replica keeps processing these writes. If uncounted, clients that write and disconnect could fill its heap.
      */
     @Test
-    void numberedWritesOfAClosedConnectionCountUntilTheyAreAnswered() {
+    void sessionWritesOfAClosedConnectionStayChargedUntilAnswered() {
         client.requestResponse(request(
                         "znode.set",
                         "{\"path\":\"/a\",\"stamp\":{\"session\":\"7\",\"cxid\":\"1\",\"acked\":\"0\"},\"data\":\""
@@ -141,7 +141,7 @@ class RequestMemoryTest {
     }
 
     @Test
-    void aListIsChargedAsDecoded() {
+    void listIsChargedAtItsDecodedSize() {
         String reads = String.join(",", Collections.nCopies(300, "{\"read\":\"get\",\"path\":\"/\"}"));
 
         client.requestResponse(request("znode.reads", "{\"reads\":[" + reads + "]}"))

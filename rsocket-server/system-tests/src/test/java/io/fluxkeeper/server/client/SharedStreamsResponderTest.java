@@ -72,7 +72,7 @@ class SharedStreamsResponderTest {
     }
 
     @Test
-    void whatAPayloadOpensIsToldAtOnceAndBeforeTheRequestBehindIt() {
+    void streamsOpenedInOnePayloadAreSubmittedTogetherBeforeLaterRequests() {
         pipeline.send(
                 open(-1, 2, "watch", "{\"path\":\"/a\"}"),
                 open(-2, 5, "observe", "{\"path\":\"/b\"}"),
@@ -89,7 +89,7 @@ class SharedStreamsResponderTest {
     }
 
     @Test
-    void eachGetsItsItemsAndItsEndUnderItsNumberAndInOnePayload() {
+    void itemsAndErrorsAreTaggedByStreamIdAndShareOnePayload() {
         pipeline.send(open(-1, 2, "watch", "{\"path\":\"/a\"}"), open(-2, 2, "watch", "{\"path\":\"/b\"}"));
         List<ReplicaInput.Subscribed> streams = subscribed(2);
         WatchItem item = new WatchItem.Changed(ZXID, 0, true, EventType.DELETED, ZnodePath.of("/b"), null, null);
@@ -109,7 +109,7 @@ class SharedStreamsResponderTest {
     }
 
     @Test
-    void demandIsItsOwnAndAfterACancelOneLastAnswerComes() {
+    void demandIsPerStreamAndCancelGetsOneFinalResponse() {
         pipeline.send(open(-1, 1, "watch", "{\"path\":\"/a\"}"), open(-2, 1, "watch", "{\"path\":\"/b\"}"));
         long first = subscribed(2).get(0).subscription();
         pipeline.send(request(-1, 7), request(-9, 7), entry(-1, "stream.cancel", ""), entry(-1, "stream.cancel", ""));
@@ -124,7 +124,7 @@ class SharedStreamsResponderTest {
     }
 
     @Test
-    void whatIsWrongWithOneIsSaidUnderItsNumberAndTheOthersLive() {
+    void invalidStreamGetsItsOwnErrorAndOtherStreamsContinue() {
         pipeline.send(
                 open(-1, 0, "watch", "{\"path\":\"/a\"}"),
                 open(-2, 1, "znode.sync", "{}"),
@@ -152,7 +152,7 @@ class SharedStreamsResponderTest {
 
     /** A client that reconnects and resubscribes all its watches must not be rejected as busy. */
     @Test
-    void aFullMailboxDelaysThem() {
+    void fullMailboxDelaysSubscriptionsInsteadOfRejectingThem() {
         server.mailbox.full(true);
         pipeline.send(open(-1, 1, "watch", "{\"path\":\"/a\"}"), request(-1, 3), entry(1, "znode.sync", "{}"));
         assertThat(pipeline.await(1).get(0).error()).isEqualTo(ErrorCode.TOO_BUSY);
@@ -164,7 +164,7 @@ class SharedStreamsResponderTest {
     }
 
     @Test
-    void whatTheyTakeOfTheHeapIsBoundedAndGivenBackWithTheirPipeline() {
+    void streamMemoryIsBoundedAndReleasedWithThePipeline() {
         server.close();
         serve(ClientLimits.DEFAULT.withWatchBytesMax(3_500));
         String longPath = "{\"path\":\"/" + "a".repeat(999) + "\"}";

@@ -66,7 +66,7 @@ class WebSocketPortTest {
     }
 
     @Test
-    void anUpgradeThatIsNotWholeOrOfAnotherVersionIsAnsweredLikewise() throws Exception {
+    void incompleteOrWrongVersionUpgradeGetsUpgradeRequired() throws Exception {
         String upgrade = "GET / HTTP/1.1\r\nHost: here\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n";
         String key = "Sec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n";
         for (String request : new String[] {upgrade, upgrade + key, upgrade + key + "Sec-WebSocket-Version: 8\r\n"}) {
@@ -82,7 +82,7 @@ class WebSocketPortTest {
     /** The second case is DNS rebinding: the page's host name resolves to this machine. */
     @ParameterizedTest
     @CsvSource({"http://elsewhere.example, 127.0.0.1", "http://rebound.example, rebound.example", "null, 127.0.0.1"})
-    void aWebPageIsRefusedAndToldHowItGetsIn(String origin, String host) throws Exception {
+    void unlistedOriginIsRejectedWithConfigurationAdvice(String origin, String host) throws Exception {
         try (RawClient client = new RawClient(server.listening.webSocketAddress())) {
             assertThat(client.send(upgrade(host, "Origin: " + origin + "\r\n")).readToTheEnd())
                     .startsWith("HTTP/1.1 403 Forbidden\r\n")
@@ -103,7 +103,7 @@ class WebSocketPortTest {
         "https://app.example, http://app.example, false",
         "*, http://anywhere.example, true",
     })
-    void aWebPageThatIsConfiguredComesIn(String allowed, String origin, boolean comesIn) throws Exception {
+    void configuredOriginIsAccepted(String allowed, String origin, boolean comesIn) throws Exception {
         ClientListener.Listening second = server.listenAlso(new AllowedOrigins(Set.of(allowed)));
         try (RawClient client = new RawClient(second.webSocketAddress())) {
             client.send(upgrade("here", "Origin: " + origin + "\r\n"));
@@ -122,7 +122,7 @@ class WebSocketPortTest {
     }
 
     @Test
-    void aMessageInSeveralFramesIsPutTogetherAndServed() throws Exception {
+    void fragmentedMessageIsReassembledAndServed() throws Exception {
         LeakCollector.requireNoLeak();
         try (RawClient client = new RawClient(server.listening.webSocketAddress()).upgrade()) {
             client.setup().request(1, "znode.sync");
@@ -138,7 +138,7 @@ class WebSocketPortTest {
     }
 
     @Test
-    void aMessageInSeveralFramesIsNoLongerThanTheLongestFrame() throws Exception {
+    void fragmentedMessageIsLimitedToTheMaximumFrameSize() throws Exception {
         LeakCollector.requireNoLeak();
         try (RawClient client = new RawClient(server.listening.webSocketAddress()).upgrade()) {
             client.webSocketFrame(0x02, 9 << 20, new byte[9 << 20]).webSocketFrame(0x00, 9 << 20, new byte[9 << 20]);

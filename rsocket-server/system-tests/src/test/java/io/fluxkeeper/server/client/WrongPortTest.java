@@ -45,12 +45,12 @@ class WrongPortTest {
     }
 
     @Test
-    void thePortForPeers() {
+    void connectingToThePeerPortGivesAClearError() {
         expect(peer.peerAddress().orElseThrow(), "this is the peer port; connect to the client port instead");
     }
 
     @Test
-    void thePortForBrowsers() {
+    void connectingToTheWebSocketPortGivesAClearError() {
         expect(
                 peer.webSocketAddress().orElseThrow(),
                 "the server speaks another protocol; check that this is the client port");

@@ -98,7 +98,7 @@ class BackupUnderLoad {
     }
 
     @Test
-    void theRestoredTreeIsThatAtTheBackupsZxid() throws Exception {
+    void restoredTreeMatchesTheStateAtTheBackupZxid() throws Exception {
         System.out.println("-Dbackup.seed=" + SEED);
         FluxkeeperClient writer = connect(plain -> plain);
         writer.create(PacedWrites.TOP, null)

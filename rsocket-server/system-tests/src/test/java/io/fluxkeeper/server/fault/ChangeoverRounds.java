@@ -42,7 +42,7 @@ class ChangeoverRounds {
 
     @Test
     @Timeout(3600)
-    void neverTwoLeadersOrHolders() throws Exception {
+    void neverTwoLeadersOrLockHolders() throws Exception {
         List<Integer> ports = TestPorts.take(3);
         try (ProcessEnsemble ensemble = ProcessEnsemble.prepared(directory)
                 .started(peer -> peer.with("--zookeeper-port", String.valueOf(ports.get(peer.id - 1))))) {

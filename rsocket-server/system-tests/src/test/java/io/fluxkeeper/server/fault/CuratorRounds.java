@@ -22,7 +22,7 @@ class CuratorRounds {
 
     @Test
     @Timeout(3600)
-    void recipesOutliveLeaders(@TempDir Path directory) throws Exception {
+    void curatorRecipesSurviveLeaderFailures(@TempDir Path directory) throws Exception {
         List<Integer> ports = TestPorts.take(3);
         try (ProcessEnsemble ensemble = ProcessEnsemble.prepared(directory)
                 .started(peer -> peer.with("--zookeeper-port", String.valueOf(ports.get(peer.id - 1))))) {

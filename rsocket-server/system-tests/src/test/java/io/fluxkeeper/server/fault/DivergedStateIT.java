@@ -25,7 +25,7 @@ class DivergedStateIT {
 
     @ParameterizedTest
     @EnumSource
-    void aPeerWhoseStateDiffersFromTheOthersEndsAndTakesTheirsAtItsNextStart(Algorithm algorithm) throws Exception {
+    void divergedPeerExitsAndFetchesASnapshotOnRestart(Algorithm algorithm) throws Exception {
         try (ProcessEnsemble ensemble = ProcessEnsemble.of(algorithm.toString(), directory)) {
             ensemble.awaitServing();
             write(ensemble, "before");

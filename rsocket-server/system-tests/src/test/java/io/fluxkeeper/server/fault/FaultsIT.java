@@ -29,7 +29,7 @@ class FaultsIT {
 
     @Test
     @Timeout(3600)
-    void whatClientsWereToldHoldsUnderFaultsOfProcessAndNetwork(@TempDir Path directory)
+    void clientHistoriesStayConsistentUnderProcessAndNetworkFaults(@TempDir Path directory)
             throws IOException, InterruptedException {
         List<Path> data;
         try (ProcessEnsemble ensemble = ProcessEnsemble.behindProxies(directory)) {

@@ -85,7 +85,7 @@ class FloodIT {
     }
 
     @Test
-    void everyKindOfRequestHasARow() throws IOException {
+    void floodTableCoversEveryRequestType() throws IOException {
         assertThat(kindsAt(Flood.Port.RSOCKET))
                 .containsAll(Routes.ALL.stream().map(Routes.Route::name).toList());
         assertThat(kindsAt(Flood.Port.ZOOKEEPER)).containsAll(FloodOverZooKeeper.OPERATIONS.keySet());

@@ -63,7 +63,7 @@ class FullDiskIT {
     }
 
     @Test
-    void aboveTheFloorWritesAreRefusedReadsGoOnAndNothingNeedsARestart() throws IOException {
+    void lowDiskRejectsWritesServesReadsAndRecoversWithoutRestart() throws IOException {
         try (ProcessEnsemble ensemble = ensembleWithFloor("32MiB", 1, 2, 3)) {
             ensemble.awaitServing();
             FluxkeeperClient client = FluxkeeperClient.builder()
@@ -174,7 +174,7 @@ class FullDiskIT {
 
     @Test
     @Tag("slow")
-    void aFollowerWithAFullDiskStandsAsideUntilThereIsRoomAndTheOthersGoOn() throws IOException {
+    void followerWithAFullDiskPausesUntilSpaceIsFreedWhileOthersServe() throws IOException {
         try (ProcessEnsemble ensemble = ensembleWithFloor(FLOOR, 1)) {
             ensemble.awaitServing();
             ServerProcess full = ensemble.peer(1); // lowest id, so it loses a tied election
@@ -196,7 +196,7 @@ class FullDiskIT {
 
     @Test
     @Tag("slow")
-    void aLeaderWithAFullDiskHandsOverAndItsClientsGoOn() throws IOException {
+    void leaderWithAFullDiskTransfersLeadershipAndClientsContinue() throws IOException {
         int leaderToBe = 3; // the highest id among up-to-date peers wins
         try (ProcessEnsemble ensemble = ensembleWithFloor(FLOOR, leaderToBe)) {
             ensemble.awaitServing();
@@ -230,7 +230,7 @@ class FullDiskIT {
 
     @Test
     @Tag("slow")
-    void withoutAFloorThePeerStopsAndSaysWhyAndTheOthersGoOn() throws IOException {
+    void withoutAFreeSpaceMinimumAFullDiskStopsOnlyThatPeerWithAReason() throws IOException {
         try (ProcessEnsemble ensemble = ensembleWithFloor("0", 1)) {
             ensemble.awaitServing();
             ServerProcess full = ensemble.peer(1);

@@ -52,7 +52,7 @@ class HeapExhaustedIT {
     Path directory;
 
     @Test
-    void aTreeTakesNoMoreOfTheHeapThanItMayAndGoesOnWhenItIsSmaller() throws Exception {
+    void treeSizeLimitRejectsWritesUntilZnodesAreDeleted() throws Exception {
         outlives(HEAP_MIB, client -> {
             StepVerifier.create(fill(client).then())
                     .expectErrorSatisfies(full -> assertThat(full)
@@ -73,7 +73,7 @@ class HeapExhaustedIT {
 
     /** Each write has several copies on the heap, in flight and retained. All of them must be bounded. */
     @Test
-    void largeValuesAreWrittenIntoAFullTreeAgainAndAgain() throws Exception {
+    void repeatedLargeWritesToAFullTreeDoNotExhaustTheHeap() throws Exception {
         outlives(LARGE_HEAP_MIB, client -> {
             fillUp(client);
 
@@ -84,7 +84,7 @@ class HeapExhaustedIT {
     /** With a full tree, the heap must still have room to catch up, by transactions or by a snapshot. */
     @Test
     @Tag("slow")
-    void aPeerThatWasAwayForManyLargeWritesTakesThemOrTheState() {
+    void peerThatMissedManyLargeWritesCatchesUpByDiffOrSnapshot() {
         try (ProcessEnsemble ensemble = ProcessEnsemble.of("zab", directory)) {
             ensemble.awaitServing();
             FluxkeeperClient client = FluxkeeperClient.builder()
@@ -146,7 +146,7 @@ class HeapExhaustedIT {
     /** A process that survived would keep its sockets and its role in the ensemble. */
     @Test
     @Tag("slow")
-    void aPeerWhoseHeapIsExhaustedEndsAndSaysWhy() throws Exception {
+    void peerWithAnExhaustedHeapExitsWithAReason() throws Exception {
         Path output = directory.resolve("output");
         Path unbounded = Files.writeString(directory.resolve("fluxkeeper.yaml"), "replica: {treeBytesMax: 0}");
         String address = "127.0.0.1:" + TestPorts.take(1).get(0);

@@ -222,7 +222,7 @@ class LargeValuesIT {
     }
 
     @Test
-    void theLargestValueIsASettingOfEachPort() throws Exception {
+    void maximumValueSizeIsConfiguredPerPort() throws Exception {
         Path limits = Files.writeString(
                 directory.resolve("limits.yaml"),
                 "{limits: {requestBytesMax: 11MiB}, zookeeper: {requestBytesMax: 50MiB}}");

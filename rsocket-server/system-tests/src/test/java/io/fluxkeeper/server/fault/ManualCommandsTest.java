@@ -26,14 +26,14 @@ class ManualCommandsTest {
                 ManualCommands.BACK_UP,
                 ManualCommands.RESTORE
             })
-    void thePagesHaveThemAsABlock(String commands) throws IOException {
+    void manualContainsTheTestedCommandsVerbatim(String commands) throws IOException {
         assertThat(Files.readString(MEMBERS) + Files.readString(BACKUP))
                 .contains("```\n" + commands.strip() + "\n```\n");
     }
 
     /** With a dynamic user, systemd makes the directory a symlink, and copying a symlink would back up nothing. */
     @Test
-    void theUnitKeepsItsDataInTheDirectoryThatTheyName() throws IOException {
+    void systemdUnitUsesTheDataDirectoryNamedInTheManual() throws IOException {
         assertThat(Files.readAllLines(Path.of("src/package/systemd/fluxkeeper.service")))
                 .contains("StateDirectory=" + Path.of("/var/lib").relativize(Path.of(Machines.DATA)))
                 .anyMatch(line -> line.startsWith("ExecStart=") && line.endsWith(" --data " + Machines.DATA))

@@ -51,7 +51,7 @@ class MembersIT {
     @Test
     @Timeout(7200)
     @Tag("slow")
-    void nothingIsLostWhileMembersComeAndGo(@TempDir Path directory) {
+    void noWriteIsLostDuringMembershipChanges(@TempDir Path directory) {
         try (Machines machines = new Machines(directory, ProcessEnsemble.CONSENSUS, MACHINES)) {
             for (int id = 1; id <= MACHINES; id++) {
                 if (id <= 3) {

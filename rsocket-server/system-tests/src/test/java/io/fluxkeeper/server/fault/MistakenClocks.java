@@ -37,7 +37,7 @@ class MistakenClocks {
     /** Only the leader's clock matters. Other peers must accept later starts although their timestamps are earlier. */
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
-    void oneStartWithAClockTenYearsAhead(String consensus) throws IOException {
+    void recoversFromOneStartWithAClockTenYearsAhead(String consensus) throws IOException {
         try (Machines machines = new Machines(directory, consensus, 3)) {
             AcknowledgedWrites owed = machines.inService(THREE, List.of(1, 2, 3));
             raiseSemanticsVersion(machines);
@@ -111,7 +111,7 @@ class MistakenClocks {
     /** The real peer must serve while the duplicate runs, and when restarted after the duplicate is gone. */
     @ParameterizedTest(name = "{0}, its clock is ahead: {1}")
     @MethodSource("strays")
-    void aStrayMachineHasTheIdOfAPeerThatRuns(String consensus, boolean ahead) throws IOException {
+    void machineWithADuplicatePeerIdDoesNotDisruptTheRealPeer(String consensus, boolean ahead) throws IOException {
         try (Machines machines = new Machines(directory, consensus, 4)) {
             AcknowledgedWrites owed = machines.inService(THREE, List.of(1, 2, 3));
             Machine real = machines.get(3);

@@ -24,7 +24,7 @@ class MistakenCopies {
 
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
-    void aCloneForATestStillKnowsAPeerOfTheService(String consensus) {
+    void testCloneStillPointingAtAProductionPeerLosesNoWrites(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 5)) {
             AcknowledgedWrites owed = machines.inService(THREE, ALL);
             machines.stop(1, 2, 3);
@@ -48,7 +48,7 @@ class MistakenCopies {
     /** After peer 3 has moved to machine 4, machine 3 is switched on again. Then a link fails. */
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
-    void theOldMachineOfAPeerThatMovedIsSwitchedOnAgain(String consensus) {
+    void restartingTheOldMachineOfAMovedPeerLosesNoWrites(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 4)) {
             List<FaultyProxy> cables = List.of(machines.cable(2, 1), machines.cable(3, 1), machines.cable(4, 2));
             AcknowledgedWrites owed = machines.inService(THREE, ALL);
@@ -78,7 +78,7 @@ class MistakenCopies {
 
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
-    void aDiskIsSetBackWhileAnotherPeerIsBehind(String consensus) {
+    void diskRollbackWhileAnotherPeerLagsLosesNoWrites(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 3)) {
             AcknowledgedWrites owed = machines.inService(THREE, ALL);
             Path yesterday = directory.resolve("yesterday");
@@ -103,7 +103,7 @@ class MistakenCopies {
 
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
-    void allPeersAreSetBackToCopiesOfDifferentMinutes(String consensus) {
+    void rollingAllPeersBackToCopiesFromDifferentTimesLosesNoWrites(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 3)) {
             AcknowledgedWrites owed = machines.inService(THREE, ALL);
             for (int id : ALL) {

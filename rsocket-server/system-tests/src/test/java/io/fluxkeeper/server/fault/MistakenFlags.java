@@ -34,7 +34,7 @@ class MistakenFlags {
 
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
-    void oneOfThreeIsStartedOnceWithoutItsEnsemble(String consensus) {
+    void startingOneOfThreeWithoutTheEnsembleFlagLosesNoWrites(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 3)) {
             AcknowledgedWrites owed = running(machines, THREE, 1, 2, 3);
             Machine follower = machines.get(machines.leader().number == 1 ? 2 : 1);
@@ -55,7 +55,7 @@ class MistakenFlags {
 
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
-    void oneOfThreeServesAloneForAWhileAndComesBackLast(String consensus) {
+    void oneOfThreeRunningStandaloneAndRejoiningLastLosesNoWrites(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 3)) {
             AcknowledgedWrites owed = running(machines, THREE, 1, 2, 3);
             machines.stop(1, 2, 3);
@@ -75,7 +75,7 @@ class MistakenFlags {
 
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
-    void twoOfFiveAreToldThatTheyAreThree(String consensus) {
+    void configuringTwoOfFiveAsAThreePeerEnsembleLosesNoWrites(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 5)) {
             AcknowledgedWrites owed = running(machines, FIVE, 1, 2, 3, 4, 5);
             machines.leadBy(FIVE, 4, 5);
@@ -98,7 +98,7 @@ class MistakenFlags {
      */
     @ParameterizedTest(name = "{0}, disks emptied: {1}, the data return late: {2}")
     @MethodSource("flagsLeftBehind")
-    void acceptLossIsLeftInEveryUnitFileAndTheDataReturnLast(String consensus, boolean emptied, boolean late) {
+    void acceptLossLeftOnAllPeersKeepsWritesRecoverableIfTheNewestPeerReturnsLast(String consensus, boolean emptied, boolean late) {
         try (Machines machines = new Machines(directory, consensus, 3)) {
             AcknowledgedWrites owed = running(machines, THREE, 1, 2, 3);
             machines.stop(1, 2, 3);
@@ -142,7 +142,7 @@ class MistakenFlags {
 
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
-    void twoFoundersLoseTheirDisksAndFoundAgain(String consensus) {
+    void twoPeersBootstrappingAgainAfterDiskLossLoseNoWrites(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 3)) {
             machines.start(THREE, List.of(1, 2, 3), FOUND);
             machines.awaitServing(1, 2, 3);
@@ -165,7 +165,7 @@ class MistakenFlags {
     /** The configuration of two new peers lists a third address that belongs to a peer of another ensemble. */
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
-    void aNewEnsemblesLineHasAPeerOfAnOldOne(String consensus) {
+    void newEnsembleListingAPeerOfAnOldEnsembleLosesNoWrites(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 5)) {
             AcknowledgedWrites owed = running(machines, THREE, 1, 2, 3);
             String copied = line(1, 4, 5);
@@ -187,7 +187,7 @@ class MistakenFlags {
     /** One peer lags, one has an empty disk, and the third, which has all the data, is temporarily down. */
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
-    void acceptLossIsGivenToThePeerWithoutData(String consensus) {
+    void acceptLossOnThePeerWithoutDataKeepsWritesRecoverable(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 3)) {
             AcknowledgedWrites owed = running(machines, THREE, 1, 2, 3);
             machines.stop(1);
@@ -211,7 +211,7 @@ class MistakenFlags {
     /** One peer grows to three. A peer is killed while it receives the snapshot, and restarts with the same flags. */
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
-    void aPeerWithAcceptLossStartsAgainInTheMiddleOfAStateTransfer(String consensus) {
+    void restartWithAcceptLossDuringSnapshotTransferKeepsWritesRecoverable(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 3)) {
             FaultyProxy slow = machines.cable(2, 1);
             AcknowledgedWrites owed = running(machines, line(1), 1);

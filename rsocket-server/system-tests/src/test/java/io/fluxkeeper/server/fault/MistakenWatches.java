@@ -50,7 +50,7 @@ class MistakenWatches {
 
     @ParameterizedTest(name = "{0}, its position says which history: {1}, {2} writes since")
     @MethodSource("cases")
-    void aWatchIsToldThatItsPeerWasSetBack(String consensus, boolean history, int writesSince) {
+    void watchIsNotifiedThatItsPeerWasRolledBack(String consensus, boolean history, int writesSince) {
         try (Machines machines = new Machines(directory, consensus, 1)) {
             Machine peer = machines.get(1);
             Path copy = directory.resolve("copy");

@@ -30,7 +30,7 @@ class NextVersionIT {
     private static final int NEXT = SemanticsVersion.known() + 1;
 
     @Test
-    void theNextVersionTakesOverUnderLoadAndLosesNothing(@TempDir Path directory) throws IOException {
+    void upgradeToTheNextVersionUnderLoadLosesNoWrites(@TempDir Path directory) throws IOException {
         ReleasedData.all()
                 .filter(data -> data.consensus().toString().equals(ProcessEnsemble.CONSENSUS))
                 .findFirst()

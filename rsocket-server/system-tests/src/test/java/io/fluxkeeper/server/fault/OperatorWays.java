@@ -25,7 +25,7 @@ class OperatorWays {
 
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
-    void onePeerBecomesThreeAndServesMeanwhile(String consensus) {
+    void growsFromOnePeerToThreeWhileServing(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 3)) {
             machines.type(ManualCommands.START_ONE);
             machines.awaitServing(1);
@@ -45,7 +45,7 @@ class OperatorWays {
 
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
-    void threeBecomeFiveAndThreeAgainWhileClientsWrite(String consensus) {
+    void growsFromThreePeersToFiveAndShrinksBackUnderWrites(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 5)) {
             machines.type(ManualCommands.START_THREE);
             machines.awaitServing(1, 2, 3);
@@ -85,7 +85,7 @@ class OperatorWays {
 
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
-    void threeBecomeOne(String consensus) {
+    void shrinksFromThreePeersToOne(String consensus) {
         try (Machines machines = new Machines(directory, consensus, 3)) {
             AcknowledgedWrites owed = three(machines);
             machines.stop(3, 2, 1);
@@ -171,7 +171,7 @@ class OperatorWays {
     /** Peers are replaced one at a time, so the ensemble runs mixed versions for a while. */
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.server.fault.Machines#algorithms")
-    void aReleasedProgramIsReplacedWhileClientsWrite(String consensus) {
+    void upgradesFromAReleasedVersionUnderWrites(String consensus) {
         assertThat(RollingUpgrade.RELEASED).as("the released server's jar").isRegularFile();
         try (Machines machines = new Machines(directory, consensus, 3)) {
             machines.all().forEach(machine -> machine.runs(RollingUpgrade.RELEASED_PROGRAM));

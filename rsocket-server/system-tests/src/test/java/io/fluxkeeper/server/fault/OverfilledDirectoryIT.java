@@ -154,7 +154,7 @@ class OverfilledDirectoryIT {
     }
 
     @Test
-    void unacknowledgedRefusalsOfVeryLongPaths() throws IOException {
+    void survivesManyUnacknowledgedRejectionsOfVeryLongPaths() throws IOException {
         RSocket socket = RSocketConnector.create()
                 .dataMimeType("application/json")
                 .metadataMimeType("message/x.rsocket.routing.v0")
@@ -186,7 +186,7 @@ class OverfilledDirectoryIT {
     }
 
     @Test
-    void longAcls() throws IOException {
+    void survivesBeingFilledWithLongAcls() throws IOException {
         FluxkeeperClient filler = peer.connect();
         filler.create("/team", null).block(PATIENCE);
         fill(

@@ -24,7 +24,7 @@ class PausedLeaderIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    void itHandsOver(String consensus) throws Exception {
+    void repeatedlyPausedLeaderTransfersLeadership(String consensus) throws Exception {
         // With these timeouts, the followers never detect the leader as failed.
         Path file =
                 Files.writeString(directory.resolve("fluxkeeper.yaml"), "timing: {syncTicks: 400, initTicks: 400}\n");

@@ -75,7 +75,7 @@ class RecoveryIT {
     }
 
     @Test
-    void aPeerWhoseDataWasDeletedTakesTheStateWhileWritesGoOnAndVotesAgain() {
+    void wipedPeerFetchesASnapshotUnderWritesAndVotesAgain() {
         Writer writer = new Writer(1, ensemble.addresses());
         writer.start();
         awaitProgress(writer, 300);
@@ -99,7 +99,7 @@ class RecoveryIT {
     }
 
     @Test
-    void aPeerThatWasAwayForTenEntriesTakesThese() {
+    void peerThatMissedTenEntriesCatchesUpByDiff() {
         ServerProcess away = follower();
         FluxkeeperClient own = ensemble.connectTo(away);
         own.sync().block(PATIENCE); // the peer has caught up
@@ -119,7 +119,7 @@ class RecoveryIT {
     }
 
     @Test
-    void aPeerThatWasAwayForMoreBytesThanAFrameHoldsTakesThemInSeveral() {
+    void diffLargerThanOneFrameIsSentInSeveralFrames() {
         ServerProcess away = follower();
         killAndMoveOn(away);
         byte[] large = new byte[512 << 10];
@@ -136,7 +136,7 @@ class RecoveryIT {
     }
 
     @Test
-    void whatALeaderLoggedAndNeverCommittedIsCutAwayAndANumberedWriteIsAppliedOnce() {
+    void uncommittedLeaderEntriesAreTruncatedAndASessionWriteIsAppliedOnce() {
         ServerProcess leader = ensemble.awaitLeader();
         List<ServerProcess> others =
                 ensemble.peers.stream().filter(peer -> peer != leader).toList();

@@ -140,7 +140,7 @@ class RecoveryScenarios {
 
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    void aLeaderWhoseFsyncsTakeASecondHandsOver(String algorithm) throws Exception {
+    void leaderWithOneSecondFsyncsTransfersLeadership(String algorithm) throws Exception {
         injectFsyncFaults();
         startThree(algorithm);
         int slow = awaitLeader();
@@ -330,7 +330,7 @@ class RecoveryScenarios {
 
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    void aCopyAtOtherAddressesNeverReachesProduction(String algorithm) throws Exception {
+    void cloneAtOtherAddressesNeverReachesProduction(String algorithm) throws Exception {
         startThreeWithMemberList(algorithm);
         stop(3); // it stays down, or production would reject the copy as a duplicate
         assertThat(Command.run(List.of("cp", "-a", data(3).toString(), data(6).toString())))

@@ -60,7 +60,7 @@ class RepairIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    void aLeaderWithADamagedValueStillFillsAnEmptyFollower(String consensus) throws IOException {
+    void leaderWithADamagedValueStillSyncsAnEmptyFollower(String consensus) throws IOException {
         try (ProcessEnsemble ensemble = filled(consensus, "scrub.interval: 0s")) {
             ServerProcess leader = ensemble.awaitLeader();
             ServerProcess follower = ensemble.peer(leader.id % 3 + 1);
@@ -81,7 +81,7 @@ class RepairIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    void theScrubberRepairsWhatNobodyReadsAndALostValueReturnsWithItsLastCopy(String consensus) throws IOException {
+    void scrubberRepairsUnreadDataAndRecoversALostValueFromItsLastCopy(String consensus) throws IOException {
         try (ProcessEnsemble ensemble = filled(consensus, "scrub.interval: 200ms", "scrub.bytesPerSecond: 1GiB")) {
             ServerProcess first = ensemble.peer(1);
             assertThat(filesOf(first, "")).noneMatch(file -> file.toString().endsWith(".log"));
@@ -188,7 +188,7 @@ class RepairIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    void acceptingTheLossAtTheWorstPeerLosesOnlyTheRowThatIsDamagedEverywhere(String consensus) throws IOException {
+    void acceptLossOnTheMostDamagedPeerLosesOnlyTheRowDamagedEverywhere(String consensus) throws IOException {
         try (ProcessEnsemble ensemble = withRows(consensus, "store.commitInterval: 100ms", "timing.initTicks: 30")) {
             awaitTrimmedJournals(ensemble);
             ensemble.peers.forEach(ServerProcess::terminate);

@@ -52,7 +52,7 @@ class RestartUnderLoad {
 
     @Test
     @Timeout(value = 4, unit = TimeUnit.HOURS)
-    void allServeAgainWithWhatWasAcknowledged(@TempDir Path directory) throws IOException {
+    void allPeersServeAgainWithAllAcknowledgedWrites(@TempDir Path directory) throws IOException {
         List<Program> programs = new ArrayList<>(List.of(new Program("this build", ServerProcess::withShippedOptions)));
         if (System.getProperty("upgrade.released") != null) {
             assertThat(RollingUpgrade.RELEASED).as("the released server's jar").isRegularFile();

@@ -49,7 +49,7 @@ class RollingUpgrade {
 
     @Test
     @Timeout(1800)
-    void nothingIsLostThereAndBack(@TempDir Path directory) throws IOException {
+    void upgradeAndDowngradeLoseNoWrites(@TempDir Path directory) throws IOException {
         assertThat(RELEASED).as("the released server's jar").isRegularFile();
         Path config =
                 Files.writeString(directory.resolve("server.yaml"), "history: {entriesKept: " + ENTRIES_KEPT + "}");

@@ -75,7 +75,7 @@ class SingletonClientIT {
     }
 
     @Test
-    void worksOnWhenItsSessionHasExpiredAndHasMissedNoChange() throws IOException, InterruptedException {
+    void renewingClientSurvivesSessionExpiryAndMissesNoChange() throws IOException, InterruptedException {
         try (Application application = new Application(client().lasting())) {
             resize(1, 5);
             cutUntilTheSessionIsOver();
@@ -106,7 +106,7 @@ class SingletonClientIT {
     }
 
     @Test
-    void isOverWithItsSessionIfItsClientIsAnOrdinaryOne() throws IOException, InterruptedException {
+    void nonRenewingClientFailsAfterSessionExpiry() throws IOException, InterruptedException {
         try (Application application = new Application(client())) {
             cutUntilTheSessionIsOver();
             cable.heal();

@@ -33,7 +33,7 @@ class StartupFailureIT {
     private record Ended(int code, String error) {}
 
     @Test
-    void aWrongConfigurationIsCodeTwo() throws Exception {
+    void invalidConfigurationExitsWithCodeTwo() throws Exception {
         Ended ended = run("--id", "300");
 
         assertThat(ended)
@@ -41,7 +41,7 @@ class StartupFailureIT {
     }
 
     @Test
-    void aTakenPortIsCodeOne() throws Exception {
+    void portInUseExitsWithCodeOne() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String address = "127.0.0.1:" + taken.getLocalPort();
 
@@ -54,7 +54,7 @@ class StartupFailureIT {
     }
 
     @Test
-    void aTakenPortForPeersOrForWebSocketIsCodeOne() throws Exception {
+    void peerOrWebSocketPortInUseExitsWithCodeOne() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             int port = taken.getLocalPort();
 
@@ -71,7 +71,7 @@ class StartupFailureIT {
     }
 
     @Test
-    void aHostThatNobodyKnowsIsCodeOne() throws Exception {
+    void unknownHostExitsWithCodeOne() throws Exception {
         assertThat(run("--data", data(), "--client", "nobody.invalid:7400"))
                 .isEqualTo(
                         new Ended(
@@ -80,7 +80,7 @@ class StartupFailureIT {
     }
 
     @Test
-    void aDataDirectoryThatCannotBeOneIsCodeOne() throws Exception {
+    void unusableDataDirectoryExitsWithCodeOne() throws Exception {
         Path file = Files.createFile(directory.resolve("file"));
 
         assertThat(run("--data", file.toString(), "--client", ANYWHERE))
@@ -97,7 +97,7 @@ class StartupFailureIT {
     }
 
     @Test
-    void aDataDirectoryInUseOfAnotherPeerOrOfANewerFormatIsCodeOne() throws Exception {
+    void lockedForeignOrNewerFormatDataDirectoryExitsWithCodeOne() throws Exception {
         try (ChildProcess first =
                 server("--data", data(), "--client", ANYWHERE).separateErrors().start()) {
             Awaitility.await("it listens")
@@ -136,7 +136,7 @@ class StartupFailureIT {
 
     /** Only the other peers can detect the mismatch, so the peer starts, connects to them, and then exits. */
     @Test
-    void aDataDirectoryOfAnotherEnsembleIsCodeOneAndHarmsNobody() throws Exception {
+    void dataDirectoryOfAnotherEnsembleExitsWithCodeOneAndHarmsNoPeer() throws Exception {
         Path stray = directory.resolve("stray");
         try (ChildProcess alone = server("--id", "3", "--data", stray.toString(), "--client", ANYWHERE)
                 .arguments("--consensus", ProcessEnsemble.CONSENSUS)

@@ -19,7 +19,7 @@ class StopIT {
     private static final int LINE_LENGTH_MAX = 200;
 
     @Test
-    void aLeaderHandsOverUnseenByItsClientsAndAPeerWithoutAQuorumStopsToo(@TempDir Path directory) {
+    void stopTransfersLeadershipTransparentlyAndWorksWithoutAQuorum(@TempDir Path directory) {
         try (ProcessEnsemble ensemble = new ProcessEnsemble(directory)) {
             ensemble.awaitServing();
             FluxkeeperClient setUp = ensemble.connectTo(ensemble.peer(1));

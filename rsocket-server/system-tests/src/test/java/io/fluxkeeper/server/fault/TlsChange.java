@@ -65,7 +65,7 @@ class TlsChange {
     }
 
     @Test
-    void nobodyNoticesAChangeToTlsAndToAnotherAuthority() throws Exception {
+    void enablingTlsAndRotatingTheCaDoNotDisruptClients() throws Exception {
         ensemble.awaitServing();
         ReconfigurableClients.Native user = startLoad();
 

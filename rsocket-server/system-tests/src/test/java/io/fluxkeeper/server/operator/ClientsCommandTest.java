@@ -140,7 +140,7 @@ class ClientsCommandTest {
     }
 
     @Test
-    void whoHoldsAndWhoWaitsWithOurRecipes() throws Exception {
+    void holdersListsHoldersAndWaitersOfNativeRecipes() throws Exception {
         Locks locks = Locks.of(client());
         Lease lease = locks.acquire(LockSpec.exclusive("/lock").heldBy("first")).block(SOON);
         Locks.of(client()).acquire(LockSpec.shared("/lock").heldBy("second")).subscribe();
@@ -163,7 +163,7 @@ class ClientsCommandTest {
     }
 
     @Test
-    void whoHoldsAndWhoWaitsWithCurators() throws Exception {
+    void holdersListsHoldersAndWaitersOfCuratorRecipes() throws Exception {
         CuratorFramework first = curator();
         CuratorFramework second = curator();
         new InterProcessMutex(first, "/mutex").acquire();
@@ -214,7 +214,7 @@ class ClientsCommandTest {
     }
 
     @Test
-    void onceThereAreUsersOperatorsAloneMayAsk() {
+    void clientsAndHandoverRequireAnOperatorOnceUsersExist() {
         String token = data.resolve("operator.token").toString();
         assertThat(commands.run("clients").code()).isZero();
         assertThat(commands.run("--token-file", token, "users", "add", "--no-password", "anna")

@@ -57,7 +57,7 @@ class ContextCommandTest {
 
     /** Precedence: an explicit option, then --context, then an environment variable, then the current context. */
     @Test
-    void whatIsCloserDecides() throws Exception {
+    void optionOverridesContextFlagThenEnvironmentThenCurrentContext() throws Exception {
         Map<String, String> toSecond = Map.of("FLUXKEEPER_CONNECT", second);
         assertThat(run(Map.of(), "context", "set", "one", "-c", first)).isEqualTo(new Run(0, "", ""));
         assertThat(run(Map.of(), "context", "use", "one").code()).isZero();

@@ -75,7 +75,7 @@ class CopyCommandTest {
     }
 
     @Test
-    void whatFitsOneTransactionIsCopiedInOne() {
+    void smallSubtreeIsCopiedInOneTransaction() {
         FluxkeeperClient client = HERE.client();
         fill(client, "/small", 3);
         client.create("/small/mine", null, CreateMode.EPHEMERAL).block(SOON);
@@ -100,7 +100,7 @@ class CopyCommandTest {
     }
 
     @Test
-    void aTargetInTheSourceIsRefused() {
+    void targetInsideTheSourceIsRejected() {
         FluxkeeperClient client = HERE.client();
         client.create("/in", null).block(SOON);
         String address = HERE.ensemble().addresses().get(0).toString();
@@ -123,7 +123,7 @@ class CopyCommandTest {
 
     /** Despite concurrent writes, the copy equals the source at the transaction that the command reports. */
     @Test
-    void aCopyToAnotherEnsembleIsOfOneMoment() throws Exception {
+    void copyToAnotherEnsembleIsPointInTimeConsistent() throws Exception {
         FluxkeeperClient client = HERE.client();
         fill(client, "/busy", 5_000);
         client.create("/busy/empty/0/pair", new byte[] {0}).block(SOON);
@@ -197,7 +197,7 @@ class CopyCommandTest {
     }
 
     @Test
-    void aclsComeAlongIfWanted() {
+    void aclsAreCopiedOnRequest() {
         FluxkeeperClient client = HERE.client();
         List<Acl> readable = List.of(
                 new Acl(Acl.ALL, new Identity("ip", "127.0.0.1")), new Acl(Acl.READ, new Identity("world", "anyone")));

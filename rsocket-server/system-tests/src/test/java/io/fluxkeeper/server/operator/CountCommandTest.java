@@ -52,7 +52,7 @@ class CountCommandTest {
     }
 
     @Test
-    void eachChildIsCountedWithAllBelowIt() {
+    void eachChildIsCountedWithItsDescendants() {
         assertThat(commands.run("count", "/app")).isEqualTo(new Run(0, """
                 ZNODES  BYTES  PATH
                 2707    5763   /app
@@ -71,7 +71,7 @@ class CountCommandTest {
     }
 
     @Test
-    void theBiggestAreFoundByDataOrChildren() {
+    void largestZnodesAreFoundByDataSizeOrChildCount() {
         assertThat(commands.run("biggest", "--top", "2", "/app")).isEqualTo(new Run(0, """
                 BYTES  CHILDREN  PATH
                 2000   0         /app/small/a
@@ -85,7 +85,7 @@ class CountCommandTest {
     }
 
     @Test
-    void whatMayNotBeReadIsSaid() {
+    void unreadableZnodesAreReported() {
         FluxkeeperClient client = FLUXKEEPER.client();
         client.create("/shut", null).block(SOON);
         client.create(
@@ -103,7 +103,7 @@ class CountCommandTest {
     }
 
     @Test
-    void mistakesAreSaid() {
+    void invalidArgumentsAreReported() {
         assertThat(commands.run("count", "/none"))
                 .isEqualTo(new Run(1, "", "fluxkeeper: NO_NODE: /none does not exist\n"));
         assertThat(commands.run("biggest", "-n", "0", "/").err()).contains("--top: the number of entries must be 1 to 10000, not '0'");

@@ -45,7 +45,7 @@ class EnsembleCommandTest {
     }
 
     @Test
-    void aMemberKeepsItsRoleUntilAnotherIsNamed() {
+    void memberKeepsItsRoleUnlessANewRoleIsGiven() {
         String address = row(commands.run("ensemble"), 3)[1];
         assertThat(row(commands.run("ensemble", "3=" + address + ":observer"), 3))
                 .containsSequence(address, "observer", "no");
@@ -78,7 +78,7 @@ class EnsembleCommandTest {
                 "0=none | not 0",
                 "--all | --all requires the complete list of members"
             })
-    void whatCannotBeIsRefusedInWords(String arguments, String words) {
+    void invalidMembershipChangeIsRejectedWithAReason(String arguments, String words) {
         Run refused = commands.run(("ensemble " + arguments).split(" "));
 
         assertThat(refused.code()).isNotZero();

@@ -44,7 +44,7 @@ class ExportCommandTest {
     }
 
     @Test
-    void whatWasExportedIsImportedElsewhere() throws Exception {
+    void exportRoundTripsThroughImport() throws Exception {
         Path binary = Files.write(directory.resolve("binary"), new byte[] {0, (byte) 0xff, 7});
         shell.run("create", "/app", "ü \"quoted\"\nlines");
         shell.run("create", "/app/null");
@@ -79,7 +79,7 @@ class ExportCommandTest {
     }
 
     @Test
-    void nothingIsWrittenBehindALineThatIsRefused() {
+    void importStopsAtTheFirstRejectedLine() {
         shell.run("create", "-p", "/stop/there");
         String many = IntStream.range(0, 250)
                 .mapToObj(i -> "{\"path\":\"/stop/" + i + "\"}\n")
@@ -99,7 +99,7 @@ class ExportCommandTest {
     }
 
     @Test
-    void anAclIsOverwrittenIfALineHasOne() {
+    void importOverwritesAnAclOnlyIfTheLineHasOne() {
         shell.run("create", "/acl", "--acl", "world:anyone:crwa");
         shell.run("create", "/acl/kept", "--acl", "world:anyone:rwa");
         shell.withInput("""
@@ -113,7 +113,7 @@ class ExportCommandTest {
     }
 
     @Test
-    void anExportUnderWritesIsOfOneMoment() {
+    void exportDuringWritesIsPointInTimeConsistent() {
         FluxkeeperClient client =
                 FluxkeeperClient.builder().addresses(shell.address()).connect().block(SOON);
         Flux.range(1_000, 1_000)
@@ -140,7 +140,7 @@ class ExportCommandTest {
     }
 
     @Test
-    void linesMayBeLaidOutAndSavedByOtherPrograms() throws Exception {
+    void importAcceptsFilesReformattedByOtherTools() throws Exception {
         Path file = Files.writeString(
                 directory.resolve("lines"),
                 "\ufeff\r\n{\r\n \"path\": \"/wide\",\r\n \"data\": \"ü\"\r\n}\r\n\r\n",
@@ -150,7 +150,7 @@ class ExportCommandTest {
     }
 
     @Test
-    void dataIsNeverDroppedInSilence() {
+    void importNeverDropsDataSilently() {
         assertThat(shell.withInput("{\"path\":\"/n\",\"data\":5}", "import", "-")
                         .err())
                 .contains("field 'data' must be a JSON string");
@@ -160,7 +160,7 @@ class ExportCommandTest {
     }
 
     @Test
-    void whatIsNoLineIsNamed() throws Exception {
+    void invalidLineIsReportedWithItsNumber() throws Exception {
         Path file = Files.writeString(directory.resolve("lines"), "{\"path\":\"/b\",\"data\":\"1\"}\nnonsense\n");
         CommandLines.Run run = shell.run("import", file.toString());
         assertThat(run.code()).isNotZero();

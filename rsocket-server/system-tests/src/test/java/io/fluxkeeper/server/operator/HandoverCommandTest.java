@@ -54,7 +54,7 @@ class HandoverCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    void anotherPeerLeadsAndNoWriteIsLost(String consensus) throws Exception {
+    void leaderTransferLosesNoWrites(String consensus) throws Exception {
         start(consensus);
         FluxkeeperClient client = FluxkeeperClient.builder()
                 .addresses(ensemble.addresses().stream().map(Object::toString).toArray(String[]::new))
@@ -84,7 +84,7 @@ class HandoverCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
-    void whoCannotLeadIsSaid(String consensus) {
+    void invalidTransferTargetIsReported(String consensus) {
         start(consensus);
         PeerId leader = leader();
         PeerId gone = otherThan(leader);

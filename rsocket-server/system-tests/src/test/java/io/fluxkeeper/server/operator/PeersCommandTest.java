@@ -29,7 +29,7 @@ class PeersCommandTest {
     static final FluxkeeperExtension FLUXKEEPER = FluxkeeperExtension.peers(3);
 
     @Test
-    void thePeerBehindASlowLineIsMarked() throws Exception {
+    void peerBehindASlowLinkIsFlagged() throws Exception {
         List<HostPort> addresses = FLUXKEEPER.ensemble().addresses();
         try (ServerSocket slow = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             forward(slow, addresses.get(2));
@@ -56,7 +56,7 @@ class PeersCommandTest {
     }
 
     @Test
-    void aPeerThatIsAwayIsSaid() {
+    void unreachablePeerIsReported() {
         HostPort address = FLUXKEEPER.ensemble().addresses().get(0);
         Run run = new CommandLines(address + ",127.0.0.1:1").run("peers");
         assertThat(run.code()).isZero();

@@ -69,7 +69,7 @@ class WatchProgramTest {
     }
 
     @Test
-    void itRunsForEachChangeInOrderWithTheChangeInItsEnvironment() throws Exception {
+    void programRunsForEachChangeInOrderWithTheChangeInItsEnvironment() throws Exception {
         Zxid before = client.sync().block(SOON).zxid();
         byte[] binary = {0, -1, 10, 'x'};
         Zxid created = client.create("/a", binary).block(SOON).zxid();
@@ -90,7 +90,7 @@ class WatchProgramTest {
     }
 
     @Test
-    void itsFailureIsToldAndDoesNotEndTheWatch() throws Exception {
+    void programFailureIsReportedAndDoesNotEndTheWatch() throws Exception {
         Zxid before = client.sync().block(SOON).zxid();
         Zxid created = client.create("/a", null).block(SOON).zxid();
         client.set("/a", null).block(SOON);
@@ -127,7 +127,7 @@ class WatchProgramTest {
     }
 
     @Test
-    void itIsStoppedWithTheWatch() throws Exception {
+    void programIsStoppedWithTheWatch() throws Exception {
         Zxid before = client.sync().block(SOON).zxid();
         client.create("/a", null).block(SOON);
         String script = "trap 'echo stopped >> " + log() + "; exit 0' TERM; echo started >> " + log()

@@ -36,7 +36,7 @@ class ForeignPeersTest {
     }
 
     @Test
-    void oneStrayOutvotesNobodyHoweverOftenItComes() {
+    void repeatedContactFromOneForeignPeerIsNotAQuorum() {
         ForeignPeers foreign = peerOne(3);
 
         foreign.recordForeign(new PeerId(3), OTHER);
@@ -46,7 +46,7 @@ class ForeignPeersTest {
     }
 
     @Test
-    void aQuorumOfOneOtherEnsembleOutvotesAPeerOnce() {
+    void quorumFromOneOtherEnsembleIsReportedOnce() {
         ForeignPeers foreign = peerOne(5);
 
         foreign.recordForeign(new PeerId(3), OTHER);
@@ -61,7 +61,7 @@ class ForeignPeersTest {
     }
 
     @Test
-    void straysOfSeveralEnsemblesDoNotAddUp() {
+    void foreignPeersOfDifferentEnsemblesDoNotFormAQuorum() {
         ForeignPeers foreign = peerOne(3);
 
         foreign.recordForeign(new PeerId(2), OTHER);
@@ -71,7 +71,7 @@ class ForeignPeersTest {
     }
 
     @Test
-    void aStrayThatWasCorrectedCountsNoMore() {
+    void correctedForeignPeerIsNoLongerCounted() {
         ForeignPeers foreign = peerOne(3);
 
         foreign.recordForeign(new PeerId(2), OTHER);
@@ -83,7 +83,7 @@ class ForeignPeersTest {
 
     /** Peer 3 learns it on outgoing connections, peer 1 on incoming ones. */
     @Test
-    void theStrayAmongThreePeersLearnsItAndTheOthersStayLinked() {
+    void foreignPeerAmongThreeDetectsItAndTheOthersStayConnected() {
         for (int strayId : new int[] {1, 3}) {
             Map<Integer, InetSocketAddress> addresses = TestPeer.addresses();
             List<TestPeer> peers = new ArrayList<>();
@@ -110,7 +110,7 @@ class ForeignPeersTest {
 
     /** Simulates copying one ensemble's configuration to another. The original ensemble must be unaffected. */
     @Test
-    void whatSecondProcessesOfLinkedPeersSayDoesNotCount() {
+    void foreignDuplicatesOfConnectedPeersAreIgnored() {
         TestPeer.Options ours = new TestPeer.Options();
         TestPeer.Options theirs = new TestPeer.Options();
         theirs.ensembleId = OTHER;

@@ -49,7 +49,7 @@ class PeerHeartbeatTest {
     }
 
     @Test
-    void linksLiveThroughEveryStepOfTheWallClock() throws InterruptedException {
+    void linksSurviveWallClockJumps() throws InterruptedException {
         try (SteppedClock clock = new SteppedClock()) {
             PeerLinksConfig.Timing usual = TestPeer.TIMING;
             options.timing = new PeerLinksConfig.Timing(
@@ -72,7 +72,7 @@ class PeerHeartbeatTest {
     }
 
     @Test
-    void ofTwoAddressesOfAPeerTheSilentOneDoesNotKeepItAway(@TempDir Path directory) throws Exception {
+    void peerIsReachedAlthoughOneOfItsTwoAddressesIsUnresponsive(@TempDir Path directory) throws Exception {
         one.start(addresses);
         int port = addresses.get(1).getPort();
         try (SilentAddress silent = new SilentAddress("127.0.0.2", port)) {

@@ -106,7 +106,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void aReceiverThatHandlesNothingIsSentNoMoreThanItAskedForAndAtTheBoundLosesItsLink() {
+    void stalledReceiverGetsOnlyItsDemandAndLosesItsLinkAtTheQueueLimit() {
         TestPeer.Options options = new TestPeer.Options();
         options.bounds = new PeerLinksConfig.Bounds(8 << 20, 1 << 20, 10_000, 64);
         TestPeer one = start(1, options);
@@ -134,7 +134,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void whatWaitsIsSentOnceTheReceiverHandlesItsFrames() {
+    void queuedMessagesAreSentOnceTheReceiverCatchesUp() {
         TestPeer one = start(1);
         TestPeer two = start(2);
         awaitUp(one, two);
@@ -165,7 +165,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void aMessageLargerThanAFrameAndThanTheQueueArrivesWholeInItsTurn() {
+    void messageLargerThanAFrameAndTheQueueArrivesIntactAndInOrder() {
         TestPeer one = start(1);
         TestPeer two = start(2);
         awaitUp(one, two);
@@ -176,7 +176,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void aMessageLargerThanAnyPeerTakesClosesTheLinkInsteadOfBeingCut() {
+    void oversizedMessageClosesTheLinkInsteadOfBeingTruncated() {
         TestPeer one = start(1);
         TestPeer two = start(2);
         awaitUp(one, two);
@@ -196,7 +196,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void aDisconnectedLinkGoesDownOnBothSidesAndANewOneComes() {
+    void disconnectedLinkGoesDownOnBothSidesAndIsReestablished() {
         TestPeer one = start(1);
         TestPeer two = start(2);
         awaitUp(one, two);
@@ -211,7 +211,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void aPeerThatRestartsIsMetAgainWhetherItDialsOrIsDialled() {
+    void restartedPeerReconnectsAsDiallerOrAcceptor() {
         TestPeer one = start(1);
         TestPeer two = start(2);
         TestPeer three = start(3);
@@ -231,7 +231,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void anotherProcessOfAPeerIsRefusedForAsLongAsTheFirstAnswers() {
+    void duplicatePeerProcessIsRejectedWhileTheFirstResponds() {
         TestPeer one = start(1);
         TestPeer two = start(2);
         awaitUp(one, two);
@@ -251,7 +251,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void nothingOfALinkIsDeliveredAfterItsEnd() {
+    void noMessageIsDeliveredAfterItsLinkCloses() {
         TestPeer one = start(1);
         TestPeer two = start(2);
         awaitUp(one, two);
@@ -297,7 +297,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void aCallerThatSaysNothingIsSentAway() throws Exception {
+    void connectionWithoutAHandshakeIsClosed() throws Exception {
         TestPeer.Options options = new TestPeer.Options();
         options.timing = TestPeer.timing(Duration.ofMillis(200), Duration.ofMinutes(1));
         start(1, options);
@@ -307,7 +307,7 @@ class PeerLinksTest {
     }
 
     @Test
-    void callersBeyondTheBoundAreSentAwayAtOnce() throws Exception {
+    void connectionsOverTheLimitAreClosedImmediately() throws Exception {
         TestPeer.Options options = new TestPeer.Options();
         options.bounds = new PeerLinksConfig.Bounds(1 << 20, 1 << 20, 100, 2);
         start(1, options);

@@ -61,12 +61,12 @@ class PeerRejectionTest {
     }
 
     @Test
-    void whoWantedAnotherPeerIsRefused() {
+    void handshakeForAnotherPeerIdIsRejected() {
         assertRefused(new PeerHandshake(3, 1, 7, "zab", 1), "peer 3 tried to connect to peer 1, but this is peer 2");
     }
 
     @Test
-    void whoIsNotInTheEnsembleIsRefused() {
+    void nonMemberIsRejected() {
         assertRefused(
                 new PeerHandshake(9, 2, 7, "zab", 1),
                 "peer 9 is not a member of the ensemble [1, 2, 3] known to peer 2");
@@ -76,14 +76,14 @@ class PeerRejectionTest {
     }
 
     @Test
-    void whoseIdIsSmallerDoesNotDial() {
+    void connectionFromASmallerPeerIdIsRejected() {
         assertRefused(
                 new PeerHandshake(1, 2, 7, "zab", 1),
                 "peer 1 must not connect to peer 2: the peer with the larger id opens the connection");
     }
 
     @Test
-    void whoRunsAnotherAlgorithmIsRefused() {
+    void peerWithAnotherConsensusAlgorithmIsRejected() {
         assertRefused(new PeerHandshake(3, 2, 7, "multi-paxos", 1), "peer 3 runs multi-paxos, but peer 2 runs zab");
         assertRefused(
                 new PeerHandshake(3, 2, 7, "zab\nERROR all is lost", 1),
@@ -91,7 +91,7 @@ class PeerRejectionTest {
     }
 
     @Test
-    void whoBelongsToAnotherEnsembleIsRefused() {
+    void peerOfAnotherEnsembleIsRejected() {
         assertRefused(
                 new PeerHandshake(3, 2, 0xabc, "zab", 1).toBytes(),
                 "peer 3 belongs to the ensemble abc, but peer 2 to 7",
@@ -99,7 +99,7 @@ class PeerRejectionTest {
     }
 
     @Test
-    void anUnknownCallerOfAnotherEnsembleClaimsThisPeer() {
+    void nonMemberOfAnotherEnsembleIsReportedAsClaimingThisPeer() {
         assertRefused(
                 new PeerHandshake(9, 2, 0xabc, "zab", 1).toBytes(),
                 "peer 9 belongs to the ensemble abc, but peer 2 to 7",
@@ -107,14 +107,14 @@ class PeerRejectionTest {
     }
 
     @Test
-    void anUnknownCallerWithoutAnEnsembleClaimsNothing() {
+    void nonMemberWithoutAnEnsembleIdIsNotReportedAsForeign() {
         assertRefused(
                 new PeerHandshake(9, 2, 0, "zab", 1),
                 "peer 9 is not a member of the ensemble [1, 2, 3] known to peer 2");
     }
 
     @Test
-    void whoSpeaksAnotherVersionOrNoneIsRefused() {
+    void wrongProtocolVersionOrInvalidHandshakeIsRejected() {
         byte[] other = new PeerHandshake(3, 2, 7, "zab", 1).toBytes();
         other[7] = 9;
         assertRefused(other, "peer protocol mismatch: the other peer uses version 9, but this peer uses version 1");
@@ -123,7 +123,7 @@ class PeerRejectionTest {
     }
 
     @Test
-    void noOtherProcessTakesTheLinkOfOneThatAnswersWhateverItsClockSays() {
+    void duplicateProcessCannotTakeOverALiveLinkRegardlessOfItsClock() {
         RSocket first = connector(new PeerHandshake(3, 2, 7, "zab", 9).toBytes())
                 .connect(transport())
                 .block(TestPeer.WAIT);
@@ -148,7 +148,7 @@ class PeerRejectionTest {
     }
 
     @Test
-    void aDiallerIsToldWhyItIsRefusedAndTriesOn() {
+    void rejectedDiallerGetsTheReasonAndKeepsRetrying() {
         TestPeer.Options other = new TestPeer.Options();
         other.consensus = "multi-paxos";
         try (TestPeer three = new TestPeer(3, loops, other).start(addresses)) {
@@ -164,7 +164,7 @@ class PeerRejectionTest {
     }
 
     @Test
-    void anAcceptedCallerThatOpensNoLaneIsSentAwayInTime() {
+    void acceptedConnectionThatOpensNoLaneTimesOut() {
         two.close();
         options.timing = TestPeer.timing(Duration.ofMillis(300), Duration.ofMinutes(1));
         addresses.remove(2);
@@ -183,7 +183,7 @@ class PeerRejectionTest {
     }
 
     @Test
-    void aMessageInTheWrongLaneOrOfNoFamilyClosesTheLink() {
+    void messageInTheWrongLaneOrOfUnknownTypeClosesTheLink() {
         byte[] liveMessage = new BinaryWriter()
                 .writeByte(TestMessage.TAG)
                 .writeByte(1)
@@ -202,7 +202,7 @@ class PeerRejectionTest {
     }
 
     @Test
-    void aPeerThatAsksForAnythingAtOnceLosesItsLink() {
+    void peerRequestingUnboundedDemandLosesItsLink() {
         RSocket caller = welcomeCaller();
         // The default subscriber requests unbounded demand.
         caller.requestChannel(Flux.just(hello(0)).concatWith(Flux.never())).subscribe(Payload::release, error -> {});

@@ -64,7 +64,7 @@ class PeerTlsTest {
     /** Peer 2 dials peer 1. */
     @ParameterizedTest
     @CsvSource({"required, required", "both, required", "required, both", "both, off", "off, both"})
-    void peersLinkWhileTheyChangeOver(String one, String two) {
+    void peersConnectDuringMigrationToTls(String one, String two) {
         addresses.put(2, new InetSocketAddress("127.0.0.1", 1)); // peer 1 never dials this port
         try (TestPeer first = new TestPeer(1, loops, options(one)).start(addresses)) {
             addresses.remove(2); // so that peer 2 binds a free port
@@ -101,7 +101,7 @@ class PeerTlsTest {
     }
 
     @Test
-    void whoCannotProveWhichPeerItIsIsRefused() throws Exception {
+    void peerWhoseIdentityCannotBeVerifiedIsRejected() throws Exception {
         Path elsewhere = certificates.of("elsewhere", "-ext", "san=ip:127.0.0.2");
         SslContext stranger = new TlsFiles(elsewhere, elsewhere, certificates.ca()).forClient();
         addresses.put(2, new InetSocketAddress("127.0.0.1", 1));

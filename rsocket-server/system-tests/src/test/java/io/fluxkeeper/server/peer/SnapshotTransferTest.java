@@ -73,12 +73,12 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void aStateOfTwentyThousandRowsArrivesVerifiedAndReadyToServe() {
+    void snapshotOfTwentyThousandRowsArrivesVerifiedAndReadyToServe() {
         transferSucceeds(one, two);
     }
 
     @Test
-    void theDiallingSideCanBeTheOneThatGives() {
+    void diallingPeerCanSendTheSnapshot() {
         transferSucceeds(two, one);
     }
 
@@ -147,7 +147,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void aTransferThatTheLeaderGivesUpFailsAtTheFollower() {
+    void transferAbortedByTheLeaderFailsAtTheFollower() {
         CountDownLatch held = beginAndHoldTransfer();
         one.transfer(new Effect.ReleaseSnapshot(5));
         one.transfer(new Effect.ReleaseSnapshot(5));
@@ -160,7 +160,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void noMoreIsReadThanTheFollowerHasTaken() {
+    void senderReadsNoFurtherThanTheFollowersDemand() {
         StateMeta meta = fillWithChunks(2 * SnapshotWindow.PARTS_FIRST);
         offer(one, two, 5);
         CountDownLatch held = two.stores.holdAfterNext();
@@ -189,7 +189,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void anOfferThatNobodyFetchesEndsInTime() {
+    void unfetchedOfferExpires() {
         nothingIsLeftOpen();
         startPeers(Duration.ofMillis(300));
         one.stores.fill(10, APPLIED);
@@ -199,7 +199,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void anOfferForALinkThatIsGoneIsReleasedAtOnceAndAFetchByOneFails() {
+    void offerOnAClosedLinkIsReleasedImmediatelyAndAFetchOnItFails() {
         one.transfer(new Effect.PinSnapshot(new PeerId(2), 99, 5));
         await().until(() -> one.mailbox.of(Input.SnapshotReleased.class).size() == 1);
         assertThat(one.mailbox.of(Input.SnapshotPinned.class)).isEmpty();
@@ -209,7 +209,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void whatWasNotOfferedIsRefusedInWords() {
+    void fetchWithoutAnOfferIsRejectedWithAReason() {
         StateMeta meta = one.stores.fill(10, APPLIED);
         fetch(two, one, 8, meta);
         await().until(() -> two.mailbox.of(Input.SnapshotFetchFailed.class).size() == 1);
@@ -235,7 +235,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void aStateWithAnotherDigestThanItsRowsIsNotTaken() {
+    void snapshotWithADigestMismatchIsRejected() {
         StateMeta meta = one.stores.fill(5_000, APPLIED);
         offer(one, two, 5);
         one.stores.files.get("in-use").put("/row/0000000", new byte[1]);

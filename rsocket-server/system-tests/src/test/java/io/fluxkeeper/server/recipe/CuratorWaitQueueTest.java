@@ -68,7 +68,7 @@ class CuratorWaitQueueTest {
 
     @ParameterizedTest
     @CsvSource({"LATCH,false,3", "SELECTOR,false,1", "MUTEX,false,1", "WRITE,false,3", "READ,false,3", "WRITE,true,3"})
-    void theyTakeTurnsInTheOrderOfArrival(CuratorRecipe recipe, boolean shared, int znodesBehindCurator)
+    void nativeAndCuratorClientsAcquireInArrivalOrder(CuratorRecipe recipe, boolean shared, int znodesBehindCurator)
             throws Exception {
         String path = "/turns/" + recipe + shared;
         LockSpec spec = shared ? LockSpec.shared(path) : LockSpec.exclusive(path);
@@ -94,7 +94,7 @@ class CuratorWaitQueueTest {
     }
 
     @Test
-    void readersOfBothShare() throws Exception {
+    void nativeAndCuratorReadersShareTheLock() throws Exception {
         try (var first = theirs("0", CuratorRecipe.READ, "/readers")) {
             await().atMost(SOON).until(() -> holders.size() == 1);
             Lease second = locks.acquire(LockSpec.shared("/readers")).block(SOON);
@@ -107,7 +107,7 @@ class CuratorWaitQueueTest {
     }
 
     @Test
-    void aWriterOfCuratorThatBecomesAReaderStaysAhead() throws Exception {
+    void curatorWriterDowngradedToReaderKeepsItsQueuePosition() throws Exception {
         InterProcessReadWriteLock lock = new InterProcessReadWriteLock(curator, "/downgrade");
         lock.writeLock().acquire();
         try (var writer = ours("writer", LockSpec.exclusive("/downgrade").heldBy("writer"))) {
@@ -124,7 +124,7 @@ class CuratorWaitQueueTest {
 
     /** Clients of 5cbbbc4 sort by the name's suffix, and acquire the lock if their own node comes first. */
     @Test
-    void earlierClientsKeepTheirPlaceAndRespectOurs() throws Exception {
+    void olderAndCurrentClientsRespectEachOthersQueuePosition() throws Exception {
         String start = "/earlier/in"
                 + Long.toHexString(
                         client.create("/earlier", null).block(SOON).zxid().value());

@@ -25,7 +25,7 @@ class DistributedExamplesTest {
     static final FluxkeeperExtension fluxkeeper = FluxkeeperExtension.peers(1);
 
     @Test
-    void partitions() {
+    void partitionExamplesWork() {
         List<String> parts = PartitionExamples.crawl(fluxkeeper.client(), "host-7", part -> Flux.just("part " + part))
                 .take(64)
                 .collectList()
@@ -34,14 +34,14 @@ class DistributedExamplesTest {
     }
 
     @Test
-    void tasks() {
+    void taskExamplesWork() {
         assertThat(TaskExamples.letters(fluxkeeper.client(), List.of("one", "three", "seventeen"))
                         .block(SOON))
                 .isEqualTo(17);
     }
 
     @Test
-    void sharedValues() {
+    void sharedValueExamplesWork() {
         FluxkeeperClient client = fluxkeeper.client();
         SettingExamples.Limits limits = SettingExamples.doubleRequests(client).block(SOON);
         assertThat(limits).isEqualTo(new SettingExamples.Limits(200, 10));
@@ -51,7 +51,7 @@ class DistributedExamplesTest {
     }
 
     @Test
-    void barriersAndQueues() {
+    void barrierAndQueueExamplesWork() {
         FluxkeeperClient client = fluxkeeper.client();
         Mono<Void> start = BarrierExamples.start(client, Mono.empty());
         Mono.when(start, start, start).block(SOON);

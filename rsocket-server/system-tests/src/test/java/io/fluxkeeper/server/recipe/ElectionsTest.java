@@ -72,7 +72,7 @@ class ElectionsTest {
     }
 
     @Test
-    void oneLeadsAfterTheOther() {
+    void candidatesLeadInArrivalOrder() {
         FluxkeeperClient client = scene.client();
         List<Optional<Contender>> leaders = new CopyOnWriteArrayList<>();
         Disposable watching = Elections.of(client).leader("/office").subscribe(leaders::add);
@@ -113,7 +113,7 @@ class ElectionsTest {
     }
 
     @Test
-    void whoeverLosesItsZnodeStopsAndStandsAgain() {
+    void leaderThatLosesItsZnodeStopsAndRejoinsTheElection() {
         FluxkeeperClient client = scene.client();
         Disposable a = lead(client, "a");
         await().atMost(SOON).until(() -> log.contains("a leads"));
@@ -130,7 +130,7 @@ class ElectionsTest {
     }
 
     @Test
-    void workThatBlocksIsNamedWhileItStillLeads() {
+    void blockingLeaderTaskIsLoggedBeforeItsLeaseExpires() {
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.list = new CopyOnWriteArrayList<>();
         lines.start();
@@ -162,7 +162,7 @@ class ElectionsTest {
 
     /** Blocking work cannot be interrupted, but it is logged with the location where it blocks. */
     @Test
-    void workThatBlocksIsNoticed() throws InterruptedException {
+    void uninterruptibleLeaderTaskIsLoggedWithItsStackTrace() throws InterruptedException {
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         Logger logger = (Logger) LoggerFactory.getLogger(OverrunDetector.class);
         lines.start();
@@ -193,7 +193,7 @@ class ElectionsTest {
     }
 
     @Test
-    void workOnAThreadOfItsOwnIsInterrupted() throws InterruptedException {
+    void leaderTaskOnItsOwnThreadIsInterrupted() throws InterruptedException {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch interrupted = new CountDownLatch(1);
         Disposable candidate = Elections.of(scene.client())
@@ -215,7 +215,7 @@ class ElectionsTest {
     }
 
     @Test
-    void workThatEndsGivesUpTheOffice() {
+    void finishedLeaderTaskReleasesLeadership() {
         Elections elections = Elections.of(scene.client());
         assertThat(elections
                         .lead("/short", term -> Flux.just(1, 2))

@@ -50,7 +50,7 @@ class ExtensionLifecycleTest {
     }
 
     @Test
-    void nestedClassesShareTheEnsembleAndWhatBeforeAllMade() {
+    void nestedClassesShareTheEnsembleAndBeforeAllState() {
         run(WithNested.class, 3, false);
         assertThat(WithNested.ensembles).hasSize(1);
         assertThatThrownBy(WithNested.fluxkeeper::ensemble).isInstanceOf(IllegalStateException.class);
@@ -101,7 +101,7 @@ class ExtensionLifecycleTest {
     }
 
     @Test
-    void testsAtTheSameTimeKeepTheirClients() {
+    void concurrentTestsKeepTheirOwnClients() {
         run(AtTheSameTime.class, 2, true);
     }
 
@@ -140,7 +140,7 @@ class ExtensionLifecycleTest {
     }
 
     @Test
-    void peersThatATestHasKilledRunInTheNext() {
+    void peersKilledByATestAreRestartedForTheNext() {
         run(Killing.class, 3, false);
     }
 

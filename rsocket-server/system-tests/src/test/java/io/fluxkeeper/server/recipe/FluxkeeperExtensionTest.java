@@ -20,7 +20,7 @@ class FluxkeeperExtensionTest {
     static final FluxkeeperExtension fluxkeeper = FluxkeeperExtension.peers(3);
 
     @Test
-    void killsTheLeaderAndBringsItBack() {
+    void killsAndRestartsTheLeader() {
         FluxkeeperClient client = fluxkeeper.client();
         PeerId before = fluxkeeper.ensemble().leader().orElseThrow();
         fluxkeeper.killLeader();
@@ -31,7 +31,7 @@ class FluxkeeperExtensionTest {
     }
 
     @Test
-    void cutsAClientOffAndEndsItsSession() {
+    void disconnectsAClientAndExpiresItsSession() {
         FluxkeeperClient client = fluxkeeper.client();
         client.create("/of-the-session", null, CreateMode.EPHEMERAL).block(SOON);
         fluxkeeper.cutOff(client);
@@ -43,7 +43,7 @@ class FluxkeeperExtensionTest {
     }
 
     @Test
-    void replacesAPeerAndStillCutsClientsOff() {
+    void canStillDisconnectClientsAfterReplacingAPeer() {
         FluxkeeperClient client = fluxkeeper.client();
         PeerId first = fluxkeeper.ensemble().peers().get(0);
         PeerId added = fluxkeeper.addPeer();
@@ -61,7 +61,7 @@ class FluxkeeperExtensionTest {
     }
 
     @Test
-    void saysWhatIsWrong() {
+    void misuseFailsWithAClearMessage() {
         assertThatThrownBy(() -> fluxkeeper.removePeer(new PeerId(9)))
                 .hasMessageStartingWith("unknown peer 9; the ensemble has peers [");
         assertThatThrownBy(() -> FluxkeeperExtension.peers(0))

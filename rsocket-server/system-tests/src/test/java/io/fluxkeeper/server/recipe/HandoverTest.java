@@ -49,7 +49,7 @@ class HandoverTest {
     private final List<Lease> leases = new CopyOnWriteArrayList<>();
 
     @Test
-    void costsLittleHoweverManyWait() {
+    void handoverCostStaysLowWithManyWaiters() {
         FluxkeeperServer server = FluxkeeperServer.builder()
                 .meterRegistry(meters)
                 .set(ConfigKey.BOOKMARK_INTERVAL, "10m") // bookmarks count as events

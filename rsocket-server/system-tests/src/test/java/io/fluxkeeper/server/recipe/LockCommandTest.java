@@ -77,7 +77,7 @@ class LockCommandTest {
     }
 
     @Test
-    void theExitCodeIsPassedOnAndTheProgramKnowsItsNumber() throws IOException {
+    void propagatesTheExitCodeAndPassesTheFencingToken() throws IOException {
         int code = run("lock", "/a", "--", "sh", "-c", "echo $FLUXKEEPER_FENCE > " + log() + "; exit 7");
         assertThat(code).as(said.toString(UTF_8)).isEqualTo(7);
         assertThat(Long.parseLong(logged().strip())).isPositive();
@@ -87,7 +87,7 @@ class LockCommandTest {
     }
 
     @Test
-    void aLockThatWaitsForRoomSaysSo() throws Exception {
+    void lockBlockedByAQuotaReportsItAndWaits() throws Exception {
         assertThat(run("create", "/full")).isZero();
         await().atMost(SOON).until(() -> run("quota", "--znodes", "1", "/full") == 0);
         said.reset();
@@ -102,7 +102,7 @@ class LockCommandTest {
     }
 
     @Test
-    void aTakenLockIsWaitedForOrNot() throws Exception {
+    void heldLockIsAwaitedUnlessNonBlocking() throws Exception {
         FluxkeeperClient client = FluxkeeperClient.builder()
                 .addresses(server.clientAddress().toString())
                 .connect()
@@ -139,7 +139,7 @@ class LockCommandTest {
     }
 
     @Test
-    void theProgramIsStoppedWithItsCommand() throws Exception {
+    void programIsStoppedWhenTheCommandIsInterrupted() throws Exception {
         int[] code = {-1};
         Thread command = new Thread(() -> code[0] = run("lead", "/a", "--", "sh", "-c", program()));
         command.start();

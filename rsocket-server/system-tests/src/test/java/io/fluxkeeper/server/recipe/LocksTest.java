@@ -45,7 +45,7 @@ class LocksTest {
     }
 
     @Test
-    void oneAfterTheOtherInTheOrderOfTheirCalls() {
+    void exclusiveLockIsGrantedInRequestOrder() {
         AtomicInteger inside = new AtomicInteger();
         List<Integer> order = new CopyOnWriteArrayList<>();
         List<Long> numbers = new CopyOnWriteArrayList<>();
@@ -79,7 +79,7 @@ class LocksTest {
     }
 
     @Test
-    void manyShareALockAndNobodyOvertakesWhoWantsItAlone() {
+    void readersShareTheLockAndDoNotOvertakeAWaitingWriter() {
         LockSpec shared = LockSpec.shared("/shared");
         Lease one = locks.acquire(shared).block(SOON);
         Lease two = locks.acquire(shared).block(SOON);
@@ -106,7 +106,7 @@ class LocksTest {
     }
 
     @Test
-    void neverMorePermitsThanThereAre() {
+    void semaphoreNeverExceedsItsPermits() {
         Random random = new Random(7);
         AtomicInteger taken = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
@@ -128,7 +128,7 @@ class LocksTest {
     }
 
     @Test
-    void severalAtOnceNeverWaitInACircle() {
+    void acquiringSeveralLocksAtOnceNeverDeadlocks() {
         AtomicInteger done = new AtomicInteger();
         String[] paths = {"/several/a", "/several/b", "/several/c"};
         Flux.range(0, 60)
@@ -147,7 +147,7 @@ class LocksTest {
     }
 
     @Test
-    void triesAndGivesUpInTime() {
+    void acquireHonorsItsTimeout() {
         LockSpec spec = LockSpec.exclusive("/patience");
         Lease held = locks.acquire(spec.waitAtMost(Duration.ZERO)).block(SOON);
         assertThatThrownBy(() -> locks.acquire(spec.waitAtMost(Duration.ZERO)).block(SOON))
@@ -163,7 +163,7 @@ class LocksTest {
     }
 
     @Test
-    void cancelledAtAnyMomentItLeavesNothing() {
+    void cancellingAtAnyPointLeavesNoLockNode() {
         Random random = new Random(11);
         List<LockSpec> specs = List.of(
                 LockSpec.exclusive("/cancelled"),
@@ -209,7 +209,7 @@ class LocksTest {
     }
 
     @Test
-    void workIsCancelledWhileNobodyElseCanHaveTheLock() {
+    void workIsCancelledBeforeTheLeaseExpires() {
         FluxkeeperServer server = FluxkeeperServer.builder().start().block(SOON);
         FluxkeeperClient cutOff = FluxkeeperClient.builder()
                 .addresses(server.clientAddress().toString())
@@ -234,7 +234,7 @@ class LocksTest {
     }
 
     @Test
-    void saysWhatIsWrong() {
+    void misuseFailsWithAClearMessage() {
         assertThatThrownBy(
                         () -> locks.usingLock("no-slash", fence -> Mono.empty()).blockLast(SOON))
                 .hasMessageContaining("no-slash");

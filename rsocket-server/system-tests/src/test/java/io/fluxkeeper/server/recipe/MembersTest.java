@@ -49,7 +49,7 @@ class MembersTest {
     }
 
     @Test
-    void membersComeAndGo() {
+    void membersJoinAndLeave() {
         Groups groups = Groups.of(client);
         List<List<String>> seen = new CopyOnWriteArrayList<>();
         Disposable watching = groups.members("/workers")
@@ -84,7 +84,7 @@ class MembersTest {
     }
 
     @Test
-    void whoeverHasANameKeepsIt() {
+    void joinWaitsWhileAnotherMemberHoldsTheName() {
         FluxkeeperClient earlier = scene.client();
         Groups.of(earlier).join("/names", "a", "earlier".getBytes(UTF_8)).block(SOON);
         Mono<Membership> later =
@@ -128,7 +128,7 @@ class MembersTest {
     }
 
     @Test
-    void whoeverIsGoneWithItsClientIsTold() {
+    void membershipFailsWhenItsClientIsClosed() {
         FluxkeeperClient owner = scene.client();
         Membership a = Groups.of(owner).join("/told", "a", null).block(SOON);
         owner.close().block(SOON);
@@ -162,7 +162,7 @@ class MembersTest {
     }
 
     @Test
-    void saysWhatIsWrong() {
+    void misuseFailsWithAClearMessage() {
         assertThatThrownBy(() -> Groups.of(client).join("/a", "b/c", null).block(SOON))
                 .hasMessageContaining("a member name must be a single path segment, not \"b/c\"");
         assertThatThrownBy(() -> Groups.of(client).members("a").blockFirst(SOON))

@@ -45,7 +45,7 @@ class PartitionRoundsIT {
 
     @Test
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
-    void neverTwoOwnersAndNoMoreMovedThanMust() {
+    void partitionsNeverHaveTwoOwnersAndMovesAreMinimal() {
         System.out.printf("partition.seed=%d partition.rounds=%d%n", SEED, ROUNDS);
         join();
         join();

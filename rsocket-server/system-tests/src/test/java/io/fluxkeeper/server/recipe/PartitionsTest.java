@@ -37,7 +37,7 @@ class PartitionsTest {
     }
 
     @Test
-    void spreadsByWeightAndHandsOverOneAfterTheOther() {
+    void assignsByWeightAndHandsOverWithoutOverlap() {
         OwnershipTracker owners = new OwnershipTracker(100);
         Partitions partitions = Partitions.of("/weights/p", 100);
         FluxkeeperClient client = fluxkeeper.client();
@@ -58,7 +58,7 @@ class PartitionsTest {
     }
 
     @Test
-    void whoDrainsFinishesWhatItBeganAndCompletes() {
+    void drainingWorkerFinishesItsWorkAndCompletes() {
         Partitions partitions = Partitions.of("/drain", 10);
         FluxkeeperClient client = fluxkeeper.client();
         Sinks.Empty<Void> stop = Sinks.empty();
@@ -88,7 +88,7 @@ class PartitionsTest {
     }
 
     @Test
-    void goesOnInTheNextSessionAndStopsInTime() {
+    void workersResumeAfterSessionExpiryWithoutOverlappingOwnership() {
         OwnershipTracker owners = new OwnershipTracker(50);
         Partitions partitions = Partitions.of("/expired", 50);
         FluxkeeperClient client = fluxkeeper.client(Duration.ofSeconds(1));
@@ -110,7 +110,7 @@ class PartitionsTest {
     }
 
     @Test
-    void aFailureEndsTheWorkAndHandsEverythingOver() {
+    void failureStopsTheWorkerAndReleasesAllPartitions() {
         Partitions partitions = Partitions.of("/failure", 4);
         FluxkeeperClient client = fluxkeeper.client();
         assertThatThrownBy(() -> partitions
@@ -121,7 +121,7 @@ class PartitionsTest {
     }
 
     @Test
-    void saysWhatIsWrong() {
+    void misuseFailsWithAClearMessage() {
         FluxkeeperClient client = fluxkeeper.client();
         assertThatThrownBy(() -> Partitions.of("/a", 0)).hasMessage("the partition count must be 1..100000, not 0");
         assertThatThrownBy(() -> Worker.named("a").weight(0)).hasMessage("worker weight must be 1..1000, not 0");

@@ -30,7 +30,7 @@ class QueuesAndBarriersTest {
     static final FluxkeeperExtension fluxkeeper = FluxkeeperExtension.peers(1);
 
     @Test
-    void takesByPriorityThenInOrderAndWhatIsDelayedWhenItIsTime() {
+    void dequeuesByPriorityThenFifoAndDelayedElementsWhenDue() {
         FluxkeeperClient client = fluxkeeper.client();
         SharedQueue<String> queue = SharedQueue.of("/queues/order", String.class);
         queue.put(client, "never", 2, Duration.ofDays(1)).block(SOON);
@@ -68,7 +68,7 @@ class QueuesAndBarriersTest {
     }
 
     @Test
-    void whatAConsumerDidNotFinishGoesToAnother() {
+    void unfinishedElementIsRedeliveredToAnotherConsumer() {
         FluxkeeperClient client = fluxkeeper.client();
         SharedQueue<String> queue =
                 SharedQueue.of("/queues/unfinished", String.class).capacity(2);
@@ -100,7 +100,7 @@ class QueuesAndBarriersTest {
 
     /** A bad element must not block the consumption of other elements. */
     @Test
-    void whatFailsWaitsAndIsPutAsideInTheEnd() {
+    void failingElementIsRetriedAndFinallyDeadLettered() {
         FluxkeeperClient client = fluxkeeper.client();
         SharedQueue<Integer> queue =
                 SharedQueue.of("/queues/failing", Integer.class).attempts(2).capacity(4);

@@ -108,7 +108,7 @@ class RecipeRecoveryTest {
     }
 
     @Test
-    void anOutage() {
+    void recipesRecoverFromAnOutage() {
         ensemble.kill(PEER).block(SOON);
         Mono.delay(OUTAGE).block(SOON);
         startAgain();
@@ -120,7 +120,7 @@ class RecipeRecoveryTest {
     }
 
     @Test
-    void everythingDeletedByHand() {
+    void recipesRecoverAfterAllZnodesAreDeletedManually() {
         for (int round = 0; round < 2; round++) {
             Flux.fromIterable(znodes())
                     .concatMap(path -> user.delete(path).onErrorComplete())
@@ -144,7 +144,7 @@ class RecipeRecoveryTest {
     }
 
     @Test
-    void anEmptiedService() throws IOException {
+    void recipesRecoverAfterTheServiceIsWiped() throws IOException {
         ensemble.kill(PEER).block(SOON);
         delete(ensemble.dataDirectory(PEER));
         startAgain();
@@ -165,7 +165,7 @@ class RecipeRecoveryTest {
 
     /** The restored copy has the sessions and znodes of an earlier point in time. */
     @Test
-    void aRestoredService() throws IOException {
+    void recipesRecoverAfterARestore() throws IOException {
         Path directory = ensemble.dataDirectory(PEER);
         Path copy = Files.createTempDirectory("fluxkeeper-copy");
         ensemble.stop(PEER).block(SOON);
@@ -198,7 +198,7 @@ class RecipeRecoveryTest {
 
     /** The service deletes the recipes' ephemeral znodes while the clients are disconnected. */
     @Test
-    void theEndOfTheSessions() {
+    void recipesRecoverFromSessionExpiry() {
         ways.forEach(FaultyProxy::cut);
         await().atMost(SOON)
                 .until(() -> user.children(root + "/group").block(SOON).names().isEmpty());
@@ -208,7 +208,7 @@ class RecipeRecoveryTest {
 
     /** A recipe whose znode has data that does not fit waits until there is room. */
     @Test
-    void aFullTree() {
+    void recipesRecoverFromAFullTree() {
         String filling = root + "-filling";
         user.create(filling, null).block(SOON);
         byte[] inTheHeap = new byte[BlobRef.LENGTH_MIN - 1];

@@ -51,7 +51,7 @@ class RecipesPageTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"reactive-client/docs/recipes.md", "reactive-client/docs/testing.md"})
-    void showsExamplesAsTheyAreCompiled(String page) throws IOException {
+    void documentedExamplesMatchTheCompiledSource(String page) throws IOException {
         String compiled;
         try (Stream<Path> examples = Files.list(ROOT.resolve("rsocket-server/system-tests/src/test/java/example"))) {
             compiled = examples.map(RecipesPageTest::unindented).collect(Collectors.joining("\n", "", "\n"));
@@ -74,7 +74,7 @@ class RecipesPageTest {
     }
 
     @Test
-    void locks() {
+    void lockExamplesWork() {
         client.create("/accounts", null).block(SOON);
         client.create("/accounts/7", "100".getBytes(UTF_8)).block(SOON);
         Flux.range(1, 5).flatMap(amount -> LockExamples.deposit(client, amount)).blockLast(SOON);
@@ -83,7 +83,7 @@ class RecipesPageTest {
     }
 
     @Test
-    void leadership() {
+    void leaderElectionExamplesWork() {
         client.create("/clock", null).block(SOON);
         Disposable candidate = LeaderExamples.tick(client, "a").subscribe();
         await().atMost(SOON).until(() -> client.get("/clock").block(SOON).data() != null);
@@ -93,7 +93,7 @@ class RecipesPageTest {
     }
 
     @Test
-    void members() {
+    void groupMembershipExamplesWork() {
         Disposable worker = MemberExamples.work(client, "a").subscribe();
         await().atMost(SOON)
                 .until(() -> MemberExamples.workers(client).blockFirst(SOON).equals(List.of("a")));

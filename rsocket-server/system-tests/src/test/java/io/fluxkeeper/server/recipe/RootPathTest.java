@@ -61,7 +61,7 @@ class RootPathTest {
     }
 
     @Test
-    void callsAndTheirAnswersAreRelativeToARootThatIsCreated() {
+    void rootIsCreatedAndPathsAreRelativeToIt() {
         FluxkeeperClient client = below("/teams/new/calls");
         assertThat(client.create("/a", null).block(SOON).path()).hasToString("/a");
         assertThat(client.create("/", null, CreateMode.EPHEMERAL_SEQUENTIAL)
@@ -88,7 +88,7 @@ class RootPathTest {
     }
 
     @Test
-    void soIsEveryPartOfATransactionOrOfSeveralReads() {
+    void pathsInMultiAndMultiReadAreRelativeToTheRoot() {
         FluxkeeperClient client = below("/teams/multi");
         Zxid created = client.create("/a", ONE).block(SOON).zxid();
         var chosen = client.when(
@@ -126,7 +126,7 @@ class RootPathTest {
     }
 
     @Test
-    void eventsLoseTheRootOnce() {
+    void rootPrefixIsStrippedFromEventsOnlyOnce() {
         FluxkeeperClient client = below("/twice");
         Zxid before = client.lastSeen();
         client.create("/twice", null).block(SOON);
@@ -152,7 +152,7 @@ class RootPathTest {
     }
 
     @Test
-    void locksOfTwoRootsAreApartAndRecreateADeletedRoot() {
+    void locksUnderDifferentRootsAreIndependentAndRecreateADeletedRoot() {
         Locks first = Locks.of(below("/gone/first"));
         Locks second = Locks.of(below("/gone/second"));
         whole.deleteSubtree("/gone").blockLast(SOON);
@@ -178,7 +178,7 @@ class RootPathTest {
     }
 
     @Test
-    void wrongRootsAndPathsAreNamed() {
+    void invalidRootsAndPathsAreNamedInTheError() {
         assertThatThrownBy(() -> below("app")).hasMessage("root: a path must start with /: \"app\"");
         assertThatThrownBy(() -> FluxkeeperClient.builder().addresses("127.0.0.1:1/a,127.0.0.1:2/b"))
                 .hasMessage("a client must have only one root, not both /a and /b");

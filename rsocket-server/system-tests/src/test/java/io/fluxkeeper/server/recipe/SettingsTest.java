@@ -37,7 +37,7 @@ class SettingsTest {
     }
 
     @Test
-    void theLastGoodValueStaysAndTheFailureIsTold() {
+    void lastValidValueIsKeptAndTheErrorIsReported() {
         FluxkeeperClient client = fluxkeeper.client();
         List<String> failures = new CopyOnWriteArrayList<>();
         Setting<Limits> setting =
@@ -64,7 +64,7 @@ class SettingsTest {
     }
 
     @Test
-    void aLiveValueIsThereAtOnceAndFollows() {
+    void liveValueIsAvailableImmediatelyAndTracksChanges() {
         FluxkeeperClient client = fluxkeeper.client();
         Setting<Integer> setting = Setting.of("/live/pace", Integer.class);
 
@@ -82,7 +82,7 @@ class SettingsTest {
     }
 
     @Test
-    void theSameValueComesAgainWhenAFailureIsMended() {
+    void sameValueIsEmittedAgainAfterInvalidDataIsFixed() {
         FluxkeeperClient client = fluxkeeper.client();
         client.create("/mended", null).block(SOON);
         client.create("/mended/requests", bytes("1")).block(SOON);
@@ -102,7 +102,7 @@ class SettingsTest {
     }
 
     @Test
-    void aSubtreeIsAnObjectAndATransactionOneChange() {
+    void subtreeMapsToAnObjectAndATransactionToOneUpdate() {
         FluxkeeperClient client = fluxkeeper.client();
         client.create("/app", null).block(SOON);
         client.create("/app/debug", bytes("true")).block(SOON);
@@ -129,7 +129,7 @@ class SettingsTest {
     }
 
     @Test
-    void noUpdateIsLostWhenManyChangeTheSame() {
+    void concurrentUpdatesAreNotLost() {
         FluxkeeperClient client = fluxkeeper.client();
         FluxkeeperClient other = fluxkeeper.client();
         Counter counter = Counter.of("/counters/visits");
@@ -142,7 +142,7 @@ class SettingsTest {
     }
 
     @Test
-    void saysWhatIsWrong() {
+    void misuseFailsWithAClearMessage() {
         FluxkeeperClient client = fluxkeeper.client();
         Setting<List<Integer>> numbers = Setting.of("/wrong/numbers", new TypeReference<>() {});
         assertThat(numbers.get(client).block(SOON)).isNull();

@@ -37,7 +37,7 @@ class TasksTest {
     }
 
     @Test
-    void eachResultCountsOnceWhoeverComesAndGoes() {
+    void eachResultCountsOnceDespiteWorkerChurn() {
         FluxkeeperClient client = fluxkeeper.client();
         Tasks<Integer, Long> squares = Tasks.of("/runs/squares", Integer.class, Long.class);
         Mono<List<Progress>> progress = squares.progress(client).collectList().cache();
@@ -69,7 +69,7 @@ class TasksTest {
     }
 
     @Test
-    void triesAgainAndGivesUpAfterSoManyFailures() {
+    void retriesAndGivesUpAfterTheMaximumAttempts() {
         FluxkeeperClient client = fluxkeeper.client();
         Tasks<String, String> tasks =
                 Tasks.of("/runs/failing", String.class, String.class).attempts(3);
@@ -90,7 +90,7 @@ class TasksTest {
     }
 
     @Test
-    void aResultThatIsTooLargeFailsItsTaskAndNoWorker() {
+    void oversizedResultFailsItsTaskButNotTheWorker() {
         FluxkeeperClient client = fluxkeeper.client();
         Tasks<Integer, String> tasks =
                 Tasks.of("/runs/large", Integer.class, String.class).attempts(2);
@@ -132,7 +132,7 @@ class TasksTest {
     }
 
     @Test
-    void aRunThatIsDeletedIsWaitedForAgain() {
+    void workerWaitsForANewRunAfterItsRunIsDeleted() {
         FluxkeeperClient client = fluxkeeper.client();
         Tasks<Integer, Integer> tasks = Tasks.of("/runs/again", Integer.class, Integer.class);
         AtomicInteger begun = new AtomicInteger();
@@ -170,7 +170,7 @@ class TasksTest {
     }
 
     @Test
-    void saysWhatIsWrong() {
+    void misuseFailsWithAClearMessage() {
         FluxkeeperClient client = fluxkeeper.client();
         Tasks<String, String> tasks = Tasks.of("/runs/wrong", String.class, String.class);
         assertThatThrownBy(() -> tasks.submit(client, List.of()).block(SOON))

@@ -113,7 +113,7 @@ class ZnodeHandleTest {
     }
 
     @Test
-    void anOutcomeIsOfTheBranchThatWasTaken() {
+    void outcomeReflectsTheBranchTaken() {
         List<Outcome> outcomes = client.when(Condition.absent("/once"))
                 .then(multi -> multi.create("/once", null, CreateMode.PERSISTENT))
                 .otherwise(multi -> multi.set("/once", null, -1))
@@ -128,7 +128,7 @@ class ZnodeHandleTest {
 
     @ParameterizedTest
     @CsvSource({"'{\"requests\":\"many\"}',requests:", "null,it is null", "'',No content"})
-    void wrongJsonNamesThePathAndWhatIsWrong(String data, String reason) {
+    void invalidJsonErrorNamesThePathAndTheReason(String data, String reason) {
         ZnodeHandle wrong = client.at("/wrong");
         assertThatThrownBy(() -> wrong.put(ZnodeData.text(data))
                         .then(wrong.json(Limits.class))
@@ -137,7 +137,7 @@ class ZnodeHandleTest {
     }
 
     @Test
-    void thePresentStateEnds() {
+    void currentStateStreamsComplete() {
         client.at("/state/a/b").put(ZnodeData.text("deep")).block(SOON);
 
         assertThat(client.observe(ObserveSpec.subtree("/state")
@@ -155,7 +155,7 @@ class ZnodeHandleTest {
     }
 
     @Test
-    void aPartOfTheStateDoesNotPassForTheWhole() {
+    void incompleteStateFailsInsteadOfCompleting() {
         StepVerifier.create(client.observe(ObserveSpec.subtree("/").untilExact()), 1)
                 .expectNextCount(1)
                 .then(() -> client.close().block(SOON))

@@ -58,7 +58,7 @@ class ReleasedEnsembleTest {
 
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.core.released.ReleasedData#all")
-    void aClientGoesOnWithTheDataOfAReleasedVersion(ReleasedData released, @TempDir Path directory) throws Exception {
+    void dataOfAReleasedVersionRemainsUsable(ReleasedData released, @TempDir Path directory) throws Exception {
         released.unpack(directory);
         ports = TestPorts.take(2 * ReleasedData.PEERS);
         try {

@@ -37,7 +37,7 @@ class ReleasedProgramsTest {
 
     @ParameterizedTest
     @MethodSource(COMMITS)
-    void theClassesOfferWhatTheyDid(String commit) throws IOException {
+    void publicApiIsBackwardCompatible(String commit) throws IOException {
         List<String> gone = new ArrayList<>(released(commit, "api.txt"));
         gone.removeAll(PublicApi.lines());
 
@@ -46,7 +46,7 @@ class ReleasedProgramsTest {
 
     @ParameterizedTest
     @MethodSource("commitsWithZooKeepersPort")
-    void theFourLetterWordsSayWhatTheyDid(String commit) throws IOException {
+    void fourLetterWordsAreBackwardCompatible(String commit) throws IOException {
         List<String> gone = new ArrayList<>(released(commit, "words.txt"));
         gone.removeAll(ZooKeeperWords.lines());
 
@@ -60,7 +60,7 @@ class ReleasedProgramsTest {
 
     @ParameterizedTest
     @MethodSource(COMMITS)
-    void theCommandsDoWhatTheyDid(String commit) throws IOException {
+    void cliCommandsAreBackwardCompatible(String commit) throws IOException {
         List<Ran> before = CliTranscript.read(released(commit, "cli.txt"));
         List<Ran> today = CliTranscript.run(before.stream().map(Ran::command).toList());
 

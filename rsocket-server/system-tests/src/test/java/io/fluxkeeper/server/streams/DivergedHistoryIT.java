@@ -150,7 +150,7 @@ class DivergedHistoryIT {
 
     @ParameterizedTest(name = "emptied {0}, {1} changes since")
     @CsvSource({"true, 3", "true, 90", "false, 3", "false, 90"})
-    void noneGoesOnInSilence(boolean emptied, int changesSince) throws IOException {
+    void noStreamSilentlyResumesOnADivergedHistory(boolean emptied, int changesSince) throws IOException {
         start();
         write("kept", 5);
         FluxkeeperClient early = builder().connect().block(PATIENCE);

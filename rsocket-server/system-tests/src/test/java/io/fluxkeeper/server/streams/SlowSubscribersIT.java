@@ -69,7 +69,7 @@ class SlowSubscribersIT {
     private static final long NANOS_AN_EVENT = 10_000;
 
     @Test
-    void slowSubscribersCostNextToNothingAndGetEverythingWhenTheyAskOn() throws Exception {
+    void slowSubscribersAreCheapAndGetAllEventsWhenDemandResumes() throws Exception {
         List<Double> ratios = new ArrayList<>();
         for (int round = 1; round <= ROUNDS; round++) {
             Cost without = costOfWrites(0, 0, false);

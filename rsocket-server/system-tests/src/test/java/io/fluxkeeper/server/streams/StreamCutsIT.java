@@ -117,7 +117,7 @@ class StreamCutsIT {
     }
 
     @Test
-    void whatIsObservedIsWhatThereIsAtEveryMarker() throws Exception {
+    void observedStateMatchesTheTreeAtEveryMarker() throws Exception {
         Map<Zxid, TreeMap<String, String>> atMarkers = new ConcurrentSkipListMap<>();
         List<Throwable> failures = new CopyOnWriteArrayList<>();
         AtomicBoolean over = new AtomicBoolean();

@@ -18,7 +18,7 @@ class CertificateExpiryTest {
 
     /** A certificate chain expires with its earliest certificate. A CA file may still contain an old CA. */
     @Test
-    void eachFileHasItsOwn(@TempDir Path directory) throws Exception {
+    void expiryIsReportedPerCertificateFile(@TempDir Path directory) throws Exception {
         TestCertificates certificates = new TestCertificates(directory);
         Path forDays = certificates.of("days", "-validity", "3");
         Path forMonths = certificates.of("months", "-validity", "60");

@@ -20,7 +20,7 @@ class ReloadedTlsTest {
     Path directory;
 
     @Test
-    void newFilesCountOnceTheyFitEachOther() throws Exception {
+    void newFilesTakeEffectOnceCertificateAndKeyMatch() throws Exception {
         TestCertificates certificates = new TestCertificates(directory);
         Path first = certificates.of("first");
         Path second = certificates.of("second");

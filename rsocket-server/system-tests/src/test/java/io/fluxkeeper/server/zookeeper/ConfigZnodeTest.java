@@ -38,7 +38,7 @@ class ConfigZnodeTest {
     }
 
     @Test
-    void aPeerThatIsNotAdvertisedIsTakenOut() {
+    void peerWithoutAnAdvertisedAddressIsRemoved() {
         String one = ConfigZnode.with("", new PeerId(1), new HostPort("one", 2181));
         String both = ConfigZnode.with(one, new PeerId(2), new HostPort("two", 2181));
 
@@ -49,7 +49,7 @@ class ConfigZnodeTest {
     }
 
     @Test
-    void whoBelongsToTheEnsembleNoMoreIsTakenOut() {
+    void formerMemberIsRemoved() {
         String one = ConfigZnode.with("", new PeerId(1), new HostPort("one", 2181));
         String both = ConfigZnode.with(one, new PeerId(12), new HostPort("twelve", 2181));
 
@@ -81,7 +81,7 @@ class ConfigZnodeTest {
     }
 
     @Test
-    void whatIsThereAlreadyIsNotWrittenAgain() {
+    void unchangedEntryIsNotRewritten() {
         String text = ConfigZnode.with("", new PeerId(1), new HostPort("one", 2181));
 
         assertThat(ConfigZnode.with(text, new PeerId(1), new HostPort("one", 2181)))

@@ -26,7 +26,7 @@ class ContainerTest {
     private static final List<ACL> OPEN = ZooDefs.Ids.OPEN_ACL_UNSAFE;
 
     @Test
-    void isDeletedSomeTimeAfterItsLastChildAndWatchesSeeIt(@TempDir Path directory) throws Exception {
+    void containerIsDeletedAfterItsLastChildAndTriggersWatches(@TempDir Path directory) throws Exception {
         FluxkeeperServer server = FluxkeeperServer.builder()
                 .dataDirectory(directory)
                 .set(ConfigKey.ZOOKEEPER_PORT, "0")

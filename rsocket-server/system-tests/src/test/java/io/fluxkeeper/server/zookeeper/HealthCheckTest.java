@@ -56,14 +56,14 @@ class HealthCheckTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ruok", "srvr", "stat", "mntr", "conf", "isro", "cons", "envi", "ruok\n", "kill"})
-    void aWordIsAnsweredToWhoeverClosesItsSideFirst(String word) throws IOException {
+    void fourLetterWordIsAnsweredAfterAHalfClose(String word) throws IOException {
         for (int i = 0; i < 20; i++) {
             assertThat(RawZooKeeper.word(address, word, true)).isNotEmpty();
         }
     }
 
     @Test
-    void allRequestsAreAnsweredToWhoeverClosesItsSideFirst() throws IOException {
+    void allRequestsAreAnsweredAfterAHalfClose() throws IOException {
         try (RawZooKeeper client = new RawZooKeeper(address)) {
             client.connect(2 * RawZooKeeper.TIMEOUT_MILLIS);
             int requests = 3 * ZooKeeperConnection.REQUESTS_MAX; // so that some stay unread
@@ -83,7 +83,7 @@ class HealthCheckTest {
     }
 
     @Test
-    void serverAndConnectionsAreToldInZooKeepersWords() throws Exception {
+    void serverAndConnectionStatsUseZooKeepersFormat() throws Exception {
         ZooKeeper client = new ZooKeeper(address, 10_000, event -> {});
         client.getData("/", false, null);
         var told = SERVER.matcher(RawZooKeeper.word(address, "srvr", false));
@@ -95,7 +95,7 @@ class HealthCheckTest {
     }
 
     @Test
-    void dashboardsFindTheirNumbers() throws Exception {
+    void exposesTheMetricsThatZooKeeperDashboardsUse() throws Exception {
         ZooKeeper client = new ZooKeeper(address, 10_000, event -> {});
         client.create("/e", null, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
         client.exists("/e", event -> {});

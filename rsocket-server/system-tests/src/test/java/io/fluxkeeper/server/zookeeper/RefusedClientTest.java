@@ -52,7 +52,7 @@ class RefusedClientTest {
     }
 
     @Test
-    void whoeverComesAtTheLimitOfSessionsGetsOneWhenThereIsRoom() throws Exception {
+    void clientAtTheSessionLimitGetsASessionOnceOneIsFree() throws Exception {
         FluxkeeperClient operator = FluxkeeperClient.builder()
                 .addresses(server.clientAddress().toString())
                 .connect()
@@ -77,7 +77,7 @@ class RefusedClientTest {
     }
 
     @Test
-    void whoeverWantsSaslEndsInAuthFailed() throws Exception {
+    void saslClientGetsAuthFailed() throws Exception {
         Configuration before = Configuration.getConfiguration();
         Configuration.setConfiguration(new Configuration() {
             @Override

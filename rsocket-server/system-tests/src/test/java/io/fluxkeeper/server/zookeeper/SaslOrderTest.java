@@ -49,7 +49,7 @@ class SaslOrderTest {
     }
 
     @Test
-    void aTokenIsAnsweredInItsTurn() throws IOException {
+    void saslTokenIsAnsweredInRequestOrder() throws IOException {
         try (RawZooKeeper client = new RawZooKeeper(address)) {
             client.connect(RawZooKeeper.TIMEOUT_MILLIS);
             client.setData(1, "/", "changed"); // this write waits for the disk
@@ -65,7 +65,7 @@ class SaslOrderTest {
     }
 
     @Test
-    void nothingBehindAWrongTokenIsAnswered() throws IOException {
+    void requestsAfterAnInvalidTokenAreNotAnswered() throws IOException {
         try (RawZooKeeper client = new RawZooKeeper(address)) {
             client.connect(RawZooKeeper.TIMEOUT_MILLIS);
             token(client, 1, "");

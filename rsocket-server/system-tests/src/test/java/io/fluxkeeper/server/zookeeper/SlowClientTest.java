@@ -50,7 +50,7 @@ class SlowClientTest {
     }
 
     @Test
-    void isReadFromWhileItsAnswersWait() throws Exception {
+    void serverKeepsReadingRequestsWhileResponsesAreBackedUp() throws Exception {
         try (RawZooKeeper client = new RawZooKeeper(address)) {
             client.connect(10_000);
             for (int xid = 1; xid <= READS; xid++) {
@@ -72,7 +72,7 @@ class SlowClientTest {
 
     /** Sends more data than a peer buffers of unprocessed requests. */
     @Test
-    void sendsLargeWritesFasterThanTheyAreCarriedOut() throws Exception {
+    void largeWritesSentFasterThanTheyAreAppliedAllSucceed() throws Exception {
         int writes = (int) (PlatformDependent.maxDirectMemory() / 8 / VALUE_BYTES) * 3 / 2;
         String value = "x".repeat(VALUE_BYTES);
         try (RawZooKeeper client = new RawZooKeeper(address)) {
@@ -100,7 +100,7 @@ class SlowClientTest {
     }
 
     @Test
-    void getsEverythingOnTheNativePort() {
+    void pipelinedLargeReadsAllSucceedOnTheNativePort() {
         assertThat(Flux.range(0, 100)
                         .flatMap(i -> writer.get("/large"), 100)
                         .map(read -> read.data().length)

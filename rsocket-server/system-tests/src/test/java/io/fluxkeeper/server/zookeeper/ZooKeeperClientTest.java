@@ -86,7 +86,7 @@ class ZooKeeperClientTest {
     }
 
     @Test
-    void carriesOutTheEverydayOperations() throws Exception {
+    void supportsTheBasicOperations() throws Exception {
         assertThat(client.create("/a", bytes("one"), OPEN, CreateMode.PERSISTENT))
                 .isEqualTo("/a");
         Stat stat = new Stat();
@@ -109,7 +109,7 @@ class ZooKeeperClientTest {
     }
 
     @Test
-    void refusesAsZooKeeperDoes() throws Exception {
+    void returnsTheSameErrorsAsZooKeeper() throws Exception {
         assertThatThrownBy(() -> client.create("/", null, OPEN, CreateMode.PERSISTENT))
                 .isInstanceOf(KeeperException.NodeExistsException.class);
         assertThatThrownBy(() -> client.getData("/none", true, null))
@@ -123,7 +123,7 @@ class ZooKeeperClientTest {
     }
 
     @Test
-    void listsWhatBecameOfEachOperationOfAMulti() throws Exception {
+    void multiReturnsAResultForEachOperation() throws Exception {
         List<OpResult> done = client.multi(List.of(
                 Op.create("/m", bytes("1"), OPEN, CreateMode.PERSISTENT),
                 Op.setData("/m", bytes("2"), 0),
@@ -146,7 +146,7 @@ class ZooKeeperClientTest {
     }
 
     @Test
-    void tellsEachWatchOnceAndBeforeTheAnswerThatShowsIt() throws Exception {
+    void watchFiresOnceAndBeforeTheResponseThatShowsTheChange() throws Exception {
         assertThat(client.exists("/w", note)).isNull();
         client.create("/w", null, OPEN, CreateMode.PERSISTENT);
         assertThat(nextEvent()).isEqualTo("NodeCreated /w");
@@ -213,7 +213,7 @@ class ZooKeeperClientTest {
     }
 
     @Test
-    void deletesTheEphemeralsOfWhoeverCloses() throws Exception {
+    void closingASessionDeletesItsEphemerals() throws Exception {
         ZooKeeper other = connect();
         other.create("/e", null, OPEN, CreateMode.EPHEMERAL);
         client.exists("/e", note);
@@ -223,7 +223,7 @@ class ZooKeeperClientTest {
     }
 
     @Test
-    void tellsPersistentWatchesOfEachChangeUntilTheyAreRemoved() throws Exception {
+    void persistentWatchesFireOnEveryChangeUntilRemoved() throws Exception {
         client.addWatch("/tree", note, AddWatchMode.PERSISTENT_RECURSIVE);
         client.create("/tree", null, OPEN, CreateMode.CONTAINER);
         client.create("/tree/leaf", null, OPEN, CreateMode.PERSISTENT);
@@ -241,7 +241,7 @@ class ZooKeeperClientTest {
     }
 
     @Test
-    void keepsWhoMayDoWhat() throws Exception {
+    void storesAndReturnsAcls() throws Exception {
         client.addAuthInfo("digest", bytes("me:secret"));
         client.create("/mine", null, ZooDefs.Ids.CREATOR_ALL_ACL, CreateMode.EPHEMERAL);
         assertThat(client.getACL("/mine", new Stat()))
@@ -253,7 +253,7 @@ class ZooKeeperClientTest {
     }
 
     @Test
-    void aZnodeWithATimeToLiveGoesWhenItIsOver() throws Exception {
+    void ttlZnodeIsDeletedWhenItExpires() throws Exception {
         await().atMost(SOON) // supported once the semantics version is raised, soon after bootstrap
                 .ignoreExceptionsInstanceOf(KeeperException.UnimplementedException.class)
                 .until(() -> client.create("/brief", null, OPEN, CreateMode.PERSISTENT_WITH_TTL, new Stat(), 500)

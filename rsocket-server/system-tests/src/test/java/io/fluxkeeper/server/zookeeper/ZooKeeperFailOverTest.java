@@ -26,7 +26,7 @@ class ZooKeeperFailOverTest {
     private static final Duration SOON = Duration.ofSeconds(30);
 
     @Test
-    void keepsItsSessionItsEphemeralsAndItsWatches() throws Exception {
+    void sessionEphemeralsAndWatchesSurviveFailover() throws Exception {
         EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(3, peer -> peer.set(ConfigKey.ZOOKEEPER_PORT, "0"))
                 .block(SOON);
         ensemble.ready().block(SOON);

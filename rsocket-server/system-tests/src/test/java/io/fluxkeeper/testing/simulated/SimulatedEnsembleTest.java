@@ -35,7 +35,7 @@ class SimulatedEnsembleTest {
     private static final Counter VISITS = Counter.of("/visits");
 
     @Test
-    void aWriteThatMeetsTheLeadersDeathIsAppliedOnce() {
+    void writeInFlightDuringLeaderFailureIsAppliedOnce() {
         THREE.run(ensemble -> {
             CompletableFuture<Long> last =
                     VISITS.add(ensemble.client(), 1).repeat(99).last().toFuture();
@@ -64,7 +64,7 @@ class SimulatedEnsembleTest {
 
     @ParameterizedTest
     @EnumSource
-    void aPeerThatHasMissedMuchCopiesTheState(Algorithm consensus) {
+    void farBehindPeerCatchesUpBySnapshot(Algorithm consensus) {
         THREE.consensus(consensus).seeds(2).run(ensemble -> {
             PeerId behind = ensemble.killLeader();
             FluxkeeperClient client = ensemble.client();
@@ -181,7 +181,7 @@ class SimulatedEnsembleTest {
 
     /** Writes are in flight about 1% of the time, so 80 untargeted faults would hit only about one. */
     @Test
-    void troubleAimsAtRequests() {
+    void injectedFaultsTargetInFlightRequests() {
         THREE.seeds(1).run(ensemble -> {
             List<Throwable> unknown = new ArrayList<>();
             ensemble.start(
@@ -212,7 +212,7 @@ class SimulatedEnsembleTest {
         "CUT_OFF_PROCESS, a is cut off",
         "BREAK_CONNECTIONS, the connections of a break"
     })
-    void troubleBringsTheFaultAndUndoesIt(Fault fault, String told) {
+    void eachFaultIsInjectedAndThenHealed(Fault fault, String told) {
         THREE.seeds(2).run(ensemble -> {
             SimulatedProcess process = ensemble.start("a", client -> Mono.empty());
             ensemble.troubleFor(ofSeconds(10), fault);

@@ -21,7 +21,7 @@ class SimulatedRecipesTest {
     @ParameterizedTest
     @MethodSource("io.fluxkeeper.testing.simulated.RecipeScenarios#all")
     @Timeout(1_200)
-    void keepsItsPromise(Simulation.Scenario scenario) {
+    void recipeKeepsItsGuaranteesUnderBothAlgorithms(Simulation.Scenario scenario) {
         int half = (SEEDS + 1) / 2;
         Simulation.peers(3).seeds(half).run(scenario);
         Simulation.peers(3)

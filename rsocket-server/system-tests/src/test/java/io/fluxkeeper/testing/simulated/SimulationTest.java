@@ -32,7 +32,7 @@ class SimulationTest {
     private static final Path ROOT = Files.exists(Path.of("reactive-client")) ? Path.of("") : Path.of("..");
 
     @Test
-    void findsTheBugOfTheManualAndReplaysItUntilItIsRepaired() {
+    void findsTheManualsExampleBugAndReplaysItUntilFixed() {
         Throwable found = catchThrowable(() -> Simulation.peers(3)
                 .seeds(1_000)
                 .run(ensemble -> Invoices.haveUniqueNumbers(ensemble, Invoices::issue)));
@@ -51,7 +51,7 @@ class SimulationTest {
     }
 
     @Test
-    void theManualShowsExamplesAsTheyAreCompiled() throws IOException {
+    void manualExamplesMatchTheCompiledSource() throws IOException {
         String examples = "rsocket-server/system-tests/src/test/java/example/";
         String compiled = words(examples + "Invoices.java") + words(examples + "SimulatedOutageTest.java");
         assertThat(Pattern.compile("```java(.*?)```")
@@ -113,7 +113,7 @@ class SimulationTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mistakes")
-    void namesAMistake(String told, Simulation.Scenario scenario) {
+    void misuseIsReportedWithTheSeed(String told, Simulation.Scenario scenario) {
         assertThatThrownBy(() -> ONCE.run(scenario)).hasMessageContainingAll("-Dfluxkeeper.seed=1", told);
     }
 

@@ -34,7 +34,7 @@ class ApplicationsIT {
     @ParameterizedTest
     @ValueSource(strings = {"plain", "netty-4.1"})
     @Timeout(120)
-    void theClientAloneIsEnough(String name) throws Exception {
+    void applicationWorksWithOnlyTheClientDependency(String name) throws Exception {
         try (LocalEnsemble ensemble = LocalEnsemble.start("fluxkeeper-" + name, 3, List.of("-Xmx256m"), List.of())) {
             int leader = leaderOf(ensemble);
             try (RunningApplication application = RunningApplication.start(name, ensemble.addresses())) {
@@ -51,7 +51,7 @@ class ApplicationsIT {
 
     @Test
     @Timeout(120)
-    void aWebServiceWithSpringBootsVersionsHasClientAndEnsemble() throws Exception {
+    void clientAndEmbeddedEnsembleWorkWithSpringBootsDependencyVersions() throws Exception {
         try (RunningApplication application =
                 RunningApplication.start("spring-boot", List.of("--server.port=0", "--server.address=127.0.0.1"))) {
             String started = application.await(line -> line.contains("Netty started on port "), PATIENCE);
@@ -82,7 +82,7 @@ class ApplicationsIT {
     }
 
     @Test
-    void eachApplicationHasOneLineOfNetty() throws IOException {
+    void eachApplicationUsesASingleNettyMinorVersion() throws IOException {
         assertThat(nettyOf("plain")).containsOnly("4.2");
         assertThat(nettyOf("netty-4.1")).containsOnly("4.1");
         assertThat(nettyOf("spring-boot")).containsOnly("4.1");

@@ -66,7 +66,7 @@ class BenchmarkTest {
     }
 
     @Test
-    void cpuOfNoProcessIsNotKnown() {
+    void cpuTimeIsUnknownWithoutAProcess() {
         assertThat(ResourceUsage.cpuMicros(List.of())).isNegative();
         assertThat(ResourceUsage.cpuMicros(List.of(ProcessHandle.current()))).isPositive();
     }
@@ -98,7 +98,7 @@ class BenchmarkTest {
     }
 
     @Test
-    void whatIsNotKnownIsADash() {
+    void unknownValueIsPrintedAsADash() {
         String row = Table.row(options("--workload", "get"), Workload.GET, measurement(20_000, -1), List.of(), null);
 
         assertThat(row).contains("| - | 5.0 | - | - |");
@@ -179,7 +179,7 @@ class BenchmarkTest {
     }
 
     @Test
-    void latenciesAreTakenFromTheWholeTime() {
+    void latencyPercentilesCoverTheWholeRun() {
         assertThat(measurement(1, 0).millisAt(99.9)).isCloseTo(40, within(0.1));
         assertThat(measurement(1, 0).millisAt(50)).isCloseTo(2, within(0.01));
     }

@@ -31,7 +31,7 @@ class ComparisonTest {
     }
 
     @Test
-    void aRatioIsOfNeighbouringRoundsAndItsMedianOfAllLaunches() {
+    void ratiosPairAdjacentRoundsAndTheMedianSpansAllLaunches() {
         Options options = new Options();
         new CommandLine(options).setCaseInsensitiveEnumValuesAllowed(true).parseArgs("--workload", "set");
         List<Launch> first = List.of(launch(10, 100), launch(10, 10), launch(20, 20));
@@ -50,7 +50,7 @@ class ComparisonTest {
     }
 
     @Test
-    void pausesAreReadAsTheJvmWritesThem(@TempDir Path directory) throws IOException {
+    void parsesPausesFromTheGcLog(@TempDir Path directory) throws IOException {
         Path file = directory.resolve("gc.log");
         Files.writeString(file, """
                 [0.006s][info][gc] Using G1
@@ -69,7 +69,7 @@ class ComparisonTest {
     }
 
     @Test
-    void theAnswerOfALoadIsReadAsItWasWritten() {
+    void loadResultRoundTripsThroughText() {
         Answer answer = Answer.parse(new Answer(1_500_000, latencies(7, 30)).toString());
 
         assertThat(answer.nanos()).isEqualTo(1_500_000);
@@ -78,14 +78,14 @@ class ComparisonTest {
     }
 
     @Test
-    void writtenBytesAreThoseThatReachTheDisk() {
+    void writtenBytesComeFromBlockDeviceStatistics() {
         assertThat(DiskCounter.writtenBytes("   39  87  170  84  37  34  8  11  0  63  17\n"))
                 .isEqualTo(4_096);
         assertThat(DiskCounter.nameOf(0x11_032cL)).isEqualTo("259:300");
     }
 
     @Test
-    void whatIsNoBuildIsRefusedWithWhatIsAllowed(@TempDir Path directory) {
+    void invalidAgainstOptionIsRejectedWithTheAllowedValues(@TempDir Path directory) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         String[] args = {"--workload", "get", "--against", directory.toString()};
 

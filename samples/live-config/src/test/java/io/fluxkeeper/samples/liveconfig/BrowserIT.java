@@ -47,7 +47,7 @@ class BrowserIT {
     }
 
     @Test
-    void whatUsersWriteStaysText() throws Exception {
+    void userContentIsEscaped() throws Exception {
         String written = "<b onclick=\"document.title='clicked'\">bold</b><img src=x onerror=\"document.title='run'\">";
         browser.awaitText(GREETING, "greeting");
         browser.type(GREETING + "textarea", written);
@@ -63,7 +63,7 @@ class BrowserIT {
     }
 
     @Test
-    void aLateChangeIsRefusedAndCanBeMadeAgain() throws Exception {
+    void staleUpdateIsRejectedAndCanBeRetried() throws Exception {
         browser.awaitText(CONNECTIONS, "limits/connections");
         browser.type(CONNECTIONS + "textarea", "31");
         sample.set("limits/connections", "30");
@@ -78,7 +78,7 @@ class BrowserIT {
     }
 
     @Test
-    void thePageGoesOnWhenTheLeaderDies() throws Exception {
+    void pageSurvivesLeaderFailure() throws Exception {
         browser.awaitText("#peers", "leads");
         int leader = browser.run(
                                 "return [...document.querySelectorAll('#peers li')].findIndex(p => p.innerText.includes('leads'))")

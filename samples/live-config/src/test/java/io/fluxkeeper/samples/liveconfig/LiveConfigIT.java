@@ -56,7 +56,7 @@ class LiveConfigIT {
     }
 
     @Test
-    void aPageFollowsOverTheDeathOfTheLeader() throws Exception {
+    void pageKeepsUpdatingAcrossLeaderFailure() throws Exception {
         try (States page = sample.states()) {
             JsonNode leader = peer(page.next(state -> peer(state, "leads") != null), "leads");
             sample.set("limits/requests", "101");
@@ -81,7 +81,7 @@ class LiveConfigIT {
     }
 
     @Test
-    void aLateChangeIsRefusedInWords() throws Exception {
+    void staleUpdateIsRejectedWithAReason() throws Exception {
         int seen = entry(sample.state(state -> !state.get("entries").isEmpty()), "limits/connections")
                 .get("version")
                 .asInt();
@@ -96,7 +96,7 @@ class LiveConfigIT {
     }
 
     @Test
-    void theLastGoodConfigurationStaysUntilTheFailureIsMended() throws Exception {
+    void lastValidConfigurationIsKeptUntilTheErrorIsFixed() throws Exception {
         try (States page = sample.states()) {
             sample.set("maintenance", "true");
             page.next(state -> state.at("/applied/maintenance").asBoolean());
@@ -111,7 +111,7 @@ class LiveConfigIT {
     }
 
     @Test
-    void aPageThatComesBackIsShownWhatIsThereOnce() throws Exception {
+    void reconnectingPageGetsOnlyTheCurrentState() throws Exception {
         sample.set("greeting", "before");
         try (States page = sample.states()) {
             page.next(state -> entry(state, "greeting").get("value").asText().equals("before"));
@@ -126,7 +126,7 @@ class LiveConfigIT {
 
     /** A few states fit in the socket buffers, so those are still delivered. */
     @Test
-    void aPageThatDoesNotReadMissesAllButTheLatest() throws Exception {
+    void slowPageGetsOnlyTheLatestState() throws Exception {
         makeStatesLarge();
         try (Socket browser = browser();
                 States other = sample.states()) {
@@ -159,7 +159,7 @@ class LiveConfigIT {
     }
 
     @Test
-    void onePageTooManyIsRefusedInWords() throws Exception {
+    void pageOverTheLimitIsRejectedWithAReason() throws Exception {
         List<Socket> browsers = new ArrayList<>();
         try {
             String answer = "";

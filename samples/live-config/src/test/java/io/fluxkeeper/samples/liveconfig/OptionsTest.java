@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class OptionsTest {
     @Test
-    void takesValuesBehindASpaceOrAnEqualsSign() {
+    void acceptsValuesAfterASpaceOrAnEqualsSign() {
         assertThat(Options.of("--port", "8080", "--connect=127.0.0.1:7401,127.0.0.1:7402", "--name", "a"))
                 .isEqualTo(new Options(8080, List.of("127.0.0.1:7401", "127.0.0.1:7402"), "a"));
         assertThat(Options.of()).isEqualTo(new Options(0, List.of(), null));
@@ -25,7 +25,7 @@ class OptionsTest {
         "--name=a/b, 'must be a name without a slash, not \"a/b\"'",
         "--prot=1, unknown option --prot",
     })
-    void saysWhatIsWrong(String argument, String words) {
+    void invalidOptionsAreReported(String argument, String words) {
         assertThatThrownBy(() -> Options.of(argument)).hasMessageContaining(words);
     }
 }

@@ -16,7 +16,7 @@ class PausesTest {
     }
 
     @Test
-    void theStandstillIsTheLongestPauseSinceTheKillAndTheRestIsOrdinary() {
+    void failoverPauseIsTheLongestAfterTheKillAndOthersAreReportedSeparately() {
         acknowledgedAfter(900); // connecting, before the first write
         acknowledgedAfter(12);
         acknowledgedAfter(14);

@@ -23,7 +23,7 @@ class QuickstartIT {
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
     @Timeout(90)
-    void theQuickstartKeepsItsPromisesAndLeavesNothingBehind(String consensus) throws Exception {
+    void quickstartRunsAsDocumentedAndCleansUp(String consensus) throws Exception {
         Path output = temporary.resolve("output");
         Path directories = Files.createDirectory(temporary.resolve("tmp"));
         Process quickstart = new ProcessBuilder(

@@ -18,7 +18,7 @@ class WordCountIT {
 
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
-    void countsExactlyWhoeverIsKilled() throws Exception {
+    void countsAreExactWhicheverProcessIsKilled() throws Exception {
         for (int seed = 1; seed <= ROUNDS; seed++) {
             Path output = temporary.resolve("output-" + seed);
             long begun = System.nanoTime();

@@ -112,7 +112,7 @@ class ComparisonTest {
 
     @ParameterizedTest
     @MethodSource("scenarios")
-    void tellsClientsTheSame(Scenario scenario) {
+    void clientsSeeTheSameResultsAsWithZooKeeper(Scenario scenario) {
         CompletableFuture<Map<String, String>> there = CompletableFuture.supplyAsync(() -> play(scenario, real.port()));
         Map<String, String> here =
                 play(scenario, ours.zooKeeperAddress().orElseThrow().port());

@@ -186,7 +186,7 @@ class ImportTest {
     }
 
     @Test
-    void nothingIsLeftOutOrOpenedInSilence() throws Exception {
+    void importNeverSilentlyDropsZnodesOrLoosensAcls() throws Exception {
         Path old = Files.createDirectory(directory.resolve("old"));
         try (RealZooKeeper server = new RealZooKeeper(old);
                 ZooKeeper client = connect("127.0.0.1:" + server.port())) {
@@ -235,7 +235,7 @@ class ImportTest {
     }
 
     @Test
-    void eachZnodeIsAsItWas() throws Exception {
+    void importPreservesEveryZnode() throws Exception {
         Path old = Files.createDirectory(directory.resolve("old"));
         try (RealZooKeeper server = new RealZooKeeper(old)) {
             ZooKeeper client = connect("127.0.0.1:" + server.port());

@@ -74,7 +74,7 @@ class MovingOver {
     }
 
     @Test
-    void theTreeIsTheSameAndItsProgramsGoOn() throws Exception {
+    void migratedTreeIsIdenticalAndApplicationsKeepWorking() throws Exception {
         System.out.println("-Dmove.seed=" + SEED);
         RealZooKeeper old = new RealZooKeeper(
                 directory,

@@ -49,7 +49,7 @@ class DigestMd5Test {
     private Path directory;
 
     @Test
-    void aPasswordProvesTheNameThatAccessControlListsHave() throws Exception {
+    void passwordAuthenticatesTheIdentityUsedInAcls() throws Exception {
         Path clients = Files.writeString(directory.resolve("clients.conf"), CLIENTS);
         FluxkeeperServer server = FluxkeeperServer.builder()
                 .set(ConfigKey.ZOOKEEPER_PORT, "0")

@@ -14,7 +14,7 @@ class KerberosTest {
     private Path directory;
 
     @Test
-    void aTicketProvesTheNameThatAccessControlListsHave() throws Exception {
+    void ticketAuthenticatesTheIdentityUsedInAcls() throws Exception {
         Path log = directory.resolve("process.log");
         List<String> said = SaslClients.run(
                 KerberosProcess.class,
