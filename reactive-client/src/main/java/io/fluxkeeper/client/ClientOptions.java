@@ -105,9 +105,9 @@ public record ClientOptions(
                 name + " must be positive and at most 365 days, not " + value);
     }
 
-    private static void require(boolean holds, String sentence) {
+    private static void require(boolean holds, String message) {
         if (!holds) {
-            throw new IllegalArgumentException(sentence);
+            throw new IllegalArgumentException(message);
         }
     }
 }

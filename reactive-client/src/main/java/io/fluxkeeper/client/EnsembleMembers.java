@@ -81,22 +81,22 @@ public final class EnsembleMembers {
                 wanted.put(member.peer(), known(member));
             }
         }
-        changes.forEach((id, place) -> {
+        changes.forEach((id, memberAddress) -> {
             PeerId peer = new PeerId(id);
-            if (!place.equals(NONE)) {
-                wanted.put(peer, member(peer, place, observers.contains(peer)));
+            if (!memberAddress.equals(NONE)) {
+                wanted.put(peer, member(peer, memberAddress, observers.contains(peer)));
             }
         });
         return new MemberList(wanted);
     }
 
     /** @param observes whether the peer is currently an observer; changing its address must not make it a voter */
-    private static Member member(PeerId peer, String place, boolean observes) {
-        if (place.endsWith(":" + VOTER)) {
-            return MemberList.member(peer, place.substring(0, place.lastIndexOf(':')));
+    private static Member member(PeerId peer, String memberAddress, boolean observes) {
+        if (memberAddress.endsWith(":" + VOTER)) {
+            return MemberList.member(peer, memberAddress.substring(0, memberAddress.lastIndexOf(':')));
         }
-        Member named = MemberList.member(peer, place);
-        return observes && named.votes() ? MemberList.member(peer, place + ":" + OBSERVER) : named;
+        Member named = MemberList.member(peer, memberAddress);
+        return observes && named.votes() ? MemberList.member(peer, memberAddress + ":" + OBSERVER) : named;
     }
 
     private static Member known(ServerReply.Member member) {

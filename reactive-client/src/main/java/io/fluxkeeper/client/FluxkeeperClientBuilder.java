@@ -292,12 +292,12 @@ public final class FluxkeeperClientBuilder {
     public Mono<FluxkeeperClient> connect() {
         ClientOptions options = options();
         Timer clock = timer;
-        Random chance = random;
+        Random randomSource = random;
         boolean closes = closeOnExit;
         RootPath top = root;
         boolean createsRoot = session && !top.isNone();
         return Mono.defer(() -> ClientSession.open(
-                        options, ClientLoop.next(clock), chance == null ? SimulatedHost.newRandom() : chance))
+                        options, ClientLoop.next(clock), randomSource == null ? SimulatedHost.newRandom() : randomSource))
                 .map(opened -> new FluxkeeperClient(opened, top))
                 .transform(opening -> createsRoot ? opening.flatMap(MissingZnodes::ensureRoot) : opening)
                 .doOnNext(client -> {

@@ -77,7 +77,7 @@ public final class UserAccounts {
     private Mono<Void> createParent() {
         return client.create(Users.PATH, null)
                 .then()
-                .onErrorResume(NodeExistsException.class, somebodyElseWasFaster -> Mono.empty());
+                .onErrorResume(NodeExistsException.class, alreadyExists -> Mono.empty());
     }
 
     /** Changes the password. Connections authenticated with the old password stay open, and ACLs are unaffected. */
