@@ -28,7 +28,7 @@ import reactor.core.publisher.Mono;
  */
 final class BlockingClient implements AutoCloseable {
     /** A request timeout below this threshold may expire while the JVM is still loading the client's classes. */
-    private static final Duration SHORT = Duration.ofSeconds(3);
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(3);
 
     /** How long the JVM may take to load the client's classes on a slow machine. */
     private static final Duration STARTUP_MAX = Duration.ofSeconds(10);
@@ -43,16 +43,16 @@ final class BlockingClient implements AutoCloseable {
      * If connecting takes longer than the timeout divided by this constant, the connect time is deducted from the wait
      * for the response.
      */
-    private static final int FREE_PART = 5;
+    private static final int CONNECT_TIME_DIVISOR = 5;
 
     /** The minimum wait for a response, even if connecting used up the timeout. */
-    private static final Duration ANSWER_MIN = Duration.ofSeconds(1);
+    private static final Duration RESPONSE_WAIT_MIN = Duration.ofSeconds(1);
 
     /** How long to wait for the session to close; otherwise it is left to expire. */
     private static final Duration CLOSING_MAX = Duration.ofSeconds(3);
 
     /** The shorter wait for the session to close when the last request timed out. */
-    private static final Duration CLOSING_AFTER_SILENCE = Duration.ofMillis(200);
+    private static final Duration CLOSE_WAIT_AFTER_TIMEOUT = Duration.ofMillis(200);
 
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -96,7 +96,7 @@ final class BlockingClient implements AutoCloseable {
             Map<String, String> credentials,
             Consumer<FluxkeeperClientBuilder> tls,
             Console console) {
-        this.addresses = named(addresses);
+        this.addresses = formatAddresses(addresses);
         this.timeout = timeout;
         this.console = console;
         this.addCredentials = builder -> credentials.forEach(builder::authenticate);
@@ -117,27 +117,27 @@ final class BlockingClient implements AutoCloseable {
             return one.withoutSession();
         };
         FluxkeeperClientBuilder builder = allPeersBuilder.get();
-        FluxkeeperClientBuilder forGood = FluxkeeperClient.builder()
+        FluxkeeperClientBuilder lastingBuilder = FluxkeeperClient.builder()
                 .addresses(addresses)
                 .requestTimeout(timeout)
                 .lasting();
         this.root = builder.root();
-        tls.accept(forGood);
-        credentials.forEach(forGood::authenticate);
+        tls.accept(lastingBuilder);
+        credentials.forEach(lastingBuilder::authenticate);
         this.withSession = builder.connect();
-        this.lasting = Mono.defer(forGood::connect); // deferred: few commands need it, and TLS setup reads files
+        this.lasting = Mono.defer(lastingBuilder::connect); // deferred: few commands need it, and TLS setup reads files
         this.withoutSession = builder.withoutSession().connect();
         this.statuses = builder.statusOfAllPeers(timeout).collectList();
-        this.statusesAt = places -> {
-            FluxkeeperClientBuilder others = FluxkeeperClient.builder().addresses(places.toArray(String[]::new));
+        this.statusesAt = peerAddresses -> {
+            FluxkeeperClientBuilder others = FluxkeeperClient.builder().addresses(peerAddresses.toArray(String[]::new));
             tls.accept(others);
             addCredentials.accept(others);
-            return others.statusOfAllPeers(timeout.compareTo(SHORT) < 0 ? timeout : SHORT)
+            return others.statusOfAllPeers(timeout.compareTo(SHORT_TIMEOUT) < 0 ? timeout : SHORT_TIMEOUT)
                     .collectList();
         };
     }
 
-    private static String named(String... addresses) {
+    private static String formatAddresses(String... addresses) {
         String first = String.join(", ", List.of(addresses).subList(0, Math.min(NAMED_MAX, addresses.length)));
         int more = addresses.length - NAMED_MAX;
         return more > 0 ? first + " and " + more + " more" : first;
@@ -187,8 +187,8 @@ final class BlockingClient implements AutoCloseable {
     }
 
     /** Returns the status of the given addresses, with a short timeout for unresponsive peers. */
-    List<PeerStatus> statusOf(List<String> places) throws InterruptedException {
-        return await(statusesAt.apply(places));
+    List<PeerStatus> statusOf(List<String> peerAddresses) throws InterruptedException {
+        return await(statusesAt.apply(peerAddresses));
     }
 
     /**
@@ -200,17 +200,17 @@ final class BlockingClient implements AutoCloseable {
             String address, @Nullable T value, @Nullable Throwable failure) {}
 
     /** Sends the request to every address concurrently, each over a separate connection. */
-    <T> List<PeerResponse<T>> queryEach(Function<FluxkeeperClient, Mono<T>> question) throws InterruptedException {
+    <T> List<PeerResponse<T>> queryEach(Function<FluxkeeperClient, Mono<T>> request) throws InterruptedException {
         return awaitEnd(Flux.fromIterable(each)
-                .flatMapSequential(address -> query(address, question), Integer.MAX_VALUE)
+                .flatMapSequential(address -> query(address, request), Integer.MAX_VALUE)
                 .collectList());
     }
 
     /** Sends the request to the peer at that address, subject to the timeout. */
-    <T> Mono<PeerResponse<T>> query(String address, Function<FluxkeeperClient, Mono<T>> question) {
-        return Mono.usingWhen(single.get().addresses(address).connect(), question, FluxkeeperClient::close)
+    <T> Mono<PeerResponse<T>> query(String address, Function<FluxkeeperClient, Mono<T>> request) {
+        return Mono.usingWhen(single.get().addresses(address).connect(), request, FluxkeeperClient::close)
                 .map(value -> new PeerResponse<>(address, value, null))
-                .timeout(timeout.plus(ANSWER_MIN))
+                .timeout(timeout.plus(RESPONSE_WAIT_MIN))
                 .onErrorResume(failure -> Mono.just(new PeerResponse<>(address, null, failure)));
     }
 
@@ -251,15 +251,15 @@ final class BlockingClient implements AutoCloseable {
     }
 
     private boolean isStarting() {
-        return timeout.compareTo(SHORT) < 0 && sinceStart() < STARTUP_MAX.toNanos() && whileConnecting.isStarting();
+        return timeout.compareTo(SHORT_TIMEOUT) < 0 && sinceStart() < STARTUP_MAX.toNanos() && whileConnecting.isStarting();
     }
 
     /** The client gives each request the full timeout, so the time spent connecting is deducted here. */
     private void deductConnectTime(long begun) {
         long now = sinceStart();
         long whole = timeout.toNanos();
-        if (now - begun > whole / FREE_PART) {
-            deadlineNanos = Math.max(begun + whole, now + Math.min(whole, ANSWER_MIN.toNanos()));
+        if (now - begun > whole / CONNECT_TIME_DIVISOR) {
+            deadlineNanos = Math.max(begun + whole, now + Math.min(whole, RESPONSE_WAIT_MIN.toNanos()));
         }
     }
 
@@ -272,9 +272,9 @@ final class BlockingClient implements AutoCloseable {
     <T> T awaitWrite(Mono<T> mono) throws InterruptedException {
         try {
             return present(awaitWithDeadline(mono));
-        } catch (InterruptedException givenUp) {
+        } catch (InterruptedException interruption) {
             console.printError("interrupted: the write may or may not have been applied");
-            throw givenUp;
+            throw interruption;
         } catch (TimeoutException late) {
             throw new OutcomeUnknownException(0, "the request timed out", null);
         }
@@ -332,9 +332,9 @@ final class BlockingClient implements AutoCloseable {
                 }
                 pause = Math.max(1, console.noticeDelay().toNanos() / 4);
                 printWaitingNotice();
-            } catch (InterruptedException givenUp) {
+            } catch (InterruptedException interruption) {
                 answer.cancel(true);
-                throw givenUp;
+                throw interruption;
             }
         }
     }
@@ -371,9 +371,9 @@ final class BlockingClient implements AutoCloseable {
         }
         client = null;
         boolean interrupted = Thread.interrupted();
-        Duration patience = unanswered ? CLOSING_AFTER_SILENCE : CLOSING_MAX;
+        Duration closeTimeout = unanswered ? CLOSE_WAIT_AFTER_TIMEOUT : CLOSING_MAX;
         try {
-            known.close().toFuture().get(Math.min(patience.toMillis(), timeout.toMillis()), TimeUnit.MILLISECONDS);
+            known.close().toFuture().get(Math.min(closeTimeout.toMillis(), timeout.toMillis()), TimeUnit.MILLISECONDS);
         } catch (InterruptedException again) {
             interrupted = true;
         } catch (ExecutionException | TimeoutException unconfirmed) {

@@ -76,9 +76,9 @@ final class ContextCommand implements Callable<Integer> {
             switch (action) {
                 case "list" -> list(file);
                 case "show" -> show(file, name == null ? file.current() : name);
-                case "set" -> set(file, needed(name, action), given);
+                case "set" -> set(file, requireName(name, action), given);
                 case "use" -> file.use(name);
-                case "delete" -> file.delete(needed(name, action));
+                case "delete" -> file.delete(requireName(name, action));
                 default ->
                     throw new ContextException("the context action must be show, set, use or delete, not '" + action + "'");
             }
@@ -92,7 +92,7 @@ final class ContextCommand implements Callable<Integer> {
         return Cli.OK;
     }
 
-    private static String needed(@Nullable String name, String action) {
+    private static String requireName(@Nullable String name, String action) {
         if (name == null) {
             throw new ContextException("missing context name; usage: context " + action + " NAME");
         }

@@ -100,9 +100,9 @@ final class ContextFile {
     private void parse(String text) {
         String section = null;
         for (String line : text.lines().toList()) {
-            String words = BLANK.matcher(line).replaceAll(" ").strip();
-            Matcher header = HEADER.matcher(TRAILING_COMMENT.matcher(words).replaceFirst(""));
-            if (words.isEmpty() || words.startsWith("#") || words.startsWith(";")) {
+            String content = BLANK.matcher(line).replaceAll(" ").strip();
+            Matcher header = HEADER.matcher(TRAILING_COMMENT.matcher(content).replaceFirst(""));
+            if (content.isEmpty() || content.startsWith("#") || content.startsWith(";")) {
                 lines.add(new ContextLine(line, section, null, ""));
             } else if (header.matches()) {
                 section = unquoted(header.group(1));
@@ -114,13 +114,13 @@ final class ContextFile {
                 }
                 lines.add(new ContextLine(line, section, null, section));
             } else {
-                lines.add(setting(line, words, section));
+                lines.add(setting(line, content, section));
             }
         }
     }
 
-    private ContextLine setting(String line, String words, @Nullable String section) {
-        Matcher setting = SETTING.matcher(words);
+    private ContextLine setting(String line, String content, @Nullable String section) {
+        Matcher setting = SETTING.matcher(content);
         if (!setting.matches()) {
             throw error("expected KEY = VALUE, or [NAME] to begin a context");
         }
@@ -228,8 +228,8 @@ final class ContextFile {
         }
         int end = 0;
         for (int i = 0; i < lines.size(); i++) {
-            boolean says = lines.get(i).key != null || !lines.get(i).value.isEmpty();
-            end = name.equals(lines.get(i).section) && says ? i + 1 : end;
+            boolean isSettingOrHeader = lines.get(i).key != null || !lines.get(i).value.isEmpty();
+            end = name.equals(lines.get(i).section) && isSettingOrHeader ? i + 1 : end;
         }
         // Keep the comments after the last setting: they may belong to the next context.
         lines.subList(0, end).removeIf(line -> name.equals(line.section));

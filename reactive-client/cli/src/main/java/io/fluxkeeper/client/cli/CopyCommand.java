@@ -136,9 +136,9 @@ final class CopyCommand extends ServiceCommand {
         if (overlap != null && copy.isSameEnsemble()) {
             throw usageError("source and destination are in the same ensemble, and " + overlap);
         }
-        Zxid moment;
+        Zxid snapshotZxid;
         try {
-            moment = copy.run();
+            snapshotZxid = copy.run();
         } finally {
             if (copy.isIncomplete()) {
                 environment()
@@ -146,7 +146,7 @@ final class CopyCommand extends ServiceCommand {
                         .printError("the copy at " + to + " is incomplete (marked by " + plan.marker() + "); retry with --replace");
             }
         }
-        print(copy, moment);
+        print(copy, snapshotZxid);
         return Cli.OK;
     }
 
@@ -179,14 +179,14 @@ final class CopyCommand extends ServiceCommand {
         }
     }
 
-    private void print(SubtreeCopy copy, Zxid moment) {
+    private void print(SubtreeCopy copy, Zxid snapshotZxid) {
         String left = copy.ephemerals() == 0 ? "" : ", " + copy.ephemerals() + " ephemeral left out";
         print(
                 () -> (copy.copied() == 1 ? "1 znode" : copy.copied() + " znodes") + " copied" + left,
                 () -> new JsonLine()
                         .put("from", from.value())
                         .put("to", to.value())
-                        .put("zxid", moment.toString())
+                        .put("zxid", snapshotZxid.toString())
                         .put("copied", copy.copied())
                         .put("ephemerals", copy.ephemerals()));
     }

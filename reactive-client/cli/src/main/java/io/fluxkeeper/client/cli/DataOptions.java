@@ -46,29 +46,29 @@ final class DataOptions {
     }
 
     /** @param typed the DATA argument, if any */
-    byte @Nullable [] bytes(@Nullable String typed, CommandEnvironment surroundings) throws InterruptedException {
+    byte @Nullable [] bytes(@Nullable String typed, CommandEnvironment environment) throws InterruptedException {
         if (file != null && typed != null) {
             throw usageError("give either DATA or --file, not both");
         }
         if (file != null) {
-            return file.equals(STANDARD_INPUT) ? standardInput(surroundings) : contents(file);
+            return file.equals(STANDARD_INPUT) ? standardInput(environment) : contents(file);
         }
         if (typed == null) {
             return null;
         }
         if (typed.equals(STANDARD_INPUT)) {
-            byte[] piped = surroundings.hasInput() ? standardInput(surroundings) : new byte[0];
+            byte[] piped = environment.hasInput() ? standardInput(environment) : new byte[0];
             if (piped.length > 0) {
                 return piped;
             }
-            surroundings
+            environment
                     .console()
                     .printError(
-                            surroundings.hasInput()
+                            environment.hasInput()
                                     ? "standard input is empty, so a literal '-' is stored; use --file - to store empty data"
                                     : "a literal '-' is stored, because 'fluxkeeper shell' uses standard input for commands");
         }
-        warnOfFile(typed, surroundings.console());
+        warnOfFile(typed, environment.console());
         return typed.getBytes(StandardCharsets.UTF_8);
     }
 
@@ -98,13 +98,13 @@ final class DataOptions {
         }
     }
 
-    private byte[] standardInput(CommandEnvironment surroundings) throws InterruptedException {
-        if (!surroundings.hasInput()) {
+    private byte[] standardInput(CommandEnvironment environment) throws InterruptedException {
+        if (!environment.hasInput()) {
             throw usageError("--file - is not available in 'fluxkeeper shell', which reads commands from standard"
                     + " input; name a file instead");
         }
         try {
-            Console console = surroundings.console();
+            Console console = environment.console();
             return bounded(InterruptibleInput.bytes(console.in(), BYTES_MAX, console), "standard input");
         } catch (IOException cannot) {
             throw usageError("standard input cannot be read: " + cannot.getMessage());

@@ -117,8 +117,8 @@ final class EnsembleCommand extends ServiceCommand {
 
     private void printStoppablePeers(ServerReply.Members present, Map<Integer, String> changes) {
         List<Integer> gone = new ArrayList<>();
-        changes.forEach((id, place) -> {
-            if (place.equals(EnsembleMembers.NONE)
+        changes.forEach((id, memberAddress) -> {
+            if (memberAddress.equals(EnsembleMembers.NONE)
                     && present.members().stream()
                             .noneMatch(member -> member.peer().value() == id && member.votes())) {
                 gone.add(id);
@@ -137,16 +137,16 @@ final class EnsembleCommand extends ServiceCommand {
     /** Returns the current role of each member, indexed by client address. */
     private static Map<String, String> roles(BlockingClient service, ServerReply.Members present)
             throws InterruptedException {
-        List<String> places = new ArrayList<>();
+        List<String> clientAddresses = new ArrayList<>();
         present.members().forEach(member -> {
-            String place = clientAddress(member);
-            if (place != null) {
-                places.add(place);
+            String memberAddress = clientAddress(member);
+            if (memberAddress != null) {
+                clientAddresses.add(memberAddress);
             }
         });
         Map<String, String> roles = new HashMap<>();
-        if (!places.isEmpty()) {
-            for (PeerStatus peer : service.statusOf(places)) {
+        if (!clientAddresses.isEmpty()) {
+            for (PeerStatus peer : service.statusOf(clientAddresses)) {
                 ServerReply.Status status = peer.status();
                 roles.put(peer.address(), status == null ? "not reached" : describe(status));
             }

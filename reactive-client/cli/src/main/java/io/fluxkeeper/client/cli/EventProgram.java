@@ -46,7 +46,7 @@ final class EventProgram {
             return false;
         }
         try {
-            feed(process, withData && event instanceof TreeEvent.OfZnode told ? told.data() : null);
+            feed(process, withData && event instanceof TreeEvent.OfZnode znodeEvent ? znodeEvent.data() : null);
             int code = process.waitFor();
             if (code != 0) {
                 console.printError(
@@ -70,9 +70,9 @@ final class EventProgram {
         if (position != null) {
             environment.put("FLUXKEEPER_POSITION", position);
         }
-        if (event instanceof TreeEvent.OfZnode told) {
-            environment.put("FLUXKEEPER_PATH", told.path().value());
-            Stat stat = told.stat();
+        if (event instanceof TreeEvent.OfZnode znodeEvent) {
+            environment.put("FLUXKEEPER_PATH", znodeEvent.path().value());
+            Stat stat = znodeEvent.stat();
             if (stat != null) {
                 environment.put("FLUXKEEPER_VERSION", Integer.toString(stat.version()));
             }

@@ -48,7 +48,7 @@ final class HandoverCommand extends ServiceCommand {
             environment().console().printError(leaderHint(before));
             return before.stream().allMatch(peer -> peer.status() == null) ? Cli.NOT_REACHABLE : Cli.REFUSED;
         }
-        ServerReply.Status led = Objects.requireNonNull(old.status());
+        ServerReply.Status oldLeaderStatus = Objects.requireNonNull(old.status());
         long begun = System.nanoTime();
         PeerResponse<ServerReply.HandedOver> answer = service.awaitEnd(
                 service.query(old.address(), client -> client.peer().handOver(to)));
@@ -57,12 +57,12 @@ final class HandoverCommand extends ServiceCommand {
                     ? new IllegalStateException(PeerFailures.describe(refused))
                     : Exceptions.propagate(answer.failure());
         }
-        PeerId leader = awaitLeader(service, led.epoch());
+        PeerId leader = awaitLeader(service, oldLeaderStatus.epoch());
         long millis = (System.nanoTime() - begun) / 1_000_000;
         print(
                 () -> "peer " + leader + " leads",
                 () -> new JsonLine()
-                        .put("from", led.peer().value())
+                        .put("from", oldLeaderStatus.peer().value())
                         .put("to", leader.value())
                         .put("millis", millis));
         if (to != null && !to.equals(leader)) {
@@ -93,12 +93,12 @@ final class HandoverCommand extends ServiceCommand {
     private PeerId awaitLeader(BlockingClient service, long epoch) throws InterruptedException {
         long begun = System.nanoTime();
         while (System.nanoTime() - begun < service.timeout().toNanos()) {
-            Optional<PeerStatus> supportedVersion = find(
+            Optional<PeerStatus> reporter = find(
                     service.statusOfAllPeers(),
                     status -> status.serving() && status.leader() != null && status.epoch() > epoch);
-            if (supportedVersion.isPresent()) {
+            if (reporter.isPresent()) {
                 return Objects.requireNonNull(
-                        Objects.requireNonNull(supportedVersion.get().status()).leader());
+                        Objects.requireNonNull(reporter.get().status()).leader());
             }
             Thread.sleep(POLL_INTERVAL.toMillis());
         }

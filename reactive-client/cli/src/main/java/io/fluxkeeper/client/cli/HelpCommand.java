@@ -24,10 +24,10 @@ final class HelpCommand implements Runnable {
     @Override
     public void run() {
         CommandLine all = Objects.requireNonNull(spec).parent().commandLine();
-        CommandLine asked = name == null ? all : all.getSubcommands().get(name);
-        if (asked == null) {
+        CommandLine target = name == null ? all : all.getSubcommands().get(name);
+        if (target == null) {
             throw new ParameterException(all, UsageErrors.noSuchCommand(name, all));
         }
-        asked.usage(all.getOut());
+        target.usage(all.getOut());
     }
 }

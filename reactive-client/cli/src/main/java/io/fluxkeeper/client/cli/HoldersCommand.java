@@ -65,7 +65,7 @@ final class HoldersCommand extends ServiceCommand {
         List<Participant> all = read(service);
         List<Participant> shown = all.subList(0, Math.min(top, all.size()));
         Set<SessionId> owners = new HashSet<>();
-        shown.forEach(place -> owners.add(place.owner()));
+        shown.forEach(participant -> owners.add(participant.owner()));
         List<PeerResponse<List<ConnectedClient>>> peers = owners.isEmpty()
                 ? List.of()
                 : service.queryEach(client -> client.peer()
@@ -94,32 +94,32 @@ final class HoldersCommand extends ServiceCommand {
             byte[] data = service.await(client.get(path.value())).data();
             return List.of(new Participant(true, stat.ctime(), LockQueueView.holderName(data), stat.ephemeralOwner()));
         }
-        LockQueueView line = line(service, client, path);
-        LockQueueView leases = line.size() > 0 ? line : line(service, client, path.child(LockQueueView.LEASES));
-        size = line.size();
-        return line.size() > 0
-                ? line.participants()
-                : leases.leases(line(service, client, path.child(LockQueueView.LOCKS)));
+        LockQueueView queue = readQueue(service, client, path);
+        LockQueueView leases = queue.size() > 0 ? queue : readQueue(service, client, path.child(LockQueueView.LEASES));
+        size = queue.size();
+        return queue.size() > 0
+                ? queue.participants()
+                : leases.leases(readQueue(service, client, path.child(LockQueueView.LOCKS)));
     }
 
-    private LockQueueView line(BlockingClient service, FluxkeeperClient client, ZnodePath parent)
+    private LockQueueView readQueue(BlockingClient service, FluxkeeperClient client, ZnodePath parent)
             throws InterruptedException {
-        LockQueueView line = new LockQueueView(top);
+        LockQueueView queue = new LockQueueView(top);
         service.awaitEnd(client.list(ChildrenSpec.of(parent.value()), true)
-                .doOnNext(line::add)
+                .doOnNext(queue::add)
                 .onErrorComplete(NoNodeException.class)
-                .then(Mono.just(line)));
-        return line;
+                .then(Mono.just(queue)));
+        return queue;
     }
 
-    private void print(List<Participant> places, long more, Map<SessionId, Found> where) {
+    private void print(List<Participant> participants, long more, Map<SessionId, Found> where) {
         List<List<String>> rows = new ArrayList<>(List.of(HEADER));
-        for (Participant place : places) {
-            Found found = where.get(place.owner());
+        for (Participant participant : participants) {
+            Found found = where.get(participant.owner());
             if (environment().json()) {
-                print(() -> "", () -> json(place, found));
+                print(() -> "", () -> json(participant, found));
             } else {
-                rows.add(row(place, found));
+                rows.add(row(participant, found));
             }
         }
         if (!environment().json()) {
@@ -130,23 +130,23 @@ final class HoldersCommand extends ServiceCommand {
         }
     }
 
-    private static List<String> row(Participant place, @Nullable Found found) {
+    private static List<String> row(Participant participant, @Nullable Found found) {
         return List.of(
-                place.holds() ? "holds" : "waits",
-                Instant.ofEpochMilli(place.since()).toString(),
-                place.name().isEmpty() ? "-" : place.name(),
-                place.owner().toString(),
+                participant.holds() ? "holds" : "waits",
+                Instant.ofEpochMilli(participant.since()).toString(),
+                participant.name().isEmpty() ? "-" : participant.name(),
+                participant.owner().toString(),
                 found == null ? "not connected" : String.valueOf(found.client().address()),
                 found == null ? "-" : found.peer(),
                 found == null ? "-" : ClientsCommand.identitiesCell(found.client()));
     }
 
-    private static JsonLine json(Participant place, @Nullable Found found) {
+    private static JsonLine json(Participant participant, @Nullable Found found) {
         return new JsonLine()
-                .put("holds", place.holds())
-                .put("since", place.since())
-                .put("name", place.name())
-                .put("session", place.owner().toString())
+                .put("holds", participant.holds())
+                .put("since", participant.since())
+                .put("name", participant.name())
+                .put("session", participant.owner().toString())
                 .put("address", found == null ? null : found.client().address())
                 .put("peer", found == null ? null : found.peer())
                 .put("identities", found == null ? List.of() : ClientsCommand.identities(found.client()));

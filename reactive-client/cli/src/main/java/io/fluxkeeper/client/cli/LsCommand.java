@@ -29,7 +29,7 @@ final class LsCommand extends ServiceCommand {
     private static final int AHEAD = 256;
 
     @ArgGroup
-    private ListingMode manner = new ListingMode();
+    private ListingMode mode = new ListingMode();
 
     @Option(
             names = "--after",
@@ -49,12 +49,12 @@ final class LsCommand extends ServiceCommand {
     int run(BlockingClient service) throws InterruptedException {
         FluxkeeperClient client = service.forReads();
         ChildrenSpec spec = ChildrenSpec.of(path.value()).after(after).as(FreshnessOptions.of(freshness));
-        if (manner.detailed) {
+        if (mode.detailed) {
             listWithStats(client, spec);
-        } else if (manner.recursive) {
+        } else if (mode.recursive) {
             return listBelow(client, spec) ? Cli.OK : Cli.REFUSED;
         } else {
-            Iterator<String> names = names(client, manner.pinned ? spec.asOfOneMoment() : spec);
+            Iterator<String> names = names(client, mode.pinned ? spec.asOfOneMoment() : spec);
             while (names.hasNext() && !isOutputClosed()) {
                 String name = names.next();
                 print(

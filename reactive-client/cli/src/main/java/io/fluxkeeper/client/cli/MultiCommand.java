@@ -50,7 +50,7 @@ final class MultiCommand extends ServiceCommand {
     @Override
     int run(BlockingClient service) throws InterruptedException {
         if (!source.isGiven(json)) {
-            throw wrong("Missing required parameter: 'JSON', or --file FILE");
+            throw usageError("Missing required parameter: 'JSON', or --file FILE");
         }
         TransactionScript instructions = read(source.bytes(json, environment()));
         service.begin(); // restart the timeout: reading the input must not count against it
@@ -94,14 +94,14 @@ final class MultiCommand extends ServiceCommand {
         try {
             instructions = ApiCodec.of(ApiCodec.Format.JSON).readInstructions(Objects.requireNonNull(bytes));
         } catch (MalformedRequestException malformed) {
-            throw wrong("JSON: " + malformed.getMessage());
+            throw usageError("JSON: " + malformed.getMessage());
         }
         boolean ephemeral = Stream.of(instructions.operations(), instructions.then(), instructions.otherwise())
                 .flatMap(operations -> orNothing(operations).stream())
                 .anyMatch(operation -> operation instanceof Operation.Create create
                         && create.mode().isEphemeral());
         if (ephemeral && !environment().outlivesCommand()) {
-            throw wrong("JSON: an ephemeral znode would be deleted when this command exits; run multi inside"
+            throw usageError("JSON: an ephemeral znode would be deleted when this command exits; run multi inside"
                     + " 'fluxkeeper shell', which keeps its session open");
         }
         return instructions;
@@ -111,7 +111,7 @@ final class MultiCommand extends ServiceCommand {
         return operations == null ? List.of() : operations;
     }
 
-    private ParameterException wrong(String message) {
+    private ParameterException usageError(String message) {
         return new ParameterException(Objects.requireNonNull(spec).commandLine(), message);
     }
 

@@ -19,10 +19,10 @@ final class PasswordPrompt {
      *
      * @throws IllegalArgumentException if the password is invalid or cannot be read
      */
-    static String read(String user, CommandEnvironment surroundings) throws InterruptedException {
-        Console console = surroundings.console();
+    static String read(String user, CommandEnvironment environment) throws InterruptedException {
+        Console console = environment.console();
         java.io.Console terminal = ShellCommand.isTerminal(console) ? System.console() : null;
-        String password = terminal == null ? fromInput(surroundings) : fromTerminal(terminal, user);
+        String password = terminal == null ? fromInput(environment) : fromTerminal(terminal, user);
         if (password.isEmpty()) {
             throw new IllegalArgumentException("the password is empty");
         }
@@ -42,13 +42,13 @@ final class PasswordPrompt {
         return typed == null ? new char[0] : typed;
     }
 
-    private static String fromInput(CommandEnvironment surroundings) throws InterruptedException {
-        if (!surroundings.hasInput()) {
+    private static String fromInput(CommandEnvironment environment) throws InterruptedException {
+        if (!environment.hasInput()) {
             throw new IllegalArgumentException(
                     "cannot read a password from standard input in 'fluxkeeper shell'; run the command"
                             + " outside the shell");
         }
-        Console console = surroundings.console();
+        Console console = environment.console();
         byte[] bytes;
         try {
             bytes = InterruptibleInput.bytes(console.in(), BYTES_MAX, console);

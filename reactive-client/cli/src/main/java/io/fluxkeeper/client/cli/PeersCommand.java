@@ -81,10 +81,10 @@ final class PeersCommand extends ServiceCommand {
     }
 
     /** Returns the fastest round trip, in microseconds. */
-    private static Mono<Long> shortest(Mono<?> question) {
+    private static Mono<Long> shortest(Mono<?> request) {
         return Mono.defer(() -> {
-                    long asked = System.nanoTime();
-                    return question.map(answer -> (System.nanoTime() - asked) / 1_000);
+                    long startNanos = System.nanoTime();
+                    return request.map(answer -> (System.nanoTime() - startNanos) / 1_000);
                 })
                 .repeat(ROUND_TRIPS - 1)
                 .take(MEASURE_TIMEOUT)

@@ -58,7 +58,7 @@ final class PipedLines {
                 line = read();
                 handOver.put(line);
             }
-        } catch (InterruptedException nobodyDoes) {
+        } catch (InterruptedException interruption) {
             Thread.currentThread().interrupt();
         }
     }

@@ -206,13 +206,13 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
     }
 
     /** Copies the context's value for this key into the matching option, which the user did not set. */
-    void applyContextValue(String key, Context said) {
+    void applyContextValue(String key, Context profile) {
         switch (key) {
             case Context.CONNECT ->
-                addresses = Objects.requireNonNull(said.get(key)).split("\\s*,\\s*", -1);
-            case Context.AUTH -> auth = said.credential(System.getenv());
-            case Context.TOKEN_FILE -> tokenFile = said.file(key);
-            default -> tls.applyContextValue(key, said);
+                addresses = Objects.requireNonNull(profile.get(key)).split("\\s*,\\s*", -1);
+            case Context.AUTH -> auth = profile.credential(System.getenv());
+            case Context.TOKEN_FILE -> tokenFile = profile.file(key);
+            default -> tls.applyContextValue(key, profile);
         }
     }
 

@@ -62,7 +62,7 @@ final class ShellCommand extends ServiceCommand {
             Thread.interrupted(); // clear an interrupt meant for the previous command
             try {
                 return reader.readLine(PROMPT);
-            } catch (UserInterruptException lineGivenUp) {
+            } catch (UserInterruptException lineCancelled) {
                 // Ctrl-C at the prompt clears the line, as in other shells.
             } catch (EndOfFileException end) {
                 return null;

@@ -78,7 +78,7 @@ final class ShellCompleter implements Completer {
                     .toList();
         } catch (FluxkeeperException noAnswer) {
             return List.of();
-        } catch (InterruptedException givenUp) {
+        } catch (InterruptedException interruption) {
             Thread.currentThread().interrupt();
             return List.of();
         }

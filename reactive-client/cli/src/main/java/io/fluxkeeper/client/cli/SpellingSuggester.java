@@ -13,9 +13,9 @@ final class SpellingSuggester {
     private SpellingSuggester() {}
 
     static Optional<String> of(String typed, Collection<String> known) {
-        int slipsMax = Math.max(1, typed.length() / CHARACTERS_PER_TYPO);
+        int editsMax = Math.max(1, typed.length() / CHARACTERS_PER_TYPO);
         return known.stream()
-                .filter(word -> EditDistance.between(typed, word) <= slipsMax)
+                .filter(word -> EditDistance.between(typed, word) <= editsMax)
                 .min(Comparator.comparingInt((String word) -> EditDistance.between(typed, word))
                         .thenComparing(word -> word));
     }

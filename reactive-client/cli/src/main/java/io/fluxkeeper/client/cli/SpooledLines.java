@@ -18,7 +18,7 @@ final class SpooledLines implements Closeable {
     private record FileRange(long position, int length) {}
 
     private final FileChannel file;
-    private final SortedMap<ZnodePath, FileRange> places = new TreeMap<>();
+    private final SortedMap<ZnodePath, FileRange> ranges = new TreeMap<>();
 
     SpooledLines() throws IOException {
         file = FileChannel.open(
@@ -30,24 +30,24 @@ final class SpooledLines implements Closeable {
 
     void put(ZnodePath path, String line) throws IOException {
         byte[] bytes = line.getBytes(UTF_8);
-        places.put(path, new FileRange(file.position(), bytes.length));
+        ranges.put(path, new FileRange(file.position(), bytes.length));
         Channels.newOutputStream(file).write(bytes);
     }
 
     void remove(ZnodePath path) {
-        places.remove(path);
+        ranges.remove(path);
     }
 
     void clear() throws IOException {
-        places.clear();
+        ranges.clear();
         file.truncate(0);
     }
 
     /** Visits the lines in path order. No line may be added afterwards. */
-    void forEach(Consumer<String> taker) throws IOException {
-        for (FileRange place : places.values()) {
-            taker.accept(new String(
-                    Channels.newInputStream(file.position(place.position)).readNBytes(place.length), UTF_8));
+    void forEach(Consumer<String> consumer) throws IOException {
+        for (FileRange range : ranges.values()) {
+            consumer.accept(new String(
+                    Channels.newInputStream(file.position(range.position)).readNBytes(range.length), UTF_8));
         }
     }
 

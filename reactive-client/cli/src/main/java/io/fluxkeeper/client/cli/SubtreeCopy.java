@@ -220,10 +220,10 @@ final class SubtreeCopy {
         }
     }
 
-    private void finish(Zxid moment) throws InterruptedException {
+    private void finish(Zxid snapshotZxid) throws InterruptedException {
         if (!topExists) {
             throw new NoNodeException(ServerReply.Refused.at(
-                    moment, ErrorCode.NO_NODE, plan.from.value(), plan.from + " does not exist"));
+                    snapshotZxid, ErrorCode.NO_NODE, plan.from.value(), plan.from + " does not exist"));
         }
         if (!begun && copyAtomically()) {
             return;
@@ -293,7 +293,7 @@ final class SubtreeCopy {
         List<AclText> acls = sourceService.awaitEnd(Flux.fromIterable(sources)
                 .flatMapSequential(
                         znode -> source.acl(znode.value())
-                                .map(found -> whole(znode, found.acl()))
+                                .map(found -> requireUnmaskedAcl(znode, found.acl()))
                                 .onErrorReturn(
                                         NoNodeException.class, new AclText(List.of(Acl.OPEN))), // deleted meanwhile
                         ACLS_AT_ONCE)
@@ -313,7 +313,7 @@ final class SubtreeCopy {
         return all;
     }
 
-    private static AclText whole(ZnodePath znode, @Nullable List<Acl> acl) {
+    private static AclText requireUnmaskedAcl(ZnodePath znode, @Nullable List<Acl> acl) {
         List<Acl> known = acl == null ? List.of(Acl.OPEN) : acl;
         if (known.stream().anyMatch(entry -> entry.identity().id().endsWith(HIDDEN))) {
             throw refused(ErrorCode.NO_AUTH, znode, "copying the ACL of " + znode + " requires the ADMIN permission");

@@ -52,13 +52,13 @@ final class TlsOptions implements Consumer<FluxkeeperClientBuilder> {
     private @Nullable String serverName;
 
     /** Copies the context's value for this key into the matching option, which the user did not set. */
-    void applyContextValue(String key, Context said) {
+    void applyContextValue(String key, Context profile) {
         switch (key) {
-            case "tls" -> tls = Boolean.parseBoolean(said.get(key));
-            case "ca" -> ca = said.file(key);
-            case "cert" -> certificate = said.file(key);
-            case "key" -> this.key = said.file(key);
-            case "server-name" -> serverName = said.get(key);
+            case "tls" -> tls = Boolean.parseBoolean(profile.get(key));
+            case "ca" -> ca = profile.file(key);
+            case "cert" -> certificate = profile.file(key);
+            case "key" -> this.key = profile.file(key);
+            case "server-name" -> serverName = profile.get(key);
             default -> throw new IllegalArgumentException(key);
         }
     }

@@ -110,18 +110,18 @@ final class UsageErrors {
 
     private static String noSuchOption(String typed, CommandLine at) {
         String name = typed.contains("=") ? typed.substring(0, typed.indexOf('=')) : typed;
-        String said = "there is no option " + name;
+        String message = "there is no option " + name;
         String instead = OPTIONS.get(name);
         if (instead != null) {
-            return said + "; " + instead;
+            return message + "; " + instead;
         }
         Optional<String> near = name.length() < 4
                 ? Optional.empty()
                 : SpellingSuggester.of(name, at.getCommandSpec().optionsMap().keySet());
         if (near.isPresent()) {
-            return said + "; did you mean " + near.get() + "?";
+            return message + "; did you mean " + near.get() + "?";
         }
-        return takesData(at) ? said + "; if it is data, put -- before it: -- " + typed : said;
+        return takesData(at) ? message + "; if it is data, put -- before it: -- " + typed : message;
     }
 
     private static String tooMany(String word, CommandLine at) {
@@ -140,12 +140,12 @@ final class UsageErrors {
      * @return the error message, or null if the user really asked for help
      */
     static @Nullable String hostAfterHelpError(ParseResult parsed) {
-        ParseResult asked = parsed;
-        while (!asked.isUsageHelpRequested() && asked.hasSubcommand()) {
-            asked = asked.subcommand();
+        ParseResult helpTarget = parsed;
+        while (!helpTarget.isUsageHelpRequested() && helpTarget.hasSubcommand()) {
+            helpTarget = helpTarget.subcommand();
         }
-        List<String> words = asked.unmatched();
-        if (!asked.isUsageHelpRequested() || words.isEmpty()) {
+        List<String> words = helpTarget.unmatched();
+        if (!helpTarget.isUsageHelpRequested() || words.isEmpty()) {
             return null;
         }
         String host = words.get(0);

@@ -55,13 +55,13 @@ final class UsersCommand extends ServiceCommand {
             case "" -> 0;
             case "add", "passwd", "remove" -> 2;
             case "token" -> 3;
-            default -> throw wrong("the users action must be add, passwd, token or remove, not '" + action + "'");
+            default -> throw usageError("the users action must be add, passwd, token or remove, not '" + action + "'");
         };
         if (words.size() != wordsNeeded) {
-            throw wrong("usage: users " + action + (action.equals("token") ? " NAME PROGRAM" : " NAME"));
+            throw usageError("usage: users " + action + (action.equals("token") ? " NAME PROGRAM" : " NAME"));
         }
         if (noPassword && !action.equals("add") || remove && !action.equals("token")) {
-            throw wrong(noPassword ? "--no-password is allowed only with 'users add'" : "--remove is allowed only with 'users token'");
+            throw usageError(noPassword ? "--no-password is allowed only with 'users add'" : "--remove is allowed only with 'users token'");
         }
         if (action.isEmpty()) {
             list(service);
@@ -116,11 +116,11 @@ final class UsersCommand extends ServiceCommand {
         try {
             return PasswordPrompt.read(name, environment());
         } catch (IllegalArgumentException wrong) {
-            throw wrong(String.valueOf(wrong.getMessage()));
+            throw usageError(String.valueOf(wrong.getMessage()));
         }
     }
 
-    private ParameterException wrong(String message) {
+    private ParameterException usageError(String message) {
         return new ParameterException(Objects.requireNonNull(spec).commandLine(), message);
     }
 }
