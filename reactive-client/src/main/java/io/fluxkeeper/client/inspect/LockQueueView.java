@@ -96,7 +96,7 @@ public final class LockQueueView {
     /** Returns the first holders and waiters, in queue order. */
     public List<Participant> participants() {
         List<LockZnode> nodeNames = first.sorted();
-        List<Participant> places = new ArrayList<>();
+        List<Participant> participants = new ArrayList<>();
         boolean exclusive = false;
         for (int i = 0; i < nodeNames.size(); i++) {
             LockZnode nodeName = nodeNames.get(i);
@@ -104,9 +104,9 @@ public final class LockQueueView {
                     ? isGranted(nodeName, nodeNames)
                     : i == 0 || nodeName.isShared() && !exclusive;
             exclusive |= !nodeName.isShared();
-            places.add(nodeName.place(holds));
+            participants.add(nodeName.place(holds));
         }
-        return places;
+        return participants;
     }
 
     /**
@@ -121,23 +121,23 @@ public final class LockQueueView {
      * Interprets these znodes as the leases of a Curator semaphore. The first waiter creates its lease znode early and
      * then waits until few enough leases exist, so that lease is reported as waiting.
      *
-     * @param wanting the semaphore's queue of waiters
+     * @param waiterQueue the semaphore's queue of waiters
      */
-    public List<Participant> leases(LockQueueView wanting) {
+    public List<Participant> leases(LockQueueView waiterQueue) {
         List<LockZnode> leases = first.sorted();
-        List<LockZnode> line = wanting.first.sorted();
-        SessionId next = line.isEmpty() ? SessionId.NONE : line.get(0).stat.ephemeralOwner();
-        Zxid since = line.isEmpty() ? Zxid.ZERO : line.get(0).stat.czxid();
-        List<Participant> places = new ArrayList<>();
+        List<LockZnode> waiters = waiterQueue.first.sorted();
+        SessionId next = waiters.isEmpty() ? SessionId.NONE : waiters.get(0).stat.ephemeralOwner();
+        Zxid since = waiters.isEmpty() ? Zxid.ZERO : waiters.get(0).stat.czxid();
+        List<Participant> participants = new ArrayList<>();
         boolean isShown = false;
         for (LockZnode lease : leases) {
             boolean waits = lease.stat.ephemeralOwner().equals(next)
                     && lease.stat.czxid().isAfter(since);
             isShown |= waits;
-            places.add(lease.place(!waits));
+            participants.add(lease.place(!waits));
         }
-        line.subList(isShown ? 1 : 0, line.size()).forEach(nodeName -> places.add(nodeName.place(false)));
-        return places;
+        waiters.subList(isShown ? 1 : 0, waiters.size()).forEach(nodeName -> participants.add(nodeName.place(false)));
+        return participants;
     }
 
     /** Returns the holder's name on one line; empty if the data is not text. */
