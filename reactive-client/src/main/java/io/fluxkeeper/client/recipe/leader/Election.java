@@ -19,10 +19,10 @@ import reactor.core.publisher.Flux;
  * }</pre>
  */
 public final class Election {
-    private final LockSpec office;
+    private final LockSpec lockSpec;
 
-    private Election(LockSpec office) {
-        this.office = office;
+    private Election(LockSpec lockSpec) {
+        this.lockSpec = lockSpec;
     }
 
     /** @throws IllegalArgumentException if the path is invalid */
@@ -32,7 +32,7 @@ public final class Election {
 
     /** Sets the name under which other clients see this candidate. */
     public Election candidate(String name) {
-        return new Election(office.heldBy(name));
+        return new Election(lockSpec.heldBy(name));
     }
 
     /**
@@ -40,7 +40,7 @@ public final class Election {
      * {@link LockSpec#notice(Duration)}.
      */
     public Election notice(Duration ahead) {
-        return new Election(office.notice(ahead));
+        return new Election(lockSpec.notice(ahead));
     }
 
     /**
@@ -48,12 +48,12 @@ public final class Election {
      * {@link Elections#lead(LockSpec, Function)}.
      */
     public <T> Flux<T> lead(FluxkeeperClient client, Function<Term, ? extends Publisher<? extends T>> work) {
-        return Flux.defer(() -> Elections.of(client).lead(office, work));
+        return Flux.defer(() -> Elections.of(client).lead(lockSpec, work));
     }
 
     /** Streams the list of candidates, leader first: the current list, then every change. */
     public Flux<List<Contender>> candidates(FluxkeeperClient client) {
-        return DistributedLock.of(office).line(client);
+        return DistributedLock.of(lockSpec).line(client);
     }
 
     /** Streams the leader (empty if there is none): the current one, then every change. */
@@ -63,6 +63,6 @@ public final class Election {
 
     @Override
     public String toString() {
-        return office.toString();
+        return lockSpec.toString();
     }
 }

@@ -53,15 +53,15 @@ public final class Elections {
      * client is {@linkplain io.fluxkeeper.client.FluxkeeperClientBuilder#lasting lasting}. When the work completes or
      * fails, so does the returned stream, and leadership is released. An outage of any length does not end the stream.
      *
-     * @param office an exclusive lock; {@link LockSpec#heldBy} names the candidate
+     * @param lockSpec an exclusive lock; {@link LockSpec#heldBy} names the candidate
      * @param work runs on the client's event loop and must not block there: blocked work cannot be cancelled and would
      *     overlap with the next leader. Move blocking work to {@code subscribeOn(Schedulers.boundedElastic())}, where
      *     it is interrupted in time
      */
-    public <T> Flux<T> lead(LockSpec office, Function<Term, ? extends Publisher<? extends T>> work) {
+    public <T> Flux<T> lead(LockSpec lockSpec, Function<Term, ? extends Publisher<? extends T>> work) {
         return Flux.defer(() -> {
             AtomicBoolean again = new AtomicBoolean();
-            return Flux.defer(() -> term(office, work, again)).repeat(again::get);
+            return Flux.defer(() -> term(lockSpec, work, again)).repeat(again::get);
         });
     }
 
@@ -71,14 +71,14 @@ public final class Elections {
      * @param again set to true if the candidate should rejoin after this term
      */
     private <T> Flux<T> term(
-            LockSpec office, Function<Term, ? extends Publisher<? extends T>> work, AtomicBoolean again) {
+            LockSpec lockSpec, Function<Term, ? extends Publisher<? extends T>> work, AtomicBoolean again) {
         again.set(false);
         Sinks.Empty<Void> resigned = Sinks.empty();
         Sinks.Empty<Void> over = Sinks.empty();
         Mono<Void> stop = resigned.asMono().doOnSuccess(nothing -> again.set(true));
         Function<Fence, Flux<T>> led = fence -> Flux.<T>from(work.apply(new Term(fence, resigned, over.asMono())))
                 .takeUntilOther(stop);
-        return locks.<T>using(office, led)
+        return locks.<T>using(lockSpec, led)
                 .onErrorResume(LeaseLostException.class, lost -> {
                     again.set(true);
                     return Flux.empty();

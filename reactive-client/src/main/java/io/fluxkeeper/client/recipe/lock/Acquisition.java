@@ -85,7 +85,7 @@ final class Acquisition implements Subscription {
                     FluxkeeperClient session = client.inSession(opened.session());
                     LeaseTimer leaseTimer = LeaseTimer.of(session, opened.session(), spec.notice());
                     return LockNodeCreator.to(spec, session, Set.copyOf(withCurator))
-                            .doOnNext(entrance -> enter(entrance, leaseTimer));
+                            .doOnNext(creator -> createNodes(creator, leaseTimer));
                 });
         follow(entering, () -> {});
     }
@@ -103,33 +103,33 @@ final class Acquisition implements Subscription {
     }
 
     /** Creates the lock nodes. Never cancelled, because that could leak znodes. */
-    private void enter(LockNodeCreator entrance, LeaseTimer leaseTimer) {
+    private void createNodes(LockNodeCreator creator, LeaseTimer leaseTimer) {
         if (!isOver()) {
-            entrance.create().subscribe(taken -> entered(taken, leaseTimer), this::failed);
+            creator.create().subscribe(taken -> onNodesCreated(taken, leaseTimer), this::failed);
         }
     }
 
-    private void entered(LockNodes taken, LeaseTimer leaseTimer) {
+    private void onNodesCreated(LockNodes taken, LeaseTimer leaseTimer) {
         boolean unwanted;
         synchronized (this) {
             unwanted = over;
             lockNodes = taken;
         }
         if (unwanted) {
-            leave(taken);
+            deleteNodes(taken);
         } else {
-            List<WaitQueue> lines = taken.all().stream()
-                    .map(place -> new WaitQueue(taken.session(), place))
+            List<WaitQueue> queues = taken.all().stream()
+                    .map(node -> new WaitQueue(taken.session(), node))
                     .toList();
-            follow(turn(lines, leaseTimer), () -> granted(taken, lines, leaseTimer));
+            follow(awaitGrant(queues, leaseTimer), () -> granted(taken, queues, leaseTimer));
         }
     }
 
-    private Mono<Void> turn(List<WaitQueue> lines, LeaseTimer leaseTimer) {
+    private Mono<Void> awaitGrant(List<WaitQueue> queues, LeaseTimer leaseTimer) {
         Duration timeout = spec.timeout();
         Mono<Void> busy = timeout != null && timeout.isZero() ? Mono.error(() -> timeoutError(timeout)) : null;
-        Mono<Void> turns = Flux.fromIterable(lines)
-                .flatMap(line -> line.awaitTurn(busy), LockSpec.NODES_MAX)
+        Mono<Void> turns = Flux.fromIterable(queues)
+                .flatMap(queue -> queue.awaitTurn(busy), LockSpec.NODES_MAX)
                 .then();
         return Mono.firstWithSignal(
                         turns.retryWhen(RetryPolicy.of("waiting for the lock on " + spec))
@@ -139,9 +139,9 @@ final class Acquisition implements Subscription {
                 .flatMap(ours -> ours ? Mono.empty() : Mono.error(new SessionExpiredException(leaseTimer.session())));
     }
 
-    private void granted(LockNodes taken, List<WaitQueue> lines, LeaseTimer leaseTimer) {
+    private void granted(LockNodes taken, List<WaitQueue> queues, LeaseTimer leaseTimer) {
         taken.notifyNextWaiter();
-        Lease lease = new Lease(taken, lines, leaseTimer, spec);
+        Lease lease = new Lease(taken, queues, leaseTimer, spec);
         synchronized (this) {
             if (over) {
                 return; // end() has already deleted the lock nodes
@@ -206,7 +206,7 @@ final class Acquisition implements Subscription {
             lastTransientFailure = lostLockNode ? null : failure;
         }
         if (lost != null) {
-            leave(lost);
+            deleteNodes(lost);
         }
         if (lostLockNode) {
             begin();
@@ -234,7 +234,7 @@ final class Acquisition implements Subscription {
         }
         waiting.dispose();
         if (left != null) {
-            leave(left);
+            deleteNodes(left);
         }
         return true;
     }
@@ -243,7 +243,7 @@ final class Acquisition implements Subscription {
         return over;
     }
 
-    private static void leave(LockNodes places) {
-        places.delete().subscribe();
+    private static void deleteNodes(LockNodes nodes) {
+        nodes.delete().subscribe();
     }
 }

@@ -21,19 +21,19 @@ public record Contender(String name, long number) {
 
     /** Sorts the lock nodes into queue order. Permits acquired together count as one contender. */
     static List<Contender> inOrder(List<Child> children) {
-        Map<LockNodeName, Contender> places = new LinkedHashMap<>();
+        Map<LockNodeName, Contender> contenders = new LinkedHashMap<>();
         for (Child child : children) {
             LockNodeName nodeName = LockNodeName.of(child.name());
             if (nodeName != null) {
-                places.put(
+                contenders.put(
                         nodeName,
                         new Contender(
                                 LockNodeData.holderOf(child.data()),
                                 child.stat().czxid().value()));
             }
         }
-        List<LockNodeName> order = new ArrayList<>(places.keySet());
+        List<LockNodeName> order = new ArrayList<>(contenders.keySet());
         order.sort((one, other) -> one.isBefore(other) ? -1 : other.isBefore(one) ? 1 : 0);
-        return order.stream().map(places::get).distinct().toList();
+        return order.stream().map(contenders::get).distinct().toList();
     }
 }

@@ -32,7 +32,7 @@ final class CuratorNames {
      */
     private static final String TWIN = "-twin-";
 
-    private static final Pattern PLACE =
+    private static final Pattern CURATOR_NODE_NAME =
             Pattern.compile("(?<!" + TWIN + ")(" + String.join("|", LATCH, READ, WRITE) + ")([0-9]{10}|-[0-9]{9,10})$");
 
     private CuratorNames() {}
@@ -57,10 +57,10 @@ final class CuratorNames {
 
     /** Parses the name of a node created by one of the two Curator recipes; null for any other name. */
     static @Nullable LockNodeName nodeName(String name) {
-        Matcher place = PLACE.matcher(name);
-        return place.find()
+        Matcher matcher = CURATOR_NODE_NAME.matcher(name);
+        return matcher.find()
                 ? LockNodeName.numbered(
-                        name, place.group(1).equals(READ) ? Kind.SHARED : Kind.EXCLUSIVE, place.group(2), true)
+                        name, matcher.group(1).equals(READ) ? Kind.SHARED : Kind.EXCLUSIVE, matcher.group(2), true)
                 : null;
     }
 }

@@ -35,13 +35,13 @@ public final class Fence {
      * Creates a fence for any kind of ownership that lasts as long as certain znodes exist.
      *
      * @param session the client, bound to the owning session
-     * @param right a description of what is owned, for messages
+     * @param description a description of what is owned, for messages
      * @param taken the zxid at which ownership began
      * @param znodes at least one; their names must never be reused after deletion
      */
-    public static Fence of(FluxkeeperClient session, String right, Zxid taken, List<ZnodePath> znodes) {
+    public static Fence of(FluxkeeperClient session, String description, Zxid taken, List<ZnodePath> znodes) {
         return new Fence(
-                session, right, taken, znodes.stream().map(Fence::check).toList());
+                session, description, taken, znodes.stream().map(Fence::check).toList());
     }
 
     private static Operation check(ZnodePath path) {

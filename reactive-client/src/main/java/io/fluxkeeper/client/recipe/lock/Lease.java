@@ -13,7 +13,7 @@ import reactor.core.publisher.Sinks;
  * ends. {@link Locks#using} manages the lease automatically.
  */
 public final class Lease {
-    private final LockNodes places;
+    private final LockNodes nodes;
     private final LeaseTimer leaseTimer;
     private final Fence fence;
     private final AtomicBoolean releasing = new AtomicBoolean();
@@ -25,12 +25,12 @@ public final class Lease {
     private final Disposable presence;
     private volatile boolean taken = true;
 
-    /** @param lines the wait queues in which the lock was granted */
-    Lease(LockNodes places, List<WaitQueue> lines, LeaseTimer leaseTimer, LockSpec spec) {
-        this.places = places;
+    /** @param queues the wait queues in which the lock was granted */
+    Lease(LockNodes nodes, List<WaitQueue> queues, LeaseTimer leaseTimer, LockSpec spec) {
+        this.nodes = nodes;
         this.leaseTimer = leaseTimer;
-        this.fence = Fence.of(places.session(), "the lock on " + spec, places.taken(), places.paths());
-        this.presence = LockNodeMonitor.awaitDeletion(places.session(), lines)
+        this.fence = Fence.of(nodes.session(), "the lock on " + spec, nodes.taken(), nodes.paths());
+        this.presence = LockNodeMonitor.awaitDeletion(nodes.session(), queues)
                 .takeUntilOther(leaseTimer.sessionOver())
                 .subscribe(null, ended -> lose(), this::lose);
     }
@@ -69,7 +69,7 @@ public final class Lease {
         return Mono.defer(() -> {
             if (releasing.compareAndSet(false, true)) {
                 presence.dispose(); // stop watching before deleting the lock nodes
-                places.delete().subscribe(null, released::tryEmitError, released::tryEmitEmpty);
+                nodes.delete().subscribe(null, released::tryEmitError, released::tryEmitEmpty);
             }
             return released.asMono();
         });

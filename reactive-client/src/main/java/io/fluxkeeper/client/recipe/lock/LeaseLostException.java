@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public final class LeaseLostException extends UntracedException {
     private static final long serialVersionUID = 1L;
 
-    LeaseLostException(String right, @Nullable Throwable cause) {
-        super(right + " is lost", cause);
+    LeaseLostException(String description, @Nullable Throwable cause) {
+        super(description + " is lost", cause);
     }
 }

@@ -101,7 +101,7 @@ final class LockNodeCreator {
      * @param paths all created znodes, in spec order and then in the order of {@link #names}
      */
     private LockNodes lockNodesAt(List<ZnodePath> paths, Zxid zxid) {
-        List<LockNode> places = new ArrayList<>();
+        List<LockNode> nodes = new ArrayList<>();
         int next = 0;
         for (int i = 0; i < directories.size(); i++) {
             LockSpec.Part part = spec.parts().get(i);
@@ -115,10 +115,10 @@ final class LockNodeCreator {
                 }
                 nodeNames.add(nodeName);
             }
-            places.add(new LockNode(part, directories.get(i), List.copyOf(nodeNames), paths.subList(next, end)));
+            nodes.add(new LockNode(part, directories.get(i), List.copyOf(nodeNames), paths.subList(next, end)));
             next = end;
         }
-        return new LockNodes(session, List.copyOf(places), data, zxid);
+        return new LockNodes(session, List.copyOf(nodes), data, zxid);
     }
 
     /**

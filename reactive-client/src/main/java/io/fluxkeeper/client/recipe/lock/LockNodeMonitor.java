@@ -21,24 +21,24 @@ import reactor.core.publisher.Mono;
  */
 final class LockNodeMonitor {
     private final FluxkeeperClient session;
-    private final LockNode place;
+    private final LockNode node;
     private final Set<ZnodePath> znodes;
 
     /** The zxid at which the nodes were last known to exist. */
     private volatile Zxid seen;
 
-    private LockNodeMonitor(FluxkeeperClient session, WaitQueue line) {
+    private LockNodeMonitor(FluxkeeperClient session, WaitQueue queue) {
         this.session = session;
-        this.place = line.node();
-        this.znodes = place.names().stream().map(place::pathOf).collect(Collectors.toCollection(LinkedHashSet::new));
-        this.seen = line.seen();
+        this.node = queue.node();
+        this.znodes = node.names().stream().map(node::pathOf).collect(Collectors.toCollection(LinkedHashSet::new));
+        this.seen = queue.seen();
     }
 
     /** Completes when any of the lock nodes is gone. Uses one watch per lock path. */
-    static Mono<Void> awaitDeletion(FluxkeeperClient session, List<WaitQueue> lines) {
-        return Flux.fromIterable(lines)
+    static Mono<Void> awaitDeletion(FluxkeeperClient session, List<WaitQueue> queues) {
+        return Flux.fromIterable(queues)
                 .flatMap(
-                        line -> new LockNodeMonitor(session, line)
+                        queue -> new LockNodeMonitor(session, queue)
                                 .awaitDeletion()
                                 .thenReturn(true),
                         LockSpec.NODES_MAX)
@@ -50,7 +50,7 @@ final class LockNodeMonitor {
         return Mono.defer(this::awaitPossibleDeletion)
                 .then(Mono.defer(this::allExist))
                 .retryWhen(RetryPolicy.of(
-                        "checking the lock nodes of " + place.part().path()))
+                        "checking the lock nodes of " + node.part().path()))
                 .repeat()
                 .takeWhile(all -> all)
                 .then();
@@ -62,8 +62,8 @@ final class LockNodeMonitor {
      */
     private Mono<Void> awaitPossibleDeletion() {
         WatchSpec deletions = znodes.size() == 1
-                ? WatchSpec.znode(place.pathOf(place.first()).value())
-                : WatchSpec.children(place.part().path().value());
+                ? WatchSpec.znode(node.pathOf(node.first()).value())
+                : WatchSpec.children(node.part().path().value());
         return session.watch(deletions.only(EventType.DELETED).after(seen))
                 .filter(event -> event instanceof TreeEvent.Exact
                         || event instanceof TreeEvent.Changed changed && znodes.contains(changed.path()))

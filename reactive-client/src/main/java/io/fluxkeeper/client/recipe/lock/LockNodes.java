@@ -30,17 +30,17 @@ record LockNodes(FluxkeeperClient session, List<LockNode> all, byte[] data, Zxid
 
     List<ZnodePath> paths() {
         return all.stream()
-                .flatMap(place -> place.names().stream().map(place::pathOf))
+                .flatMap(node -> node.names().stream().map(node::pathOf))
                 .toList();
     }
 
     /** Called after acquiring permits. Tells the next waiter to start watching for released permits. */
     void notifyNextWaiter() {
-        for (LockNode place : all) {
-            if (place.part().kind() == LockNodeName.Kind.PERMIT) {
-                session.set(place.pathOf(place.last()).value(), data)
+        for (LockNode node : all) {
+            if (node.part().kind() == LockNodeName.Kind.PERMIT) {
+                session.set(node.pathOf(node.last()).value(), data)
                         .retryWhen(retryUntilAccepted())
-                        .subscribe(told -> {}, gone -> {}); // if the node is gone, the waiter sees its deletion
+                        .subscribe(updated -> {}, gone -> {}); // if the node is gone, the waiter sees its deletion
             }
         }
     }
@@ -51,7 +51,7 @@ record LockNodes(FluxkeeperClient session, List<LockNode> all, byte[] data, Zxid
      */
     Mono<Void> delete() {
         List<Operation> deletions = Stream.concat(
-                        paths().stream(), all.stream().flatMap(place -> place.twins().stream()))
+                        paths().stream(), all.stream().flatMap(node -> node.twins().stream()))
                 .map(LockNodes::deletion)
                 .toList();
         return session.multi(deletions)

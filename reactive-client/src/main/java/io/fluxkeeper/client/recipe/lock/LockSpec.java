@@ -93,10 +93,10 @@ public final class LockSpec {
                 throw new IllegalArgumentException("a multi-lock must not contain the same path twice: " + part.path().value());
             }
         }
-        int places = both.stream().mapToInt(Part::permits).sum();
-        if (places > NODES_MAX) {
+        int nodeCount = both.stream().mapToInt(Part::permits).sum();
+        if (nodeCount > NODES_MAX) {
             throw new IllegalArgumentException(
-                    "at most " + NODES_MAX + " locks and permits can be acquired at once, not " + places);
+                    "at most " + NODES_MAX + " locks and permits can be acquired at once, not " + nodeCount);
         }
         return new LockSpec(both, timeout, notice, holder);
     }

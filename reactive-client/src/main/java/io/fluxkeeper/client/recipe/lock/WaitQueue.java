@@ -133,36 +133,36 @@ final class WaitQueue {
         }
     }
 
-    private Mono<WatchSpec> evaluate(QueueScan look) {
-        if (look.own < node.names().size()) {
+    private Mono<WatchSpec> evaluate(QueueScan scan) {
+        if (scan.own < node.names().size()) {
             return Mono.error(new LockNodeGoneException(path));
         }
-        seen = look.zxid;
-        LockNodeName nearest = look.nearest;
-        if (nearest == null || look.hasPermits()) {
+        seen = scan.zxid;
+        LockNodeName nearest = scan.nearest;
+        if (nearest == null || scan.hasPermits()) {
             return Mono.empty();
         }
-        if (look.behindCurator && node.sortsFirstForCurator()) {
+        if (scan.behindCurator && node.sortsFirstForCurator()) {
             return Mono.error(new BehindCuratorException(node.part().path()));
         }
-        namesInOrder = look.namesInOrder;
+        namesInOrder = scan.namesInOrder;
         String before = node.pathOf(nearest).value();
         return node.part().kind() == Kind.PERMIT
-                ? permitWatch(before, look.zxid)
-                : Mono.just(WatchSpec.znode(before).only(EventType.DELETED).after(look.zxid));
+                ? permitWatch(before, scan.zxid)
+                : Mono.just(WatchSpec.znode(before).only(EventType.DELETED).after(scan.zxid));
     }
 
     /**
      * If the predecessor already holds permits, waits for any release. Otherwise waits for the predecessor to change.
      */
-    private Mono<WatchSpec> permitWatch(String before, Zxid looked) {
+    private Mono<WatchSpec> permitWatch(String before, Zxid scanZxid) {
         return client.existence(before, Freshness.local()).map(there -> {
             Stat stat = there.stat();
             if (stat == null) {
-                return WatchSpec.znode(before).after(looked); // deleted since the listing, so this watch fires at once
+                return WatchSpec.znode(before).after(scanZxid); // deleted since the listing, so this watch fires at once
             }
             return stat.version() > 0
-                    ? WatchSpec.children(path).only(EventType.DELETED).after(looked)
+                    ? WatchSpec.children(path).only(EventType.DELETED).after(scanZxid)
                     : WatchSpec.znode(before).after(there.zxid());
         });
     }

@@ -132,10 +132,10 @@ public final class Membership {
     }
 
     /** Keeps the znode in existence for as long as the session lives. */
-    private Mono<Void> maintain(FluxkeeperClient here, SessionId id) {
-        return Directories.ensure(here, parent())
-                .then(Mono.defer(() -> create(here, id)))
-                .flatMap(created -> awaitDeletion(here, created))
+    private Mono<Void> maintain(FluxkeeperClient sessionClient, SessionId id) {
+        return Directories.ensure(sessionClient, parent())
+                .then(Mono.defer(() -> create(sessionClient, id)))
+                .flatMap(created -> awaitDeletion(sessionClient, created))
                 .repeat()
                 .then()
                 .retryWhen(RetryPolicy.of("registering the group member " + path))
@@ -148,21 +148,21 @@ public final class Membership {
     }
 
     /** Creates the znode with the latest data and emits the zxid of its creation. */
-    private Mono<Zxid> create(FluxkeeperClient here, SessionId id) {
+    private Mono<Zxid> create(FluxkeeperClient sessionClient, SessionId id) {
         return Mono.defer(() -> {
-                    byte[] told = data;
-                    return here.create(path.value(), told, CreateMode.EPHEMERAL)
+                    byte[] sentData = data;
+                    return sessionClient.create(path.value(), sentData, CreateMode.EPHEMERAL)
                             .map(ServerReply.Created::zxid)
                             .flatMap(created -> {
-                                lastAccepted = new AcceptedData(told);
-                                owningSession = here;
-                                return (told == data ? Mono.<Void>empty() : publish(here, data)).thenReturn(created);
+                                lastAccepted = new AcceptedData(sentData);
+                                owningSession = sessionClient;
+                                return (sentData == data ? Mono.<Void>empty() : publish(sessionClient, data)).thenReturn(created);
                             });
                 })
                 .doOnNext(created -> joined.tryEmitValue(this))
-                .onErrorResume(NodeExistsException.class, there -> replace(here, id))
+                .onErrorResume(NodeExistsException.class, there -> replace(sessionClient, id))
                 .onErrorResume(
-                        BadRequestException.class, wrong -> revertData(wrong) ? create(here, id) : Mono.error(wrong));
+                        BadRequestException.class, wrong -> revertData(wrong) ? create(sessionClient, id) : Mono.error(wrong));
     }
 
     /**
@@ -184,33 +184,33 @@ public final class Membership {
      * Handles a member znode that already exists. If another session owns the znode, waits for its deletion. If this
      * session owns it, the response to an earlier create was lost, so the znode is deleted and recreated.
      */
-    private Mono<Zxid> replace(FluxkeeperClient here, SessionId id) {
-        return here.existence(path.value(), Freshness.local())
+    private Mono<Zxid> replace(FluxkeeperClient sessionClient, SessionId id) {
+        return sessionClient.existence(path.value(), Freshness.local())
                 .flatMap(there -> {
                     Stat stat = there.stat();
                     if (stat == null) {
                         return Mono.empty();
                     }
                     return stat.ephemeralOwner().equals(id)
-                            ? here.delete(path.value())
+                            ? sessionClient.delete(path.value())
                                     .onErrorComplete(NoNodeException.class)
                                     .then()
-                            : awaitDeletion(here, there.zxid());
+                            : awaitDeletion(sessionClient, there.zxid());
                 })
-                .then(Mono.defer(() -> create(here, id)));
+                .then(Mono.defer(() -> create(sessionClient, id)));
     }
 
     /** Completes when the znode was deleted, or may have been. */
-    private Mono<Void> awaitDeletion(FluxkeeperClient here, Zxid after) {
-        return here.watch(WatchSpec.znode(path.value()).only(EventType.DELETED).after(after))
+    private Mono<Void> awaitDeletion(FluxkeeperClient sessionClient, Zxid after) {
+        return sessionClient.watch(WatchSpec.znode(path.value()).only(EventType.DELETED).after(after))
                 .filter(event -> event instanceof TreeEvent.Changed || event instanceof TreeEvent.Exact)
                 .next()
                 .then();
     }
 
-    private Mono<Void> publish(FluxkeeperClient here, byte @Nullable [] news) {
-        return here.set(path.value(), news)
-                .doOnNext(set -> lastAccepted = new AcceptedData(news))
+    private Mono<Void> publish(FluxkeeperClient sessionClient, byte @Nullable [] newData) {
+        return sessionClient.set(path.value(), newData)
+                .doOnNext(set -> lastAccepted = new AcceptedData(newData))
                 .doOnError(BadRequestException.class, this::revertData)
                 .then()
                 .onErrorComplete(gone -> gone instanceof NoNodeException || gone instanceof SessionExpiredException);
@@ -225,12 +225,12 @@ public final class Membership {
         if (last == null) {
             return Mono.empty();
         }
-        FluxkeeperClient here = client.inSession(last);
-        return here.multi(List.of(new Operation.Check(ZnodePath.ROOT, Operation.ANY_VERSION)))
+        FluxkeeperClient sessionClient = client.inSession(last);
+        return sessionClient.multi(List.of(new Operation.Check(ZnodePath.ROOT, Operation.ANY_VERSION)))
                 .onErrorComplete(NoNodeException.class) // the client's root may have been deleted
-                .then(here.exists(path.value()))
+                .then(sessionClient.exists(path.value()))
                 .filter(stat -> stat.ephemeralOwner().equals(last))
-                .flatMap(ours -> here.delete(path.value()))
+                .flatMap(ours -> sessionClient.delete(path.value()))
                 .then()
                 .onErrorComplete(NoNodeException.class)
                 .retryWhen(RetryPolicy.of("removing the member " + path))

@@ -38,7 +38,7 @@ public final class ServicePicker implements Disposable {
                 .asFlux()
                 .map(present ->
                         present.stream().filter(ServiceInstance::enabled).toList())
-                .filter(able -> !able.isEmpty())
+                .filter(available -> !available.isEmpty())
                 .next()
                 .map(this::pickOf);
     }
@@ -51,15 +51,15 @@ public final class ServicePicker implements Disposable {
                 counted -> load.computeIfPresent(instance.id(), (id, calls) -> calls == 1 ? null : calls - 1)));
     }
 
-    private ServiceInstance pickOf(List<ServiceInstance> able) {
+    private ServiceInstance pickOf(List<ServiceInstance> available) {
         int next = choice == Choice.RANDOM
-                ? RandomSource.current().nextInt(able.size())
-                : Math.floorMod(turn.getAndIncrement(), able.size());
+                ? RandomSource.current().nextInt(available.size())
+                : Math.floorMod(turn.getAndIncrement(), available.size());
         if (choice != Choice.LEAST_LOADED) {
-            return able.get(next);
+            return available.get(next);
         }
-        return IntStream.range(next, next + able.size())
-                .mapToObj(i -> able.get(i % able.size()))
+        return IntStream.range(next, next + available.size())
+                .mapToObj(i -> available.get(i % available.size()))
                 .min(Comparator.comparingInt(instance -> load.getOrDefault(instance.id(), 0)))
                 .orElseThrow();
     }

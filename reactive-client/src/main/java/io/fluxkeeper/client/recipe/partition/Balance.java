@@ -33,16 +33,16 @@ final class Balance {
     private SortedMap<String, WorkerAssignment> changes() {
         Map<String, Integer> quotas = quotas();
         SortedMap<String, WorkerAssignment> changes = new TreeMap<>();
-        Map<String, Integer> wanting = new HashMap<>();
+        Map<String, Integer> deficits = new HashMap<>();
         workers.forEach((id, entry) -> {
             int excess = entry.has().cardinality() - quotas.getOrDefault(id, 0);
             if (excess > 0) {
                 changes.put(id, entry.revoking(excess));
             } else if (excess < 0) {
-                wanting.put(id, -excess);
+                deficits.put(id, -excess);
             }
         });
-        give(wanting, changes);
+        assignFree(deficits, changes);
         return changes;
     }
 
@@ -64,9 +64,9 @@ final class Balance {
                 remainders.put(worker.getKey(), product % weights);
             }
         }
-        Comparator<String> whoHasIt = Comparator.comparing(id -> !hasMoreThan(id, quotas.getOrDefault(id, 0)));
+        Comparator<String> currentHoldersFirst = Comparator.comparing(id -> !hasMoreThan(id, quotas.getOrDefault(id, 0)));
         remainders.keySet().stream()
-                .sorted(whoHasIt.thenComparing(id -> -remainders.getOrDefault(id, 0L))
+                .sorted(currentHoldersFirst.thenComparing(id -> -remainders.getOrDefault(id, 0L))
                         .thenComparing(Comparator.naturalOrder()))
                 .limit(spare)
                 .toList()
@@ -83,17 +83,17 @@ final class Balance {
      * Distributes unassigned partitions in proportion to each worker's deficit. Each worker in turn gets the lowest
      * free partition numbers.
      */
-    private void give(Map<String, Integer> wanting, SortedMap<String, WorkerAssignment> changes) {
+    private void assignFree(Map<String, Integer> deficits, SortedMap<String, WorkerAssignment> changes) {
         BitSet free = free();
         int left = free.cardinality();
-        List<String> order = wanting.keySet().stream()
-                .sorted(Comparator.<String, Integer>comparing(id -> -wanting.getOrDefault(id, 0))
+        List<String> order = deficits.keySet().stream()
+                .sorted(Comparator.<String, Integer>comparing(id -> -deficits.getOrDefault(id, 0))
                         .thenComparing(Comparator.naturalOrder()))
                 .toList();
-        long wanted = wanting.values().stream().mapToLong(Integer::intValue).sum();
+        long wanted = deficits.values().stream().mapToLong(Integer::intValue).sum();
         for (String id : order) {
             WorkerAssignment entry = workers.get(id);
-            int want = wanting.getOrDefault(id, 0);
+            int want = deficits.getOrDefault(id, 0);
             int part = (int) Math.min(left, ((long) left * want + wanted - 1) / wanted);
             if (entry != null && part > 0) {
                 changes.put(id, entry.assigning(takeLowest(free, part)));

@@ -203,8 +203,8 @@ final class PartitionWorkerRunner {
             laterGain = leaseTimer.awaitValid().subscribe(null, null, () -> executor.execute(this::reconcile));
             return;
         }
-        String right = "partition " + partition + " of " + directory.parent();
-        Fence fence = Fence.of(mine.session(), right, mine.since(), List.of(mine.path()));
+        String description = "partition " + partition + " of " + directory.parent();
+        Fence fence = Fence.of(mine.session(), description, mine.since(), List.of(mine.path()));
         Holding holding = new Holding(partition, fence, released -> executor.execute(() -> released(released)));
         holdings.put(partition, holding);
         inUse.set(partition);

@@ -128,12 +128,12 @@ public final class Partitions {
         }
         Mono<Void> directory = prepare(client);
         return directory.retryWhen(RetryPolicy.of(this)).thenMany(Flux.create(sink -> {
-            PartitionWorkerRunner enrolment =
+            PartitionWorkerRunner runner =
                     new PartitionWorkerRunner(client, workers, directory, count, worker, sink);
             Disposable candidacy = candidacy(client, worker).subscribe();
             sink.onDispose(candidacy);
-            sink.onCancel(enrolment::cancel);
-            enrolment.start();
+            sink.onCancel(runner::cancel);
+            runner.start();
         }));
     }
 
@@ -142,9 +142,9 @@ public final class Partitions {
      * runs.
      */
     private Flux<Void> candidacy(FluxkeeperClient client, Worker worker) {
-        LockSpec office = LockSpec.exclusive(path.child("leader").value()).heldBy(worker.name());
+        LockSpec leaderLock = LockSpec.exclusive(path.child("leader").value()).heldBy(worker.name());
         return Flux.defer(() -> Elections.of(client)
-                        .lead(office, term -> new Assigner(client, workers, count, term.fence()).lead()))
+                        .lead(leaderLock, term -> new Assigner(client, workers, count, term.fence()).lead()))
                 .retryWhen(RandomSource.backoff(Long.MAX_VALUE, CANDIDACY_RETRY_MIN)
                         .maxBackoff(CANDIDACY_RETRY_MAX)
                         .transientErrors(true)

@@ -73,10 +73,10 @@ record Claim(
     }
 
     private Mono<Void> scheduleRetry(String next, Duration pause) {
-        String place = layout.delayedPath(QueueLayout.nowMillis() + pause.toMillis(), next)
+        String targetPath = layout.delayedPath(QueueLayout.nowMillis() + pause.toMillis(), next)
                 .value();
         return deleteClaimAndElement()
-                .create(place, data, CreateMode.PERSISTENT)
+                .create(targetPath, data, CreateMode.PERSISTENT)
                 .commit()
                 .then();
     }
@@ -87,13 +87,13 @@ record Claim(
     }
 
     private Mono<Void> deadLetter(String next, Throwable why) {
-        ZnodePath place = layout.failed().child(next);
+        ZnodePath targetPath = layout.failed().child(next);
         String reason = why.toString();
-        String told = reason.length() <= REASON_CHARACTERS_MAX ? reason : reason.substring(0, REASON_CHARACTERS_MAX);
+        String truncatedReason = reason.length() <= REASON_CHARACTERS_MAX ? reason : reason.substring(0, REASON_CHARACTERS_MAX);
         return Directories.ensure(session, layout.failed())
                 .then(Mono.defer(() -> deleteClaimAndElement()
-                        .create(place.value(), data, CreateMode.PERSISTENT)
-                        .create(QueueLayout.reason(place).value(), told.getBytes(UTF_8), CreateMode.PERSISTENT)
+                        .create(targetPath.value(), data, CreateMode.PERSISTENT)
+                        .create(QueueLayout.reason(targetPath).value(), truncatedReason.getBytes(UTF_8), CreateMode.PERSISTENT)
                         .commit()))
                 .then();
     }

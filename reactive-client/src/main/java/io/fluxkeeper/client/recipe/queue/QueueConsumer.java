@@ -148,15 +148,15 @@ final class QueueConsumer {
      * Atomically moves a delayed element that is due to the ready queue. Does nothing if another consumer was faster.
      */
     private Mono<Void> makeReady(FluxkeeperClient session, String name) {
-        String place = layout.delayed().child(name).value();
+        String delayedPath = layout.delayed().child(name).value();
         String before = QueueLayout.nameBefore(name);
         String ready = before == null
                 ? layout.readyPath(QueueLayout.priority(name))
                 : layout.ready().child(before).value();
         CreateMode mode = before == null ? CreateMode.PERSISTENT_SEQUENTIAL : CreateMode.PERSISTENT;
-        return client.get(place)
+        return client.get(delayedPath)
                 .flatMap(read -> session.multi()
-                        .delete(place, -1)
+                        .delete(delayedPath, -1)
                         .create(ready, read.data(), mode)
                         .commit())
                 .then()

@@ -101,12 +101,12 @@ public final class SharedQueue<T> {
         }
         return Mono.defer(() -> {
             byte[] data = elements.write(value);
-            String place = delay.isZero() || delay.isNegative()
+            String elementPath = delay.isZero() || delay.isNegative()
                     ? layout.readyPath(priority)
                     : layout.delayedPath(QueueLayout.nowMillis() + delay.toMillis(), priority);
             return Mono.zip(size(client), failedSize(client))
                     .flatMap(sizes -> sizes.getT1() + sizes.getT2() < capacity
-                            ? client.create(place, data, CreateMode.PERSISTENT_SEQUENTIAL)
+                            ? client.create(elementPath, data, CreateMode.PERSISTENT_SEQUENTIAL)
                             : Mono.error(new QueueFullException(layout.path().value(), capacity, sizes.getT2())))
                     .then();
         });
@@ -124,10 +124,10 @@ public final class SharedQueue<T> {
     }
 
     private Mono<FailedElement> failed(FluxkeeperClient client, String name) {
-        ZnodePath place = layout.failed().child(name);
+        ZnodePath elementPath = layout.failed().child(name);
         return Mono.zip(
-                        client.get(place.value()),
-                        client.get(QueueLayout.reason(place).value()))
+                        client.get(elementPath.value()),
+                        client.get(QueueLayout.reason(elementPath).value()))
                 .map(read -> new FailedElement(
                         name, read.getT1().data(), text(read.getT2().data())))
                 .onErrorComplete(NoNodeException.class);
@@ -141,10 +141,10 @@ public final class SharedQueue<T> {
     public Mono<Long> retryFailed(FluxkeeperClient client) {
         return failed(client)
                 .concatMap(element -> {
-                    ZnodePath place = layout.failed().child(element.name());
+                    ZnodePath elementPath = layout.failed().child(element.name());
                     return client.multi()
-                            .delete(QueueLayout.reason(place).value(), -1)
-                            .delete(place.value(), -1)
+                            .delete(QueueLayout.reason(elementPath).value(), -1)
+                            .delete(elementPath.value(), -1)
                             .create(
                                     layout.readyPath(QueueLayout.readyPriority(element.name())),
                                     element.data(),

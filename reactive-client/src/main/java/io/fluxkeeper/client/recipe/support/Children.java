@@ -22,7 +22,7 @@ public final class Children {
     private TreeMap<String, Child> children = new TreeMap<>();
 
     /** Whether a resync is in progress, during which no list is emitted. */
-    private boolean showing;
+    private boolean resyncing;
 
     /** Whether the children have changed since the last list was emitted. */
     private boolean changed;
@@ -50,16 +50,16 @@ public final class Children {
     private @Nullable List<Child> after(TreeEvent event) {
         if (event instanceof TreeEvent.Reset) {
             children = new TreeMap<>();
-            showing = true;
+            resyncing = true;
             changed = true;
         } else if (event instanceof TreeEvent.Exact) {
-            showing = false;
+            resyncing = false;
         } else if (event instanceof TreeEvent.OfZnode znode
                 && parent.equals(znode.path().parent())) {
             put(znode);
             changed = true;
         }
-        if (showing || !changed || !endsTransaction(event)) {
+        if (resyncing || !changed || !endsTransaction(event)) {
             return null;
         }
         changed = false;

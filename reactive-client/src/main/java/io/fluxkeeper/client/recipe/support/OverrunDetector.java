@@ -33,11 +33,11 @@ public final class OverrunDetector {
     /**
      * Wraps the work so that it is checked for blocking after cancellation.
      *
-     * @param right describes what the work owns, for the log
+     * @param description describes what the work owns, for the log
      */
-    public static <T> Flux<T> monitor(String right, Supplier<? extends Publisher<? extends T>> work) {
+    public static <T> Flux<T> monitor(String description, Supplier<? extends Publisher<? extends T>> work) {
         return Flux.defer(() -> {
-            OverrunDetector overrun = new OverrunDetector(right);
+            OverrunDetector overrun = new OverrunDetector(description);
             Flux<T> begun =
                     Flux.from(subscriber -> overrun.begin(Flux.defer(() -> Flux.<T>from(work.get())), subscriber));
             return Mono.just(begun)

@@ -16,8 +16,8 @@ public final class SerialExecutor {
     private final AtomicInteger count = new AtomicInteger();
 
     /** Runs the task now, or queues it for the thread that is currently running tasks. */
-    public void execute(Runnable turn) {
-        waiting.add(turn);
+    public void execute(Runnable task) {
+        waiting.add(task);
         if (count.getAndIncrement() == 0) {
             do {
                 run(waiting.poll());
@@ -26,10 +26,10 @@ public final class SerialExecutor {
     }
 
     /** An exception from one task must not prevent later tasks from running. */
-    private static void run(@Nullable Runnable turn) {
+    private static void run(@Nullable Runnable task) {
         try {
-            if (turn != null) {
-                turn.run();
+            if (task != null) {
+                task.run();
             }
         } catch (RuntimeException thrown) {
             Operators.onErrorDropped(thrown, Context.empty());

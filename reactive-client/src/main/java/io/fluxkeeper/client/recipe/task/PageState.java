@@ -56,7 +56,7 @@ record PageState(
         return new PageState(done, failed, more, without(begun, task));
     }
 
-    PageState givingUp(int task, String why) {
+    PageState withPermanentFailure(int task, String why) {
         SortedMap<Integer, String> more = new TreeMap<>(failed);
         more.put(task, why.length() <= REASON_CHARACTERS_MAX ? why : why.substring(0, REASON_CHARACTERS_MAX) + "...");
         return new PageState(done, more, without(failures, task), without(begun, task));

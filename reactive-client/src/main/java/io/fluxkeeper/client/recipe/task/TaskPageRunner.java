@@ -113,7 +113,7 @@ final class TaskPageRunner<I, R> {
 
     private Mono<Void> failed(int task, Throwable failure) {
         PageState after = state.failures(task) + 1 >= plan.attempts()
-                ? state.givingUp(task, failure.toString())
+                ? state.withPermanentFailure(task, failure.toString())
                 : state.withFailure(task);
         return record(after, multi -> multi);
     }
@@ -155,7 +155,7 @@ final class TaskPageRunner<I, R> {
     private PageState withoutPoison(PageState after) {
         PageState now = after;
         for (Integer next = nextOf(now); next != null && now.begun(next) >= BEGUN_MAX; next = nextOf(now)) {
-            now = now.givingUp(next, "the task was started " + BEGUN_MAX + " times but never finished");
+            now = now.withPermanentFailure(next, "the task was started " + BEGUN_MAX + " times but never finished");
         }
         return now;
     }
