@@ -277,9 +277,9 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
      */
     @Override
     public boolean onPermanentFailure() {
-        boolean goesOn = opening == null;
+        boolean keepRetrying = opening == null;
         failOpening(notReachable(" accepts this client"));
-        return goesOn;
+        return keepRetrying;
     }
 
     /** Fails all calls, pending and future ones. */

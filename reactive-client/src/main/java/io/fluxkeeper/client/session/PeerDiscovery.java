@@ -68,11 +68,11 @@ final class PeerDiscovery implements ReplyHandler<ServerReply.Members> {
         List<Address> discovered = new ArrayList<>();
         boolean written = members.version() != null; // null if the membership has never changed
         for (ServerReply.Member member : members.members()) {
-            String place = member.address();
-            if (written && place != null && !member.wanted().equals("none")) {
-                int last = place.lastIndexOf(':');
+            String memberAddress = member.address();
+            if (written && memberAddress != null && !member.wanted().equals("none")) {
+                int last = memberAddress.lastIndexOf(':');
                 discovered.add(
-                        Address.parse(place.substring(0, place.lastIndexOf(':', last - 1)) + place.substring(last)));
+                        Address.parse(memberAddress.substring(0, memberAddress.lastIndexOf(':', last - 1)) + memberAddress.substring(last)));
             }
         }
         addresses.setDiscovered(discovered);

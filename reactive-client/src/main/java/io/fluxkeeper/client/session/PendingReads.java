@@ -183,21 +183,21 @@ final class PendingReads {
 
         @Override
         void cancelled() {
-            host.loop().execute(() -> giveUp());
+            host.loop().execute(() -> abandon());
         }
 
         @Override
         void timedOut() {
-            giveUp();
+            abandon();
             fail(timeoutError(host.connectionFailure()));
         }
 
         void end(Throwable why) {
-            giveUp();
+            abandon();
             fail(why);
         }
 
-        private void giveUp() {
+        private void abandon() {
             CallList.remove(this);
             releaseSlot();
             if (exchange != null) {

@@ -260,10 +260,10 @@ final class SessionAttacher {
 
         private final class AuthHandler implements ReplyHandler<ServerReply.WhoIs> {
             @Override
-            public void onReply(ServerReply.WhoIs who, int place) {
+            public void onReply(ServerReply.WhoIs who, int index) {
                 Link found = link;
                 if (attempt == Attempt.this && found != null) {
-                    authenticate(found, place + 1);
+                    authenticate(found, index + 1);
                 }
             }
 

@@ -37,8 +37,8 @@ final class SessionEvents {
     /** Thread-safe. */
     Flux<SessionEvent> events() {
         return Flux.defer(() -> {
-            SubscriberView told = new SubscriberView();
-            return present.asFlux().onBackpressureLatest().concatMapIterable(told::of, 1);
+            SubscriberView view = new SubscriberView();
+            return present.asFlux().onBackpressureLatest().concatMapIterable(view::of, 1);
         });
     }
 
@@ -48,19 +48,19 @@ final class SessionEvents {
         private @Nullable SessionId previous;
 
         List<SessionEvent> of(CurrentSession next) {
-            List<SessionEvent> news = new ArrayList<>(2);
+            List<SessionEvent> pending = new ArrayList<>(2);
             SessionId known = session;
             if (known != null && !known.equals(next.session)) {
-                news.add(new SessionEvent.Lost(
+                pending.add(new SessionEvent.Lost(
                         known, next.whyNone == null ? SessionEvent.Reason.EXPIRED : next.whyNone));
                 previous = known;
                 session = null;
             }
             if (next.session != null && session == null) {
-                news.add(new SessionEvent.Opened(next.session, previous));
+                pending.add(new SessionEvent.Opened(next.session, previous));
                 session = next.session;
             }
-            return news;
+            return pending;
         }
     }
 }

@@ -116,17 +116,17 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
         }
 
         @Override
-        public void onReply(ServerReply.WhoIs who, int place) {
-            query(connected, place + 1);
+        public void onReply(ServerReply.WhoIs who, int index) {
+            query(connected, index + 1);
         }
 
         @Override
-        public void onRefused(ServerReply.Refused refused, int place) {
+        public void onRefused(ServerReply.Refused refused, int index) {
             failed(ErrorResponses.exceptionOf(refused, 0));
         }
 
         @Override
-        public void onLost(Throwable cause, int place) {
+        public void onLost(Throwable cause, int index) {
             lost(cause);
         }
     }

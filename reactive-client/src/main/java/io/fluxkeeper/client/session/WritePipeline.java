@@ -164,7 +164,7 @@ final class WritePipeline {
             return;
         }
         Write<?> write = (Write<?>) waiting.first();
-        while (write != null && hasRoomFor(write)) {
+        while (write != null && fitsInWindow(write)) {
             CallList.remove(write);
             if (write.isCancelled()) {
                 write.releaseSlot(); // its cancellation task has not run yet
@@ -220,7 +220,7 @@ final class WritePipeline {
         }
     }
 
-    private boolean hasRoomFor(Write<?> write) {
+    private boolean fitsInWindow(Write<?> write) {
         int reserve = write.route.equals(Routes.SESSION_CLOSE) ? 0 : WINDOW_RESERVE;
         return host.session() == null || numbered.size() < Math.max(1, windowMax - reserve);
     }
