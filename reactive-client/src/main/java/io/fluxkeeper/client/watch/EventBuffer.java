@@ -97,7 +97,7 @@ sealed interface EventBuffer {
         }
 
         private static Object keyOf(TreeEvent event) {
-            return event instanceof TreeEvent.OfZnode told ? told.path() : event.getClass();
+            return event instanceof TreeEvent.OfZnode znodeEvent ? znodeEvent.path() : event.getClass();
         }
 
         @Override
