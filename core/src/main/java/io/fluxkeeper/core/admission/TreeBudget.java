@@ -111,21 +111,21 @@ final class TreeBudget {
         if (growth.bytes() > DRAW_BYTES_MAX || reserveUsed > reserveBytes) {
             return Decision.FULL;
         }
-        long lasting = 0;
+        long persistentBytes = 0;
         boolean ephemeral = false;
         for (TreeGrowth.Part part : growth.parts()) {
             Operation operation = part.operation();
             if (operation instanceof Operation.Create create && create.mode().isEphemeral() && part.znodes() <= 1) {
                 ephemeral = true;
             } else if (isAdministration(operation) || (inSession && createsDirectory(operation))) {
-                lasting += part.bytes();
+                persistentBytes += part.bytes();
             } else {
                 return Decision.FULL;
             }
         }
-        long total = drawn.getOrDefault(connection, 0L) + lasting;
-        long ofAddress = drawnByAddress.getOrDefault(writer.address(), 0L) + lasting;
-        if (lasting > 0
+        long total = drawn.getOrDefault(connection, 0L) + persistentBytes;
+        long ofAddress = drawnByAddress.getOrDefault(writer.address(), 0L) + persistentBytes;
+        if (persistentBytes > 0
                 && (total > DRAW_BYTES_MAX
                         || ofAddress > Math.max(2 * DRAW_BYTES_MAX, reserveBytes / 8)
                         || reserveUsed > reserveBytes / 2)) {
@@ -139,7 +139,7 @@ final class TreeBudget {
         if (drawing.contains(connection)) {
             return Decision.RETRY;
         }
-        if (lasting > 0) {
+        if (persistentBytes > 0) {
             drawn.put(connection, total);
             drawnByAddress.put(writer.address(), ofAddress);
         }
