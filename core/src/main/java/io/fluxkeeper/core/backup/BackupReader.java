@@ -49,7 +49,7 @@ public final class BackupReader {
             }
             in.readLong(); // the ensemble id, for information only
             return readState(consumer);
-        } catch (EOFException cut) {
+        } catch (EOFException truncated) {
             throw new DamagedBackupException("the backup is truncated: its end is missing");
         } catch (MalformedBytesException malformed) {
             throw new DamagedBackupException("the backup is damaged: " + malformed.getMessage());
@@ -77,10 +77,10 @@ public final class BackupReader {
             consumer.accept(chunk);
             chunks++;
         }
-        long said = in.readLong();
+        long expectedChunks = in.readLong();
         StateMeta meta = new StateMeta(new Zxid(in.readLong()), in.readLong(), in.readLong());
-        int found = (int) crc.getValue();
-        if (in.readInt() != found || said != chunks || meta.digest() != digest.value()) {
+        int computedCrc = (int) crc.getValue();
+        if (in.readInt() != computedCrc || expectedChunks != chunks || meta.digest() != digest.value()) {
             throw new DamagedBackupException("the backup is damaged: its contents do not match its trailer");
         }
         return meta;

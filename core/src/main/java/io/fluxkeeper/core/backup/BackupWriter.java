@@ -29,20 +29,20 @@ public final class BackupWriter {
      * @param ensembleId the ensemble being backed up
      */
     public byte[] header(long ensembleId) {
-        return counted(new BinaryWriter(16).writeInt(MAGIC).writeInt(FORMAT).writeLong(ensembleId));
+        return addToCrc(new BinaryWriter(16).writeInt(MAGIC).writeInt(FORMAT).writeLong(ensembleId));
     }
 
     public byte[] chunk(StateChunk chunk) {
         BinaryWriter bytes = ChunkCodec.write(chunk);
         chunks++;
-        return counted(new BinaryWriter(Integer.BYTES + bytes.size())
+        return addToCrc(new BinaryWriter(Integer.BYTES + bytes.size())
                 .writeInt(bytes.size())
                 .writeRaw(bytes.array(), 0, bytes.size()));
     }
 
     /** Encodes the trailer, which lets a reader detect a truncated backup. */
     public byte[] end(StateMeta meta) {
-        byte[] end = counted(new BinaryWriter(40)
+        byte[] end = addToCrc(new BinaryWriter(40)
                 .writeInt(END)
                 .writeLong(chunks)
                 .writeLong(meta.applied().value())
@@ -59,7 +59,7 @@ public final class BackupWriter {
         return chunks;
     }
 
-    private byte[] counted(BinaryWriter written) {
+    private byte[] addToCrc(BinaryWriter written) {
         byte[] bytes = written.toByteArray();
         crc.update(bytes);
         return bytes;

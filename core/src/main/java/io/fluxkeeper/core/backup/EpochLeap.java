@@ -23,9 +23,9 @@ final class EpochLeap {
      * @param ageMillis the time since the backup's last transaction; negative if a clock is wrong
      */
     static long after(long backupEpoch, long ageMillis) {
-        long least = backupEpoch + EPOCHS_MIN;
-        double room = Math.max(1.0, (double) (Zxid.EPOCH_MAX - least) / SHARE_OF_REMAINING);
+        long minimum = backupEpoch + EPOCHS_MIN;
+        double leapMax = Math.max(1.0, (double) (Zxid.EPOCH_MAX - minimum) / SHARE_OF_REMAINING);
         double wanted = EPOCHS_PER_ROOT_SECOND * Math.sqrt(Math.max(0, ageMillis) / 1_000.0);
-        return least + (long) (room * wanted / (room + wanted));
+        return minimum + (long) (leapMax * wanted / (leapMax + wanted));
     }
 }

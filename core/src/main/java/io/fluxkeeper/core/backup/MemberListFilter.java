@@ -25,7 +25,7 @@ final class MemberListFilter implements BackupReader.ChunkConsumer {
     private static final String PARENT = StateTable.ZNODES.storedKey("/zookeeper");
 
     private final @Nullable Znode list;
-    private final BlobRefCollector named = new BlobRefCollector();
+    private final BlobRefCollector blobRefs = new BlobRefCollector();
     private final BackupReader.ChunkConsumer next;
     private final StateDigest digest = new StateDigest();
 
@@ -43,10 +43,10 @@ final class MemberListFilter implements BackupReader.ChunkConsumer {
 
     @Override
     public void accept(StateChunk chunk) throws IOException {
-        StateChunk left = list == null ? chunk : withoutList(chunk, list.blobRef());
-        if (!left.keys().isEmpty()) {
-            digest.accept(left);
-            next.accept(left);
+        StateChunk filtered = list == null ? chunk : withoutList(chunk, list.blobRef());
+        if (!filtered.keys().isEmpty()) {
+            digest.accept(filtered);
+            next.accept(filtered);
         }
     }
 
@@ -62,16 +62,16 @@ final class MemberListFilter implements BackupReader.ChunkConsumer {
      */
     private StateChunk withoutList(StateChunk chunk, @Nullable BlobRef value) throws IOException {
         if (chunk.table() == StateTable.VALUES) {
-            boolean unnamed = value != null
+            boolean unreferenced = value != null
                     && chunk.keys().contains(value.key())
-                    && !named.sorted().contains(value);
-            return value != null && unnamed ? without(value.key(), chunk) : chunk;
+                    && !blobRefs.sorted().contains(value);
+            return value != null && unreferenced ? without(value.key(), chunk) : chunk;
         }
-        StateChunk left = chunk.table() == StateTable.ZNODES ? without(LIST, chunk) : chunk;
+        StateChunk filtered = chunk.table() == StateTable.ZNODES ? without(LIST, chunk) : chunk;
         if (value != null) {
-            left.forEachRow(named);
+            filtered.forEachRow(blobRefs);
         }
-        return left;
+        return filtered;
     }
 
     private static StateChunk without(String dropped, StateChunk chunk) {

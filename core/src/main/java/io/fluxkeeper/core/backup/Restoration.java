@@ -86,7 +86,7 @@ public final class Restoration {
     @FunctionalInterface
     public interface Source {
         /** See {@link BackupReader#read}. */
-        StateMeta read(BackupReader.ChunkConsumer taker) throws IOException;
+        StateMeta read(BackupReader.ChunkConsumer consumer) throws IOException;
     }
 
     /**
@@ -103,7 +103,7 @@ public final class Restoration {
                     + " is not empty: restore into a new one, so that nothing is overwritten.");
         }
         StateMachine state = load(backup);
-        PeerRecovery.Options alone = new PeerRecovery.Options(
+        PeerRecovery.Options standalone = new PeerRecovery.Options(
                 options.self,
                 options.consensus,
                 EnsembleSettings.DEFAULT,
@@ -112,7 +112,7 @@ public final class Restoration {
                 JournalSettings.DEFAULT,
                 SemanticsVersion.known(),
                 options.startBits);
-        try (PeerRecovery.Recovered peer = PeerRecovery.start(files, stores, alone)) {
+        try (PeerRecovery.Recovered peer = PeerRecovery.start(files, stores, standalone)) {
             StateReceiver receiver = peer.stores().receive();
             MemberListFilter rows = new MemberListFilter(state, receiver::accept);
             StateMeta meta;
@@ -122,7 +122,7 @@ public final class Restoration {
                 receiver.abort();
                 throw failed;
             }
-            begin(peer, receiver, meta, state);
+            writeInitialJournal(peer, receiver, meta, state);
             return meta;
         }
     }
@@ -142,7 +142,7 @@ public final class Restoration {
     }
 
     /** Writes the journal of a peer that has the restored state and belongs to no ensemble yet. */
-    private void begin(PeerRecovery.Recovered peer, StateReceiver receiver, StateMeta backup, StateMachine state)
+    private void writeInitialJournal(PeerRecovery.Recovered peer, StateReceiver receiver, StateMeta backup, StateMachine state)
             throws IOException {
         long epoch = EpochLeap.after(backup.applied().epoch(), options.nowMillis - state.lastTimeMillis());
         List<byte[]> first = firstTransactions(state);
@@ -200,9 +200,9 @@ public final class Restoration {
      * session would not learn that its later writes are gone, and would again hold locks that it had released.
      */
     private static List<byte[]> firstTransactions(StateMachine state) {
-        Operation forget = new Operation.SetData(ZnodePath.of(WriteAuthorizer.CONFIG), new byte[0], -1);
+        Operation clearConfig = new Operation.SetData(ZnodePath.of(WriteAuthorizer.CONFIG), new byte[0], -1);
         List<byte[]> transactions = new ArrayList<>();
-        transactions.add(encode(state, new Transaction.Write(null, 0, true, List.of(forget), List.of(Identity.SUPER))));
+        transactions.add(encode(state, new Transaction.Write(null, 0, true, List.of(clearConfig), List.of(Identity.SUPER))));
         for (StateMachine.SessionView session : state.sessions()) {
             transactions.add(encode(state, new Transaction.ExpireSession(session.id(), session.generation())));
         }
