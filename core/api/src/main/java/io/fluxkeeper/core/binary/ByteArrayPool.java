@@ -18,8 +18,8 @@ public final class ByteArrayPool {
         if (last != null && last.length >= length && last.length - length <= length / 2) {
             return last;
         }
-        int room = ArrayHeap.isHumongous(length) ? 0 : length / 8; // headroom makes reuse more likely
-        return new byte[length + room];
+        int headroom = ArrayHeap.isHumongous(length) ? 0 : length / 8; // headroom makes reuse more likely
+        return new byte[length + headroom];
     }
 
     /** Returns an array to the pool. It must no longer be in use. */
