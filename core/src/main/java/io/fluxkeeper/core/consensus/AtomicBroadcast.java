@@ -40,7 +40,7 @@ public interface AtomicBroadcast {
      * Whether the running snapshot transfers can keep up with more writes now. If not, the caller should delay client
      * writes, or the log retained for the transfers would outgrow its limit. {@link #propose} does not check this.
      */
-    boolean hasTransferRoom();
+    boolean transfersAllowWrites();
 
     /**
      * Appends the payload to the log. Replication and delivery follow as {@link Effect}s.

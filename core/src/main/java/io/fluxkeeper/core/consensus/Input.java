@@ -23,7 +23,7 @@ public sealed interface Input {
 
         void onLinkDown(LinkDown down);
 
-        void onDuplicateId(DuplicateId twice);
+        void onDuplicateId(DuplicateId duplicate);
 
         void onReceived(Received received);
 

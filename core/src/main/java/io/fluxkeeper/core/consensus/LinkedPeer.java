@@ -34,7 +34,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     public final Bootstrap bootstrap;
     public final VoterTracker voterTracker;
     /** The level of free disk space that the host last reported. */
-    private DiskSpaceLevel room = DiskSpaceLevel.PLENTY;
+    private DiskSpaceLevel diskSpace = DiskSpaceLevel.PLENTY;
 
     private final TreeMap<PeerId, Long> links = new TreeMap<>();
 
@@ -111,18 +111,18 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         return now;
     }
 
-    public final void room(DiskSpaceLevel now) {
-        room = now;
+    public final void diskSpace(DiskSpaceLevel now) {
+        diskSpace = now;
     }
 
     /** Whether this peer's free disk space is below the configured minimum. */
     public final boolean isDiskLow() {
-        return room != DiskSpaceLevel.PLENTY;
+        return diskSpace != DiskSpaceLevel.PLENTY;
     }
 
     /** An error message if the disk is too full to replicate a leader; otherwise null. */
     public final @Nullable String diskFullError() {
-        return room == DiskSpaceLevel.NONE
+        return diskSpace == DiskSpaceLevel.NONE
                 ? "this peer's disk is too full to store data from the leader. Free up disk space"
                 : null;
     }
@@ -178,9 +178,9 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         voterTracker.linkDown(peer);
     }
 
-    final void onDuplicateId(Input.DuplicateId twice) {
-        if (duplicateIdGuard.onReport(twice.by(), serves, now)) {
-            startElection(twice.why() + "; stop one of them. Until then, this process does not vote");
+    final void onDuplicateId(Input.DuplicateId duplicate) {
+        if (duplicateIdGuard.onReport(duplicate.by(), serves, now)) {
+            startElection(duplicate.why() + "; stop one of them. Until then, this process does not vote");
         }
     }
 

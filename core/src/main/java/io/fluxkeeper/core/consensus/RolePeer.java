@@ -191,8 +191,8 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     }
 
     @Override
-    public final boolean hasTransferRoom() {
-        return leadership() == null || log.retention().hasTransferRoom();
+    public final boolean transfersAllowWrites() {
+        return leadership() == null || log.retention().transfersAllowWrites();
     }
 
     @Override
@@ -369,8 +369,8 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         }
 
         @Override
-        public void onDuplicateId(Input.DuplicateId twice) {
-            peer.onDuplicateId(twice);
+        public void onDuplicateId(Input.DuplicateId duplicate) {
+            peer.onDuplicateId(duplicate);
         }
 
         @Override
@@ -404,7 +404,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
 
         @Override
         public void onDiskSpace(Input.DiskSpace disk) {
-            peer.room(disk.room());
+            peer.diskSpace(disk.room());
             log.retention().diskLow(peer.isDiskLow());
         }
 

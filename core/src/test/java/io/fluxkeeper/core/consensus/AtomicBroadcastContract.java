@@ -551,7 +551,7 @@ public abstract class AtomicBroadcastContract {
         String value = "v".repeat(10_000);
         int written = 0;
         while (written < 200 && !wasOutrun(leader)) {
-            assertThat(leader.broadcast().hasTransferRoom()).isTrue();
+            assertThat(leader.broadcast().transfersAllowWrites()).isTrue();
             cluster.commit(value);
             written++;
             cluster.ticks(1);
@@ -560,21 +560,21 @@ public abstract class AtomicBroadcastContract {
         leader.checkpoint();
         cluster.runUntil("it is fetched again", () -> fetches(away) == 2);
         for (int i = 0; i < 1000; i++) {
-            if (leader.broadcast().hasTransferRoom()) {
+            if (leader.broadcast().transfersAllowWrites()) {
                 cluster.commit(value);
                 written++;
             }
             cluster.ticks(i % 10 == 0 ? 1 : 0);
         }
 
-        assertThat(leader.broadcast().hasTransferRoom()).isFalse();
+        assertThat(leader.broadcast().transfersAllowWrites()).isFalse();
         assertThat(wasOutrun(leader)).isFalse();
         away.fetchHeld = false;
         cluster.runUntil("all serve", () -> cluster.allServe() && cluster.allDelivered());
         assertThat(away.applied()).hasSize(10 + written);
         assertThat(fetches(away)).as("what it lacked after the state was sent").isEqualTo(2);
         cluster.ticks(1);
-        assertThat(leader.broadcast().hasTransferRoom()).isTrue();
+        assertThat(leader.broadcast().transfersAllowWrites()).isTrue();
     }
 
     @Test
@@ -596,7 +596,7 @@ public abstract class AtomicBroadcastContract {
 
         String value = "v".repeat(10_000);
         for (int i = 0; i < 2_000 && fetches(observer) < 3; i++) {
-            assertThat(leader.broadcast().hasTransferRoom()).isTrue();
+            assertThat(leader.broadcast().transfersAllowWrites()).isTrue();
             cluster.commit(value);
             leader.checkpoint();
             cluster.ticks(1);

@@ -93,7 +93,7 @@ public final class FakeBroadcast implements AtomicBroadcast {
     }
 
     @Override
-    public boolean hasTransferRoom() {
+    public boolean transfersAllowWrites() {
         return transferRoom;
     }
 

@@ -366,7 +366,7 @@ public final class ReplicaHarness {
         }
 
         @Override
-        public boolean hasTransferRoom() {
+        public boolean transfersAllowWrites() {
             return true;
         }
 

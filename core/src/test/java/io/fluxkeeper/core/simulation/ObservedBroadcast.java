@@ -75,8 +75,8 @@ final class ObservedBroadcast implements AtomicBroadcast {
     }
 
     @Override
-    public boolean hasTransferRoom() {
-        return observed.hasTransferRoom();
+    public boolean transfersAllowWrites() {
+        return observed.transfersAllowWrites();
     }
 
     @Override

@@ -292,7 +292,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         if (leaderTransfer.isInProgress()) {
             return Availability.HANDING_OVER;
         }
-        return peer.log().hasRoom() ? Availability.READY : Availability.FULL;
+        return peer.log().hasCapacity() ? Availability.READY : Availability.FULL;
     }
 
     @Override

@@ -18,7 +18,7 @@ public interface BroadcastLog {
     LogRetention retention();
 
     /** Whether there is room for one more proposal. */
-    boolean hasRoom();
+    boolean hasCapacity();
 
     /** The age in ticks of the oldest journal batch that is not durable yet; 0 if all are durable. */
     long stalledTicks();

@@ -74,8 +74,8 @@ public final class LogRetention {
     }
 
     /** Whether the running snapshot transfers allow more client writes in this tick. */
-    public boolean hasTransferRoom() {
-        return throttle.hasRoom(bytesAwaited());
+    public boolean transfersAllowWrites() {
+        return throttle.allowsWrites(bytesAwaited());
     }
 
     /**

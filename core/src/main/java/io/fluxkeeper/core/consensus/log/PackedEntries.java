@@ -105,7 +105,7 @@ final class PackedEntries {
     }
 
     private void add(List<ReplicatedEntry> entries, InMemoryLog.Cursor end, boolean full) {
-        long namedBefore = blobBytes;
+        long blobBytesBefore = blobBytes;
         int size = 0;
         for (ReplicatedEntry entry : entries) {
             size += PackedEntry.bytesOf(entry, isBlob(entry));
@@ -115,7 +115,7 @@ final class PackedEntries {
         for (ReplicatedEntry entry : entries) {
             PackedEntry.write(entry, isBlob(entry), out);
         }
-        blocks.add(new Block(entries.get(0).previous(), end, entries.size(), out.array(), out.size(), namedBefore));
+        blocks.add(new Block(entries.get(0).previous(), end, entries.size(), out.array(), out.size(), blobBytesBefore));
         count += entries.size();
     }
 

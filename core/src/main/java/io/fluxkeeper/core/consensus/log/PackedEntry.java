@@ -27,13 +27,13 @@ record PackedEntry(
     /** The size of an entry's fixed fields: the zxid, the chain hash and the payload length. */
     private static final int HEAD_BYTES = 20;
 
-    static int bytesOf(ReplicatedEntry entry, boolean named) {
-        return HEAD_BYTES + (named ? BlobRef.BYTES : entry.payload().length);
+    static int bytesOf(ReplicatedEntry entry, boolean asBlobRef) {
+        return HEAD_BYTES + (asBlobRef ? BlobRef.BYTES : entry.payload().length);
     }
 
-    static void write(ReplicatedEntry entry, boolean named, BinaryWriter out) {
+    static void write(ReplicatedEntry entry, boolean asBlobRef, BinaryWriter out) {
         out.writeLong(entry.zxid().value()).writeLong(entry.chain());
-        if (named) {
+        if (asBlobRef) {
             BlobRef.of(entry.zxid(), 0, entry.payload()).writeTo(out.writeInt(BlobRef.MARK));
         } else {
             out.writeBytes(entry.payload());

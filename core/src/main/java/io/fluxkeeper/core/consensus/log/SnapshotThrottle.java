@@ -66,7 +66,7 @@ final class SnapshotThrottle {
                 : slowFrom + Math.max(0, bytesMax - slowFrom) * (now - slowSince) / slowTicks;
     }
 
-    boolean hasRoom(long bytesKept) {
+    boolean allowsWrites(long bytesKept) {
         return bytesKept <= bytesNow;
     }
 

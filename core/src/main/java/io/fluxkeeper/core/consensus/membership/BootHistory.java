@@ -26,8 +26,8 @@ public record BootHistory(long newest, long votesSince, List<Integer> nonces) {
         nonces = List.copyOf(nonces);
     }
 
-    public BootHistory next(int newBits) {
-        List<Integer> all = new ArrayList<>(List.of(newBits));
+    public BootHistory next(int nonce) {
+        List<Integer> all = new ArrayList<>(List.of(nonce));
         all.addAll(nonces.subList(0, Math.min(nonces.size(), KEPT - 1)));
         return new BootHistory(newest + 1, votesSince, all);
     }

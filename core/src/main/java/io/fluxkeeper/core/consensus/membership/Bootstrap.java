@@ -162,10 +162,10 @@ public final class Bootstrap {
         return status != null && status.membership() == Membership.LEARNER;
     }
 
-    private String missingFounders(Predicate<PeerId> there, String what) {
+    private String missingFounders(Predicate<PeerId> isPresent, String label) {
         List<PeerId> missing =
-                otherFounders.stream().filter(Predicate.not(there)).toList();
-        return missing.isEmpty() ? "" : "; " + what + joinIds(missing);
+                otherFounders.stream().filter(Predicate.not(isPresent)).toList();
+        return missing.isEmpty() ? "" : "; " + label + joinIds(missing);
     }
 
     private static String joinIds(Collection<PeerId> peers) {

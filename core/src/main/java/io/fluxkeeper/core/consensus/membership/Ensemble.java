@@ -21,7 +21,7 @@ public final class Ensemble {
     private SortedSet<PeerId> peers;
     private Quorum quorum;
     private NavigableMap<PeerId, String> addresses;
-    private boolean written;
+    private boolean memberListStored;
     private boolean atListedAddress = true;
     private final ForeignContacts foreign = new ForeignContacts();
 
@@ -58,7 +58,7 @@ public final class Ensemble {
      * @param allMembers the addresses of all members, voters and observers
      */
     public void adoptMemberList(SortedSet<PeerId> voters, SortedMap<PeerId, String> allMembers) {
-        written = true;
+        memberListStored = true;
         quorum = new Quorum(voters);
         SortedSet<PeerId> all = new TreeSet<>(allMembers.keySet());
         all.add(self);
@@ -85,12 +85,12 @@ public final class Ensemble {
 
     /** Whether there is a member list, which overrides the members in {@code --ensemble}. */
     public boolean hasMemberList() {
-        return written;
+        return memberListStored;
     }
 
     /** Whether there is a member list that does not include this peer. */
     public boolean isSelfRemoved() {
-        return written && !addresses.containsKey(self);
+        return memberListStored && !addresses.containsKey(self);
     }
 
     /** Appends the other peers' addresses to a message for the operator. */

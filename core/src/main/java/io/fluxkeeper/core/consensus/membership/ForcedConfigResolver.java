@@ -38,11 +38,11 @@ record ForcedConfigResolver(PeerId self, JointConfig ours, boolean serves, long 
      * configuration, or if the sender forced our configuration and has since abandoned it.
      */
     private boolean isOursObsolete(PeerId from, MembershipState peerState, JointConfig theirs) {
-        VoterSet settled = ours.committed();
-        if (!settled.isForced() || theirs.committed().equals(settled)) {
+        VoterSet committed = ours.committed();
+        if (!committed.isForced() || theirs.committed().equals(committed)) {
             return false;
         }
-        boolean abandoned = settled.peers().contains(from) && peerState.promised() >= settled.leadership();
+        boolean abandoned = committed.peers().contains(from) && peerState.promised() >= committed.leadership();
         return abandoned || peerState.serves() && !theirs.committed().isForced();
     }
 
@@ -68,7 +68,7 @@ record ForcedConfigResolver(PeerId self, JointConfig ours, boolean serves, long 
         if (!forced.isForced() || !forced.peers().contains(self) && promised < forced.leadership()) {
             return false;
         }
-        VoterSet settled = next.committed();
-        return !settled.equals(forced) && (settled.isForced() || !settled.isNewerThan(forced));
+        VoterSet committed = next.committed();
+        return !committed.equals(forced) && (committed.isForced() || !committed.isNewerThan(forced));
     }
 }

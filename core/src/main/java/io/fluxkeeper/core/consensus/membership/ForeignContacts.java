@@ -30,7 +30,7 @@ public final class ForeignContacts {
      *
      * @param ticks how long until the contact expires, unless it is repeated
      */
-    public void met(PeerId peer, long ensembleId, boolean claims, int ticks) {
+    public void recordContact(PeerId peer, long ensembleId, boolean claims, int ticks) {
         contacts.put(peer, new Contact(ensembleId, claims, now + ticks));
     }
 

@@ -92,19 +92,19 @@ public record MembershipState(
         long newest = in.readLong();
         long votesSince = in.readLong();
         int count = in.readCount(Integer.BYTES);
-        List<Integer> bits = new ArrayList<>(count);
+        List<Integer> nonces = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-            bits.add(in.readInt());
+            nonces.add(in.readInt());
         }
         boolean votes = in.readBoolean();
-        Boot yours = in.readBoolean() ? new Boot(in.readLong(), in.readInt()) : null;
+        Boot receiverBoot = in.readBoolean() ? new Boot(in.readLong(), in.readInt()) : null;
         JointConfig members = in.readBoolean() ? readMembers(in) : null;
         SortedSet<PeerId> wanted = readPeers(in);
         long promised = in.readLong();
         boolean serves = in.readBoolean();
         LogPosition position = new LogPosition(in.readLong(), new Zxid(in.readNonNegative("a zxid")));
-        BootHistory starts = new BootHistory(newest, votesSince, bits);
-        return new MembershipState(starts, votes, yours, members, wanted, promised, serves, position, in.readBoolean());
+        BootHistory boots = new BootHistory(newest, votesSince, nonces);
+        return new MembershipState(boots, votes, receiverBoot, members, wanted, promised, serves, position, in.readBoolean());
     }
 
     private static JointConfig readMembers(BinaryReader in) {

@@ -42,8 +42,8 @@ public record PersistedMembership(
         return members == null ? with(JointConfig.initial(configured)) : this;
     }
 
-    public PersistedMembership with(BootHistory newStarts) {
-        return new PersistedMembership(members, newStarts, met, lossAccepted, hasMemberList);
+    public PersistedMembership with(BootHistory newBoots) {
+        return new PersistedMembership(members, newBoots, met, lossAccepted, hasMemberList);
     }
 
     public PersistedMembership withLossAccepted(boolean accepted) {
@@ -60,12 +60,12 @@ public record PersistedMembership(
         return hasMemberList ? this : new PersistedMembership(members, boots, met, lossAccepted, true);
     }
 
-    public PersistedMembership met(PeerId peer, Boot start) {
-        if (start.equals(met.get(peer))) {
+    public PersistedMembership met(PeerId peer, Boot boot) {
+        if (boot.equals(met.get(peer))) {
             return this;
         }
         TreeMap<PeerId, Boot> next = new TreeMap<>(met);
-        next.put(peer, start);
+        next.put(peer, boot);
         return new PersistedMembership(members, boots, next, lossAccepted, hasMemberList);
     }
 }

@@ -94,9 +94,9 @@ public final class Quorum {
     }
 
     /** The value that a quorum agrees on; null if there is none yet. */
-    public <T> @Nullable T agreed(Map<PeerId, T> said) {
-        for (T candidate : said.values()) {
-            if (isReachedWhere(voter -> candidate.equals(said.get(voter)))) {
+    public <T> @Nullable T agreed(Map<PeerId, T> responses) {
+        for (T candidate : responses.values()) {
+            if (isReachedWhere(voter -> candidate.equals(responses.get(voter)))) {
                 return candidate;
             }
         }

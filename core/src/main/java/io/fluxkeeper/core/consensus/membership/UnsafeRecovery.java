@@ -78,19 +78,19 @@ public final class UnsafeRecovery {
      * A closing clause for a message, naming the connected peer whose data would survive; empty if no peer has data.
      */
     public String newestPeerNote() {
-        Holder most = newest();
-        Zxid last = most.position().last();
-        return last.value() == 0 ? "" : "; currently that is peer " + most.peer() + ", which has changes up to " + last;
+        Holder best = newest();
+        Zxid last = best.position().last();
+        return last.value() == 0 ? "" : "; currently that is peer " + best.peer() + ", which has changes up to " + last;
     }
 
     private Holder newest() {
-        Holder most = new Holder(peer.self(), peer.position());
+        Holder best = new Holder(peer.self(), peer.position());
         for (Map.Entry<PeerId, MembershipState> other :
                 peer.voterTracker.peerStates().entrySet()) {
             Holder next = new Holder(other.getKey(), other.getValue().position());
-            most = next.isPreferredTo(most) ? next : most;
+            best = next.isPreferredTo(best) ? next : best;
         }
-        return most;
+        return best;
     }
 
     private record Holder(PeerId peer, LogPosition position) {

@@ -159,7 +159,7 @@ final class PaxosFollowing implements PaxosRole {
         return backoffReason;
     }
 
-    private void giveUp(String reason) {
+    private void abandonLeader(String reason) {
         peer.disconnect(leader, reason);
         peer.startElection(reason);
     }
@@ -181,7 +181,7 @@ final class PaxosFollowing implements PaxosRole {
         }
         progressAt = peer.now();
         if (!accept.after().equals(peer.log.runEnd())) {
-            giveUp(
+            abandonLeader(
                     "gap in the log: the leader sent the slots after " + accept.after()
                             + ", but this peer's last accepted slot is " + peer.log.runEnd());
             return;
@@ -203,7 +203,7 @@ final class PaxosFollowing implements PaxosRole {
         }
         String error = learner.decided(ballot, decided.last(), decided.chain());
         if (error != null) {
-            giveUp(error);
+            abandonLeader(error);
         } else if (decided.serve() && phase == Phase.JOINED) {
             phase = Phase.SERVING;
             peer.emit(new Effect.Synchronized(leader, Effect.SyncMode.DIFF, joinedAt, accepted));
@@ -246,7 +246,7 @@ final class PaxosFollowing implements PaxosRole {
         }
         String error = learner.fetched(fetched);
         if (error != null) {
-            giveUp(error);
+            abandonLeader(error);
             return false;
         }
         phase = Phase.INSTALLING;
@@ -298,10 +298,10 @@ final class PaxosFollowing implements PaxosRole {
             peer.startElection("heartbeat timeout: no message from leader " + leader);
         } else if (phase == Phase.RESTING) {
             if (peer.now() >= backoffUntil) {
-                giveUp(backoffReason);
+                abandonLeader(backoffReason);
             }
         } else if (phase != Phase.SERVING && peer.now() - progressAt > timeoutTicks()) {
-            giveUp("timed out synchronizing with leader " + leader + " in phase " + phase);
+            abandonLeader("timed out synchronizing with leader " + leader + " in phase " + phase);
         }
     }
 

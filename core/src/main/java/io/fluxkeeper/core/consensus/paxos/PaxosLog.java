@@ -159,7 +159,7 @@ final class PaxosLog implements BroadcastLog {
     }
 
     @Override
-    public boolean hasRoom() {
+    public boolean hasCapacity() {
         return history.countAfter(delivered()) + tail.count() < limits.inFlightEntriesMax()
                 && history.bytesAfter(delivered()) + tail.bytes() < limits.inFlightBytesMax();
     }

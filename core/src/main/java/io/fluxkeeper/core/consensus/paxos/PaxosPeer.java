@@ -59,9 +59,9 @@ final class PaxosPeer extends LinkedPeer {
             PaxosTiming timing,
             PaxosLimits limits,
             RecoveredLog recovered,
-            Bootstrap founding,
+            Bootstrap bootstrap,
             RandomGenerator random) {
-        super(ensemble, founding, recovered, RECOVERY_TIMEOUTS * timing.initTicks());
+        super(ensemble, bootstrap, recovered, RECOVERY_TIMEOUTS * timing.initTicks());
         this.timing = timing;
         this.limits = limits;
         this.random = random;

@@ -193,7 +193,7 @@ final class Proposer implements PaxosRole {
                 ? "peer " + sender + " reported decided log entries, but sent none when they were requested"
                 : learner.learn(learn.entries());
         if (error != null) {
-            giveUp(error);
+            abandonCandidacy(error);
         } else {
             continueFetching();
         }
@@ -215,7 +215,7 @@ final class Proposer implements PaxosRole {
             if (snap.zxid().isAfter(peer.log.decided())) {
                 learner.fetch(sender, snap);
             } else {
-                giveUp(
+                abandonCandidacy(
                         "the snapshot offered by peer " + sender + " (zxid " + snap.zxid()
                                 + ") is no newer than this peer's state");
             }
@@ -234,7 +234,7 @@ final class Proposer implements PaxosRole {
         }
         String error = learner.fetched(fetched);
         if (error != null) {
-            giveUp(error);
+            abandonCandidacy(error);
             return false;
         }
         continueFetching();
@@ -243,11 +243,11 @@ final class Proposer implements PaxosRole {
 
     void onSnapshotFetchFailed(Input.SnapshotFetchFailed failed) {
         if (learner.awaits(failed.transfer())) {
-            giveUp("snapshot download failed: " + failed.reason());
+            abandonCandidacy("snapshot download failed: " + failed.reason());
         }
     }
 
-    private void giveUp(String reason) {
+    private void abandonCandidacy(String reason) {
         peer.startElectionAfter(peer.longTimeout(), reason);
     }
 
@@ -292,7 +292,7 @@ final class Proposer implements PaxosRole {
     public void onNack(PeerId sender, PaxosMessage.Nack nack) {
         peer.saw(nack.promised());
         if (nack.refused().equals(ballot)) {
-            giveUp("ballot " + ballot + " is too low: peer " + sender + " has promised " + nack.promised());
+            abandonCandidacy("ballot " + ballot + " is too low: peer " + sender + " has promised " + nack.promised());
         }
     }
 
@@ -310,7 +310,7 @@ final class Proposer implements PaxosRole {
     public void tick() {
         int timeoutTicks = learner.isFetching() ? peer.timing.stateTransferTicksMax() : peer.timing.initTicks();
         if (peer.now() - progressAt > timeoutTicks) {
-            giveUp("election timed out: no quorum of promises for ballot " + ballot);
+            abandonCandidacy("election timed out: no quorum of promises for ballot " + ballot);
         } else if (peer.now() - preparedAt >= peer.timing.electionTicks()) {
             sendPrepares();
         }
@@ -326,7 +326,7 @@ final class Proposer implements PaxosRole {
     public void linkDown(PeerId other) {
         reports.remove(other);
         if (other.equals(source)) {
-            giveUp("the link to peer " + other + " went down while fetching decided entries from it");
+            abandonCandidacy("the link to peer " + other + " went down while fetching decided entries from it");
         }
     }
 }

@@ -39,12 +39,12 @@ final class Replication {
     /** Sends as many values as the window allows. Returns false if the follower had to be dropped. */
     private boolean pump(PaxosFollower follower) {
         while (!follower.awaitsSnapshot) {
-            long room = peer.limits.windowBytes() - follower.inFlightBytes();
-            if (room <= 0) {
+            long windowLeft = peer.limits.windowBytes() - follower.inFlightBytes();
+            if (windowLeft <= 0) {
                 return true;
             }
             Zxid after = follower.sent();
-            List<PaxosLog.Value> values = peer.log.valuesAfter(after, Math.min(room, peer.limits.messageBytesMax()));
+            List<PaxosLog.Value> values = peer.log.valuesAfter(after, Math.min(windowLeft, peer.limits.messageBytesMax()));
             if (values == null) {
                 leading.drop(
                         follower, "follower " + follower.id()
@@ -52,7 +52,7 @@ final class Replication {
                 return false;
             }
             // A value may exceed the window only if nothing else is in flight.
-            if (values.isEmpty() || values.get(0).size() > room && follower.inFlightBytes() > 0) {
+            if (values.isEmpty() || values.get(0).size() > windowLeft && follower.inFlightBytes() > 0) {
                 return true;
             }
             values.forEach(follower::sent);

@@ -225,14 +225,14 @@ final class Synchronization {
 
     private void sendEntries(ZabFollower follower) {
         while (!follower.sent().equals(peer.log.last())) {
-            long room = peer.limits.windowBytes() - follower.inFlightBytes();
-            if (room <= 0) {
+            long windowLeft = peer.limits.windowBytes() - follower.inFlightBytes();
+            if (windowLeft <= 0) {
                 return;
             }
             List<ReplicatedEntry> entries =
-                    history().after(follower.sent(), Math.min(room, peer.limits.messageBytesMax()));
+                    history().after(follower.sent(), Math.min(windowLeft, peer.limits.messageBytesMax()));
             // An entry may exceed the window only if nothing else is in flight.
-            if (entries.get(0).size() > room && follower.inFlightBytes() > 0) {
+            if (entries.get(0).size() > windowLeft && follower.inFlightBytes() > 0) {
                 return;
             }
             Invariant.check(

@@ -102,12 +102,12 @@ public final class Zab extends RolePeer<ZabRole> {
 
     private final class Changes implements ZabPeer.RoleChange {
         @Override
-        public void startElection(String reason, @Nullable PeerId favour) {
+        public void startElection(String reason, @Nullable PeerId preferred) {
             note(reason);
             // A slow peer yields to others only in the first election after it stops serving. If that election fails,
             // this peer may be the only one whose log is new enough to lead.
             boolean yields = health().isSlow() && current().isServing();
-            become(new FastLeaderElection(peer, favour, yields));
+            become(new FastLeaderElection(peer, preferred, yields));
         }
 
         @Override

@@ -167,7 +167,7 @@ final class ZabFollowing implements ZabRole {
     @Override
     public void onDiff(PeerId from, ZabMessage.Diff diff) {
         if (isCurrentSession(from, diff.session()) && expects(Phase.EPOCH_ACKED, "DIFF")) {
-            stageOrGiveUp(synchronization.begin(diff));
+            stageOrAbandon(synchronization.begin(diff));
         }
     }
 
@@ -213,24 +213,24 @@ final class ZabFollowing implements ZabRole {
         }
     }
 
-    private void stageOrGiveUp(@Nullable String error) {
+    private void stageOrAbandon(@Nullable String error) {
         if (error == null) {
             enter(Phase.STAGING);
         } else {
-            giveUp(error);
+            abandonLeader(error);
         }
     }
 
     /** Ends the session and returns false if the message is not valid in the current phase. */
     private boolean expects(Phase expected, String name) {
         if (phase != expected) {
-            giveUp("protocol error: the leader sent an unexpected " + name + " in phase " + phase);
+            abandonLeader("protocol error: the leader sent an unexpected " + name + " in phase " + phase);
             return false;
         }
         return true;
     }
 
-    private void giveUp(String reason) {
+    private void abandonLeader(String reason) {
         peer.disconnect(leader, reason);
         peer.startElection(reason);
     }
@@ -279,7 +279,7 @@ final class ZabFollowing implements ZabRole {
         for (ReplicatedEntry entry : proposals.entries()) {
             String error = isSynced() ? append(entry) : synchronization.stageEntry(entry);
             if (error != null) {
-                giveUp(error);
+                abandonLeader(error);
                 return;
             }
         }
@@ -314,7 +314,7 @@ final class ZabFollowing implements ZabRole {
             progressAt = peer.now();
             adoptWhenComplete();
         } else {
-            giveUp(error);
+            abandonLeader(error);
         }
     }
 
@@ -343,7 +343,7 @@ final class ZabFollowing implements ZabRole {
         }
         String error = synchronization.fetched(fetched);
         if (error != null) {
-            giveUp(error);
+            abandonLeader(error);
             return false;
         }
         progressAt = peer.now();
@@ -374,7 +374,7 @@ final class ZabFollowing implements ZabRole {
         }
         // A COMMIT cannot overtake its entries, because both use the same ordered channel.
         if (commit.last().isAfter(peer.log.last())) {
-            giveUp(
+            abandonLeader(
                     "gap in the log: received a COMMIT for zxid " + commit.last() + ", but this peer's log ends at "
                             + peer.log.last());
             return;
@@ -436,11 +436,11 @@ final class ZabFollowing implements ZabRole {
         }
     }
 
-    private boolean hasLeft(Vote leaders) {
-        return switch (leaders.role()) {
+    private boolean hasLeft(Vote leaderVote) {
+        return switch (leaderVote.role()) {
             case LEADING -> false;
-            case LOOKING -> leaders.round() > electedRound;
-            case FOLLOWING -> leaders.round() >= electedRound;
+            case LOOKING -> leaderVote.round() > electedRound;
+            case FOLLOWING -> leaderVote.round() >= electedRound;
         };
     }
 
@@ -451,12 +451,12 @@ final class ZabFollowing implements ZabRole {
         }
         if (phase == Phase.RESTING) {
             if (peer.now() >= backoffUntil) {
-                giveUp(backoffReason);
+                abandonLeader(backoffReason);
             }
         } else if (isSynced() && peer.now() - heardAt > peer.timing.syncTicks()) {
             peer.startElection("heartbeat timeout: no message from leader " + leader);
         } else if (!isSynced() && peer.now() - progressAt > progressTicks()) {
-            giveUp("timed out synchronizing with leader " + leader + " in phase " + phase);
+            abandonLeader("timed out synchronizing with leader " + leader + " in phase " + phase);
         }
     }
 

@@ -138,7 +138,7 @@ final class ZabLog implements BroadcastLog {
     }
 
     @Override
-    public boolean hasRoom() {
+    public boolean hasCapacity() {
         return history.countAfter(delivered()) < limits.inFlightEntriesMax()
                 && history.bytesAfter(delivered()) < limits.inFlightBytesMax();
     }

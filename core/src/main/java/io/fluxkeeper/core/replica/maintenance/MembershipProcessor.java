@@ -119,7 +119,7 @@ public final class MembershipProcessor implements ReplicaProcessor {
         context.config
                 .ensemble()
                 .foreign()
-                .met(peer.peer(), peer.ensembleId(), peer.claims(), context.ticksOf(FOREIGN_CONTACT_MILLIS));
+                .recordContact(peer.peer(), peer.ensembleId(), peer.claims(), context.ticksOf(FOREIGN_CONTACT_MILLIS));
         updateWarning();
     }
 

@@ -122,7 +122,7 @@ public final class LeaderSequencer {
         if (broadcast.availability() == AtomicBroadcast.Availability.FULL || storeBehind) {
             return TOO_BUSY;
         }
-        if (!broadcast.hasTransferRoom() && encoded.isWrite()) {
+        if (!broadcast.transfersAllowWrites() && encoded.isWrite()) {
             return TRANSFER;
         }
         if (!broadcast.hasDiskSpace()) {

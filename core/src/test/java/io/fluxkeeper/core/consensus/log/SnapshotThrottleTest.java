@@ -22,7 +22,7 @@ class SnapshotThrottleTest {
     void firstTransferDoesNotThrottleWrites() {
         pace.tick(100, KEPT);
 
-        assertThat(pace.hasRoom(BYTES_MAX)).isTrue();
+        assertThat(pace.allowsWrites(BYTES_MAX)).isTrue();
         assertThat(pace.isOutrun(BYTES_MAX)).isFalse();
         assertThat(pace.isOutrun(BYTES_MAX + 1)).isTrue();
     }
@@ -31,15 +31,15 @@ class SnapshotThrottleTest {
     void afterAnOutrunTransferHalfOfTheBudgetIsReleasedGradually() {
         outrun();
         pace.tick(99, BYTES_MAX / 2);
-        assertThat(pace.hasRoom(BYTES_MAX)).isTrue();
+        assertThat(pace.allowsWrites(BYTES_MAX)).isTrue();
 
         pace.tick(100, KEPT);
-        assertThat(pace.hasRoom(KEPT)).as("whoever comes first in a tick").isTrue();
-        assertThat(pace.hasRoom(KEPT + 1)).isFalse();
+        assertThat(pace.allowsWrites(KEPT)).as("whoever comes first in a tick").isTrue();
+        assertThat(pace.allowsWrites(KEPT + 1)).isFalse();
 
         pace.tick(100 + SnapshotThrottle.SLOW_TICKS / 2, KEPT + 1);
-        assertThat(pace.hasRoom((KEPT + BYTES_MAX) / 2)).isTrue();
-        assertThat(pace.hasRoom((KEPT + BYTES_MAX) / 2 + 1)).isFalse();
+        assertThat(pace.allowsWrites((KEPT + BYTES_MAX) / 2)).isTrue();
+        assertThat(pace.allowsWrites((KEPT + BYTES_MAX) / 2 + 1)).isFalse();
     }
 
     @Test
@@ -50,7 +50,7 @@ class SnapshotThrottleTest {
         pace.tick(100, KEPT);
         pace.tick(100 + SnapshotThrottle.SLOW_TICKS, KEPT);
 
-        assertThat(pace.hasRoom((KEPT + BYTES_MAX) / 2 + 1)).isFalse();
+        assertThat(pace.allowsWrites((KEPT + BYTES_MAX) / 2 + 1)).isFalse();
     }
 
     @Test
@@ -62,7 +62,7 @@ class SnapshotThrottleTest {
 
         pace.tick(2, KEPT);
 
-        assertThat(pace.hasRoom(BYTES_MAX)).isFalse();
+        assertThat(pace.allowsWrites(BYTES_MAX)).isFalse();
     }
 
     /** Regardless of its outcome; otherwise a peer that keeps falling behind would throttle writes forever. */
@@ -71,13 +71,13 @@ class SnapshotThrottleTest {
         outrun();
         for (int i = 0; i < SnapshotThrottle.SLOWED_MAX; i++) {
             pace.tick(100 + i, KEPT);
-            assertThat(pace.hasRoom(BYTES_MAX)).isFalse();
+            assertThat(pace.allowsWrites(BYTES_MAX)).isFalse();
             pace.ended(KEPT);
         }
 
         pace.tick(200, KEPT);
 
-        assertThat(pace.hasRoom(BYTES_MAX)).isTrue();
+        assertThat(pace.allowsWrites(BYTES_MAX)).isTrue();
     }
 
     /** A peer that cannot keep up even with throttled writes must not hold back the ensemble. */
@@ -89,19 +89,19 @@ class SnapshotThrottleTest {
 
         pace.tick(100, KEPT);
 
-        assertThat(pace.hasRoom(BYTES_MAX)).isTrue();
+        assertThat(pace.allowsWrites(BYTES_MAX)).isTrue();
     }
 
     @Test
     void throttleResetsAfterAQuietPeriod() {
         outrun();
         pace.tick(SnapshotThrottle.FORGET_TICKS, KEPT);
-        assertThat(pace.hasRoom(BYTES_MAX)).isFalse();
+        assertThat(pace.allowsWrites(BYTES_MAX)).isFalse();
         pace.ended(KEPT);
 
         pace.tick(2 * SnapshotThrottle.FORGET_TICKS + 1, KEPT);
 
-        assertThat(pace.hasRoom(BYTES_MAX)).isTrue();
+        assertThat(pace.allowsWrites(BYTES_MAX)).isTrue();
     }
 
     /** Otherwise a follower that gains only while writes are throttled would keep them throttled forever. */
@@ -113,6 +113,6 @@ class SnapshotThrottleTest {
 
         pace.tick(100 + SnapshotThrottle.SLOW_TICKS, KEPT);
 
-        assertThat(pace.hasRoom(BYTES_MAX)).isTrue();
+        assertThat(pace.allowsWrites(BYTES_MAX)).isTrue();
     }
 }
