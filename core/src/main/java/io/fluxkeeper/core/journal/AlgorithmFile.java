@@ -45,8 +45,8 @@ public final class AlgorithmFile {
     }
 
     private static void write(FileSystemPort files, Algorithm algorithm) throws IOException {
-        boolean isThere = files.list().contains(NAME);
-        try (FileSystemPort.OpenFile file = isThere ? files.open(NAME) : files.create(NAME)) {
+        boolean exists = files.list().contains(NAME);
+        try (FileSystemPort.OpenFile file = exists ? files.open(NAME) : files.create(NAME)) {
             byte[] text = (algorithm + "\n").getBytes(StandardCharsets.UTF_8);
             file.truncate(0);
             file.write(0, ByteBuffer.allocateDirect(text.length).put(text).flip());

@@ -43,8 +43,8 @@ final class BatchOutput {
     }
 
     /** Whether a batch of this size still fits. A damaged segment accepts no batches, so that it can be trimmed. */
-    boolean hasRoom(long bytes) {
-        return segment.hasRoom(chunk.size() + bytes) && !values.isDamagedSegment();
+    boolean fits(long bytes) {
+        return segment.fits(chunk.size() + bytes) && !values.isDamagedSegment();
     }
 
     /**

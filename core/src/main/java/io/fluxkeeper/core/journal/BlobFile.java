@@ -98,13 +98,13 @@ public final class BlobFile {
      * The indexes in {@code sorted} of the blobs that this file may contain. Only reading a blob confirms that it is
      * here.
      */
-    public BitSet mayHave(List<BlobRef> sorted) {
+    public BitSet mayContain(List<BlobRef> sorted) {
         return queryExtents(known -> known.among(sorted));
     }
 
-    <T> T queryExtents(Function<Extents, T> question) {
+    <T> T queryExtents(Function<Extents, T> query) {
         synchronized (extents) {
-            return question.apply(extents);
+            return query.apply(extents);
         }
     }
 

@@ -113,7 +113,7 @@ public final class BlobFiles implements Closeable {
     }
 
     /** Whether any file's index lists the blob. If none does, compaction has deleted it or this peer never had it. */
-    public boolean shouldHave(BlobRef name) {
+    public boolean isIndexed(BlobRef name) {
         return all.stream()
                 .anyMatch(file ->
                         !file.queryExtents(extents -> extents.offsetsOf(name)).isEmpty());
@@ -173,7 +173,7 @@ public final class BlobFiles implements Closeable {
                 continue;
             }
             for (long offset : file.queryExtents(extents -> extents.offsetsOf(name))) {
-                if (offset == Extents.NOWHERE) {
+                if (offset == Extents.LOST_OFFSET) {
                     found = Found.LOST;
                 } else if (readAt(file, offset, into) && name.matches(into)) {
                     return Found.WHOLE;
@@ -185,7 +185,7 @@ public final class BlobFiles implements Closeable {
 
     private boolean readAt(BlobFile file, long offset, byte[] into) throws IOException {
         boolean complete = file.read(offset, into);
-        BlobFile idle = used(file);
+        BlobFile idle = markUsed(file);
         if (idle != null) {
             idle.close();
         }
@@ -195,7 +195,7 @@ public final class BlobFiles implements Closeable {
     /**
      * Marks the file as recently used. Returns the file to close in order to stay within {@link #OPEN_MAX}, or null.
      */
-    private synchronized @Nullable BlobFile used(BlobFile file) {
+    private synchronized @Nullable BlobFile markUsed(BlobFile file) {
         open.remove(file);
         open.add(file);
         BlobFile idle = open.size() > OPEN_MAX ? open.iterator().next() : null;

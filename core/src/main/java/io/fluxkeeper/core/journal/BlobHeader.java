@@ -35,7 +35,7 @@ record BlobHeader(BlobRef name, boolean lost) {
         try {
             return new BlobHeader(
                     BlobRef.read(new BinaryReader(bytes, at + Integer.BYTES, BlobRef.BYTES)), magic == LOST_MAGIC);
-        } catch (MalformedBytesException partOfAValue) {
+        } catch (MalformedBytesException notAHeader) {
             return null;
         }
     }
@@ -47,7 +47,7 @@ record BlobHeader(BlobRef name, boolean lost) {
      * @return the file offset of the next header
      */
     long addTo(Extents extents, long position) {
-        extents.add(name.zxid(), name.at(), name.length(), lost ? Extents.NOWHERE : position + BYTES);
+        extents.add(name.zxid(), name.at(), name.length(), lost ? Extents.LOST_OFFSET : position + BYTES);
         return position + BYTES + (lost ? 0 : Integer.toUnsignedLong(BatchHeader.padded(name.length())));
     }
 }

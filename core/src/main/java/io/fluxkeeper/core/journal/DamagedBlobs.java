@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  */
 public final class DamagedBlobs {
     private final TreeMap<BlobRef, BlobCondition> conditions = new TreeMap<>();
-    private BiConsumer<BlobRef, BlobCondition> listener = (name, condition) -> {};
+    private BiConsumer<BlobRef, BlobCondition> listener = (ref, condition) -> {};
     private long repaired;
 
     /** Reports the known damage, then each change. The listener runs under the lock, so it sees changes in order. */
@@ -22,45 +22,45 @@ public final class DamagedBlobs {
         conditions.forEach(listener);
     }
 
-    public synchronized BlobCondition conditionOf(BlobRef name) {
-        return conditions.getOrDefault(name, BlobCondition.INTACT);
+    public synchronized BlobCondition conditionOf(BlobRef ref) {
+        return conditions.getOrDefault(ref, BlobCondition.INTACT);
     }
 
     /**
      * Records a failed read. The listener is notified of repeated failures too, so that blobs with waiting readers are
      * fetched first.
      */
-    public synchronized BlobCondition unreadable(BlobRef name) {
-        if (conditionOf(name) != BlobCondition.LOST) {
-            set(name, BlobCondition.DAMAGED);
+    public synchronized BlobCondition unreadable(BlobRef ref) {
+        if (conditionOf(ref) != BlobCondition.LOST) {
+            set(ref, BlobCondition.DAMAGED);
         }
-        return conditionOf(name);
+        return conditionOf(ref);
     }
 
     /** Marks a blob as lost because no reachable peer has it. Has no effect if it has been repaired meanwhile. */
-    public synchronized void markLostIfDamaged(BlobRef name) {
-        if (conditionOf(name) == BlobCondition.DAMAGED) {
-            set(name, BlobCondition.LOST);
+    public synchronized void markLostIfDamaged(BlobRef ref) {
+        if (conditionOf(ref) == BlobCondition.DAMAGED) {
+            set(ref, BlobCondition.LOST);
         }
     }
 
     /** Marks a blob as lost because a blob file records that some peer declared it lost earlier. */
-    public synchronized void lost(BlobRef name) {
-        set(name, BlobCondition.LOST);
+    public synchronized void lost(BlobRef ref) {
+        set(ref, BlobCondition.LOST);
     }
 
     /** Records that an intact copy is durable. */
-    public synchronized void repaired(BlobRef name) {
-        if (forget(name)) {
+    public synchronized void repaired(BlobRef ref) {
+        if (forget(ref)) {
             repaired++;
         }
     }
 
     /** Forgets the damage to blobs that are no longer needed. */
     public synchronized void retain(Predicate<BlobRef> needed) {
-        for (BlobRef name : List.copyOf(conditions.keySet())) {
-            if (!needed.test(name)) {
-                forget(name);
+        for (BlobRef ref : List.copyOf(conditions.keySet())) {
+            if (!needed.test(ref)) {
+                forget(ref);
             }
         }
     }
@@ -74,15 +74,15 @@ public final class DamagedBlobs {
         return repaired;
     }
 
-    private void set(BlobRef name, BlobCondition condition) {
-        conditions.put(name, condition);
-        listener.accept(name, condition);
+    private void set(BlobRef ref, BlobCondition condition) {
+        conditions.put(ref, condition);
+        listener.accept(ref, condition);
     }
 
-    private boolean forget(BlobRef name) {
-        boolean known = conditions.remove(name) != null;
+    private boolean forget(BlobRef ref) {
+        boolean known = conditions.remove(ref) != null;
         if (known) {
-            listener.accept(name, BlobCondition.INTACT);
+            listener.accept(ref, BlobCondition.INTACT);
         }
         return known;
     }

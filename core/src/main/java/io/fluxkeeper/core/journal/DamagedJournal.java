@@ -61,7 +61,7 @@ public final class DamagedJournal implements FileSystemPort {
     }
 
     /** The peer's membership state when it lost its vote; null unless there is a complete copy. */
-    public @Nullable PersistedMembership memory() throws IOException {
+    public @Nullable PersistedMembership membership() throws IOException {
         try {
             return list().contains(EnsembleFile.NAME) ? EnsembleFile.read(this) : null;
         } catch (EnsembleFile.Damaged incomplete) {
@@ -75,7 +75,7 @@ public final class DamagedJournal implements FileSystemPort {
      * another configuration, which may come from {@code --accept-loss}.
      */
     public boolean isCurrent() throws IOException {
-        PersistedMembership then = memory();
+        PersistedMembership then = membership();
         try {
             PersistedMembership now = EnsembleFile.read(files);
             return then != null

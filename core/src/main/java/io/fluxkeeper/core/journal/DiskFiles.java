@@ -42,11 +42,11 @@ public final class DiskFiles implements FileSystemPort {
      */
     public DiskFiles(Path directory) throws IOException {
         this.directory = directory;
-        boolean made = !Files.exists(directory);
+        boolean created = !Files.exists(directory);
         Files.createDirectories(directory);
         this.fileStore = Files.getFileStore(directory);
         this.posix = fileStore.supportsFileAttributeView("posix");
-        if (posix && made) {
+        if (posix && created) {
             Files.setPosixFilePermissions(directory, OWNER_DIRECTORY);
         }
     }
@@ -115,7 +115,7 @@ public final class DiskFiles implements FileSystemPort {
     public @Nullable Closeable tryLock(String name) throws IOException {
         try {
             createEmpty(name);
-        } catch (FileAlreadyExistsException left) {
+        } catch (FileAlreadyExistsException alreadyExists) {
             // The lock file is never deleted. Only the lock on it matters, not its existence.
         }
         return ProcessLocks.tryLock(directory.resolve(name));

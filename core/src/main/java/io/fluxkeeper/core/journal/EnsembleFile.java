@@ -84,8 +84,8 @@ public final class EnsembleFile {
     }
 
     /** Replaces the file atomically and durably. */
-    public static void write(FileSystemPort files, PersistedMembership memory) throws IOException {
-        String lines = text(memory);
+    public static void write(FileSystemPort files, PersistedMembership membership) throws IOException {
+        String lines = text(membership);
         byte[] text = (lines + crcLine(lines)).getBytes(StandardCharsets.UTF_8);
         files.delete(NEW_NAME); // may be left over from a crash
         try (FileSystemPort.OpenFile file = files.create(NEW_NAME)) {
@@ -102,18 +102,18 @@ public final class EnsembleFile {
         return CRC + " " + HexFormat.of().toHexDigits((int) crc.getValue()) + "\n";
     }
 
-    private static String text(PersistedMembership memory) {
+    private static String text(PersistedMembership membership) {
         StringBuilder text = new StringBuilder();
-        JointConfig members = memory.members();
+        JointConfig members = membership.members();
         if (members != null) {
             append(text, SETTLED, members.committed());
             members.proposed().forEach(set -> append(text, BEGUN, set));
         }
-        BootHistory starts = memory.boots();
+        BootHistory starts = membership.boots();
         text.append(STARTS).append(' ').append(starts.newest()).append(' ').append(starts.votesSince());
-        starts.nonces().forEach(bits -> text.append(' ').append(HexFormat.of().toHexDigits(bits)));
+        starts.nonces().forEach(nonces -> text.append(' ').append(HexFormat.of().toHexDigits(nonces)));
         text.append('\n');
-        memory.met()
+        membership.met()
                 .forEach((peer, start) -> text.append(MET)
                         .append(' ')
                         .append(peer)
@@ -122,10 +122,10 @@ public final class EnsembleFile {
                         .append(' ')
                         .append(HexFormat.of().toHexDigits(start.nonce()))
                         .append('\n'));
-        if (memory.lossAccepted()) {
+        if (membership.lossAccepted()) {
             text.append(LOSS).append(" accepted\n");
         }
-        if (memory.hasMemberList()) {
+        if (membership.hasMemberList()) {
             text.append(WRITTEN).append(" members\n");
         }
         return text.toString();
@@ -145,8 +145,8 @@ public final class EnsembleFile {
 
     /** Ignores unknown lines, which a later release may have added. */
     private static PersistedMembership parse(List<String> lines) {
-        VoterSet settled = null;
-        List<VoterSet> begun = new ArrayList<>();
+        VoterSet committed = null;
+        List<VoterSet> proposed = new ArrayList<>();
         BootHistory starts = BootHistory.NONE;
         TreeMap<PeerId, Boot> met = new TreeMap<>();
         boolean lossAccepted = false;
@@ -154,23 +154,23 @@ public final class EnsembleFile {
         for (String line : lines) {
             String[] fields = line.split(" ");
             switch (fields[0]) {
-                case SETTLED -> settled = memberSet(fields);
-                case BEGUN -> begun.add(memberSet(fields));
-                case STARTS -> starts = starts(fields);
-                case MET -> met.put(peer(fields[1]), new Boot(Long.parseLong(fields[2]), bits(fields[3])));
+                case SETTLED -> committed = parseVoterSet(fields);
+                case BEGUN -> proposed.add(parseVoterSet(fields));
+                case STARTS -> starts = parseBootHistory(fields);
+                case MET -> met.put(peer(fields[1]), new Boot(Long.parseLong(fields[2]), parseNonce(fields[3])));
                 case LOSS -> lossAccepted = true;
                 case WRITTEN -> written = true;
                 default -> {}
             }
         }
-        return new PersistedMembership(members(settled, begun), starts, met, lossAccepted, written);
+        return new PersistedMembership(members(committed, proposed), starts, met, lossAccepted, written);
     }
 
-    private static @Nullable JointConfig members(@Nullable VoterSet settled, List<VoterSet> begun) {
-        return settled == null ? null : new JointConfig(settled, begun);
+    private static @Nullable JointConfig members(@Nullable VoterSet committed, List<VoterSet> proposed) {
+        return committed == null ? null : new JointConfig(committed, proposed);
     }
 
-    private static VoterSet memberSet(String[] fields) {
+    private static VoterSet parseVoterSet(String[] fields) {
         int dot = fields[1].indexOf('.');
         SortedSet<PeerId> peers = new TreeSet<>();
         for (String id : fields[2].split(",")) {
@@ -180,19 +180,19 @@ public final class EnsembleFile {
                 Long.parseLong(fields[1].substring(0, dot)), Integer.parseInt(fields[1].substring(dot + 1)), peers);
     }
 
-    private static BootHistory starts(String[] fields) {
-        Collection<Integer> bits = new ArrayList<>();
+    private static BootHistory parseBootHistory(String[] fields) {
+        Collection<Integer> nonces = new ArrayList<>();
         for (int i = 3; i < fields.length; i++) {
-            bits.add(bits(fields[i]));
+            nonces.add(parseNonce(fields[i]));
         }
-        return new BootHistory(Long.parseLong(fields[1]), Long.parseLong(fields[2]), List.copyOf(bits));
+        return new BootHistory(Long.parseLong(fields[1]), Long.parseLong(fields[2]), List.copyOf(nonces));
     }
 
     private static PeerId peer(String id) {
         return new PeerId(Integer.parseInt(id));
     }
 
-    private static int bits(String hex) {
+    private static int parseNonce(String hex) {
         return HexFormat.fromHexDigits(hex);
     }
 }

@@ -13,7 +13,7 @@ import java.util.List;
  */
 final class Extents {
     /** The offset of a blob that the file records as lost. */
-    static final long NOWHERE = -1;
+    static final long LOST_OFFSET = -1;
 
     /**
      * Each extent takes three longs: the zxid; the offset and length within the entry, packed together; and the file
@@ -29,11 +29,11 @@ final class Extents {
         if (fields.length == count * FIELDS) {
             fields = Arrays.copyOf(fields, (count + count / 2 + 8) * FIELDS);
         }
-        int place = (zxid >= highest() ? count : firstAfter(zxid)) * FIELDS;
-        System.arraycopy(fields, place, fields, place + FIELDS, count * FIELDS - place);
-        fields[place] = zxid;
-        fields[place + 1] = (long) at << Integer.SIZE | length;
-        fields[place + 2] = offset;
+        int index = (zxid >= highest() ? count : firstAfter(zxid)) * FIELDS;
+        System.arraycopy(fields, index, fields, index + FIELDS, count * FIELDS - index);
+        fields[index] = zxid;
+        fields[index + 1] = (long) at << Integer.SIZE | length;
+        fields[index + 2] = offset;
         count++;
     }
 
@@ -58,14 +58,14 @@ final class Extents {
     }
 
     /** The blob's possible file offsets, newest first. A Multi-Paxos slot may have been written with several values. */
-    List<Long> offsetsOf(BlobRef name) {
-        if (name.zxid() < lowest() || name.zxid() > highest()) {
+    List<Long> offsetsOf(BlobRef ref) {
+        if (ref.zxid() < lowest() || ref.zxid() > highest()) {
             return List.of();
         }
         List<Long> offsets = new ArrayList<>(1);
-        for (int i = firstAfter(name.zxid()) - 1; i >= 0 && zxid(i) == name.zxid(); i--) {
-            if (covers(i, name)) {
-                offsets.add(offset(i) == NOWHERE ? NOWHERE : offset(i) + name.at() - at(i));
+        for (int i = firstAfter(ref.zxid()) - 1; i >= 0 && zxid(i) == ref.zxid(); i--) {
+            if (covers(i, ref)) {
+                offsets.add(offset(i) == LOST_OFFSET ? LOST_OFFSET : offset(i) + ref.at() - at(i));
             }
         }
         return offsets;
@@ -86,12 +86,12 @@ final class Extents {
         return found;
     }
 
-    private boolean beginsIn(int i, BlobRef name) {
-        return name.zxid() == zxid(i) && name.at() >= at(i) && name.at() - at(i) < length(i);
+    private boolean beginsIn(int i, BlobRef ref) {
+        return ref.zxid() == zxid(i) && ref.at() >= at(i) && ref.at() - at(i) < length(i);
     }
 
-    private boolean covers(int i, BlobRef name) {
-        return beginsIn(i, name) && name.length() <= length(i) - (name.at() - at(i));
+    private boolean covers(int i, BlobRef ref) {
+        return beginsIn(i, ref) && ref.length() <= length(i) - (ref.at() - at(i));
     }
 
     private int firstAfter(long zxid) {

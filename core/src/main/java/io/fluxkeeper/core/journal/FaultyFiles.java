@@ -26,7 +26,7 @@ public final class FaultyFiles implements FileSystemPort {
     private final List<TreeMap<String, Content>> unsyncedDirectories = new ArrayList<>();
     private long freeBytes = Long.MAX_VALUE;
     private int forcesUntilFailure = Integer.MAX_VALUE;
-    private int deletionsUntilDeath = Integer.MAX_VALUE;
+    private int deletionsUntilCrash = Integer.MAX_VALUE;
     private int forces;
     private int generation;
     private final Set<String> locked = new HashSet<>();
@@ -50,7 +50,7 @@ public final class FaultyFiles implements FileSystemPort {
         generation++;
         locked.clear();
         forcesUntilFailure = Integer.MAX_VALUE;
-        deletionsUntilDeath = Integer.MAX_VALUE;
+        deletionsUntilCrash = Integer.MAX_VALUE;
         freeBytes = Long.MAX_VALUE;
     }
 
@@ -74,7 +74,7 @@ public final class FaultyFiles implements FileSystemPort {
 
     /** Simulates a process crash just before the {@code n}-th deletion from now. */
     public void killBeforeDeletion(int n) {
-        deletionsUntilDeath = n;
+        deletionsUntilCrash = n;
     }
 
     /** Sets the free space. Writes that grow a file consume it, and fail when it runs out. */
@@ -162,7 +162,7 @@ public final class FaultyFiles implements FileSystemPort {
 
     @Override
     public void delete(String name) throws IOException {
-        if (--deletionsUntilDeath == 0) {
+        if (--deletionsUntilCrash == 0) {
             killProcess();
             throw new IOException("simulated process crash before a file deletion");
         }
@@ -240,11 +240,11 @@ public final class FaultyFiles implements FileSystemPort {
 
         void crash(RandomGenerator random) {
             List<Change> kept = new ArrayList<>();
-            int luck = random.nextInt(4);
+            int crashMode = random.nextInt(4);
             for (Change change : unsynced) {
-                if (luck == 0 || luck == 1 && random.nextBoolean()) {
+                if (crashMode == 0 || crashMode == 1 && random.nextBoolean()) {
                     kept.add(change);
-                } else if (luck == 2 && change.bytes() != null && random.nextBoolean()) {
+                } else if (crashMode == 2 && change.bytes() != null && random.nextBoolean()) {
                     int torn = random.nextInt(change.bytes().length + 1);
                     kept.add(new Change(change.position(), Arrays.copyOf(change.bytes(), torn)));
                 }

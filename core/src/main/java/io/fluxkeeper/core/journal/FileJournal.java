@@ -140,7 +140,7 @@ public final class FileJournal implements Journal {
         PersistedMembership newest = null;
         for (JournalBatch batch : batches) {
             for (DurableRecord record : batch.records()) {
-                newest = record instanceof DurableRecord.MembershipUpdate remembered ? remembered.memory() : newest;
+                newest = record instanceof DurableRecord.MembershipUpdate update ? update.memory() : newest;
             }
         }
         if (newest != null) {
@@ -200,14 +200,14 @@ public final class FileJournal implements Journal {
     }
 
     /** Lists the sync marker and {@code peer.ensemble} if they are missing from the directory. A member needs both. */
-    public static List<String> missingCompanions(FileSystemPort files) throws IOException {
+    public static List<String> missingMetadataFiles(FileSystemPort files) throws IOException {
         List<String> missing = new ArrayList<>(List.of(SyncMarker.NAME, EnsembleFile.NAME));
         missing.removeAll(files.list());
         return missing;
     }
 
     private void recreateDeleted() throws IOException {
-        List<String> missing = missingCompanions(files);
+        List<String> missing = missingMetadataFiles(files);
         if (missing.contains(SyncMarker.NAME)) {
             syncMarker.copyTo(files);
         }
@@ -230,7 +230,7 @@ public final class FileJournal implements Journal {
         preallocation.written(bytesMax, batch.records().size());
         format = Math.max(format, batch.format());
         state = state.withCommitted(Zxid.max(state.committed(), batch.committed()));
-        if (output.hasRoom(bytesMax)) {
+        if (output.fits(bytesMax)) {
             add(null, batch.records());
         } else {
             forceBatches();

@@ -164,8 +164,8 @@ final class JournalReader {
             state = state.withCommitted(Zxid.max(state.committed(), new Zxid(header.committed())));
             checkEnd(header);
             format = Math.max(format, header.format());
-            boolean goesOn = !runs.isEmpty() && header.number() == lastNumber + 1;
-            runs.put(goesOn ? runs.lastKey() : header.number(), header.number());
+            boolean consecutive = !runs.isEmpty() && header.number() == lastNumber + 1;
+            runs.put(consecutive ? runs.lastKey() : header.number(), header.number());
             lastNumber = header.number();
             lastCrc = header.crc();
             durable = Math.max(durable, header.durable());

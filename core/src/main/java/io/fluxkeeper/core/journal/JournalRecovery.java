@@ -129,7 +129,7 @@ public final class JournalRecovery {
             recovery.refuseMissingPart();
         }
         recovery.refuseMixedEnsembles();
-        recovery.addCommittedOfSlots();
+        recovery.applySyncMarkerCommitPosition();
         recovery.decideUpTo(recovery.state.committed());
         String damage = recovery.damage();
         recovery.damageFound = damage;
@@ -328,9 +328,9 @@ public final class JournalRecovery {
     }
 
     /** Switches to a new state file that is rebuilt by replaying the journal, without data loss. */
-    public void rebuildState(String newStateFile, String why) {
+    public void rebuildState(String newStateFile, String reason) {
         useStateFile(newStateFile);
-        note(why + ": rebuilt from the journal, which is complete.");
+        note(reason + ": rebuilt from the journal, which is complete.");
     }
 
     /** Discards the journal's entries, and restarts the log at the checkpoint in {@code stateFile}. */
@@ -342,25 +342,25 @@ public final class JournalRecovery {
     /**
      * Demotes the peer to a learner until it has caught up, because it has lost acknowledged data.
      *
-     * @param why the reason for the operator, without a final period
+     * @param reason the reason for the operator, without a final period
      * @throws DataDirectoryException if there is no other peer to recover from
      */
-    public void loseVote(String why) throws DataDirectoryException {
+    public void loseVote(String reason) throws DataDirectoryException {
         if (state.membership() == Membership.NONE) {
-            note(why + ".");
+            note(reason + ".");
         } else if (acceptLoss && alone) {
             state = state.with(Membership.FOUNDED, state.ensembleId());
             note(
-                    why
+                    reason
                             + ": continuing with the remaining data because of --accept-loss; acknowledged writes may be lost.");
         } else if (alone) {
-            throw new DataDirectoryException(why + " (data directory " + files.location()
+            throw new DataDirectoryException(reason + " (data directory " + files.location()
                     + "): restore a backup, or start once with --accept-loss to continue with the remaining data.");
         } else {
             voteLost |= state.membership() != Membership.LEARNER
                     || slots.stream().limit(1).anyMatch(slot -> slot.state().membership() == Membership.FOUNDED);
             state = state.with(Membership.LEARNER, state.ensembleId());
-            note(why
+            note(reason
                     + (acceptLoss
                             ? ": because of --accept-loss, the peer with the newest data becomes the only voter"
                                     + " unless a leader is found."
@@ -431,7 +431,7 @@ public final class JournalRecovery {
      * slot whose batch is unreadable. That slot describes entries that are lost, and the older value that survives at
      * its commit position may never have been decided.
      */
-    private void addCommittedOfSlots() {
+    private void applySyncMarkerCommitPosition() {
         for (SyncMarker.Slot slot : slots) {
             if (contents.isReadable(slot.lastBatch())) {
                 state = state.withCommitted(

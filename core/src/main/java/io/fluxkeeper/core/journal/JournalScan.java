@@ -53,7 +53,7 @@ public final class JournalScan {
             return header.hasValidBody(bytes, at)
                     ? BatchBody.read(bytes, at + BatchHeader.BYTES, header.bodyLength())
                     : null;
-        } catch (MalformedBytesException senseless) {
+        } catch (MalformedBytesException malformed) {
             return null;
         }
     }

@@ -45,7 +45,7 @@ final class SegmentWriter implements AutoCloseable {
     }
 
     /** Whether this many more bytes fit within the segment size. */
-    boolean hasRoom(long bytes) {
+    boolean fits(long bytes) {
         return position + bytes <= settings.segmentBytes();
     }
 

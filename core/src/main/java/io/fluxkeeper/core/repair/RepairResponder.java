@@ -78,7 +78,7 @@ public final class RepairResponder {
         if (damagedState == null) {
             damagedState = AcknowledgedLog.read(damaged, self).stateFile();
         }
-        List<String> names = new ArrayList<>(damaged.memory() == null ? List.of() : states.setAside(damagedState));
+        List<String> names = new ArrayList<>(damaged.membership() == null ? List.of() : states.setAside(damagedState));
         names.add(inUse.fileName());
         return names;
     }

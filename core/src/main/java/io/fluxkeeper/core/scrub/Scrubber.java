@@ -171,7 +171,7 @@ public final class Scrubber {
                 BlobFiles.Found found = values.read(name, new byte[name.length()]);
                 if (found == BlobFiles.Found.WHOLE) {
                     values.damage().repaired(name); // any earlier read error was transient
-                } else if (values.shouldHave(name)) {
+                } else if (values.isIndexed(name)) {
                     values.damage().unreadable(name);
                 }
                 bytes += name.length();

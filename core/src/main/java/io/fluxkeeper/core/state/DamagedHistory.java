@@ -36,7 +36,7 @@ record DamagedHistory(PartialState.Written state, List<ReplicatedEntry> entries)
     static @Nullable DamagedHistory salvage(FileSystemPort files, StateDirectory stores, String givenUp, PeerId self)
             throws IOException {
         DamagedJournal copy = new DamagedJournal(files);
-        if (givenUp.isEmpty() && copy.memory() == null) {
+        if (givenUp.isEmpty() && copy.membership() == null) {
             return null;
         }
         FileSystemPort journal = givenUp.isEmpty() ? copy : files;

@@ -83,7 +83,7 @@ final class BlobCompaction implements Closeable {
             toDelete.remove(use.file());
             return;
         }
-        BitSet here = use.file().mayHave(needed);
+        BitSet here = use.file().mayContain(needed);
         boolean saved = true;
         for (int i = here.nextSetBit(0); i >= 0; i = here.nextSetBit(i + 1)) {
             saved &= save(needed.get(i));

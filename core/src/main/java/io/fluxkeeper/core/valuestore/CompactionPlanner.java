@@ -80,7 +80,7 @@ final class CompactionPlanner {
         List<Use> uses = new ArrayList<>();
         BitSet counted = new BitSet();
         for (BlobFile file : values.all()) {
-            BitSet here = file.mayHave(needed);
+            BitSet here = file.mayContain(needed);
             here.andNot(counted);
             counted.or(here);
             long bytes = here.stream().mapToLong(i -> needed.get(i).length()).sum();

@@ -168,7 +168,7 @@ public final class RepairThread implements WorkerThread.Work {
      * @return whether a restart was triggered
      */
     private boolean restartsForDeletedFiles() throws IOException {
-        List<String> deleted = new ArrayList<>(FileJournal.missingCompanions(directory.files()));
+        List<String> deleted = new ArrayList<>(FileJournal.missingMetadataFiles(directory.files()));
         if (directory.states().names().isEmpty()) {
             deleted.add("the state file");
         }

@@ -84,7 +84,7 @@ public final class BlobReader {
 
     /** Reads a blob for another peer; null if there is no intact local copy. A damaged copy is queued for repair. */
     public byte @Nullable [] readForPeer(BlobRef name) throws IOException {
-        if (!values.shouldHave(name)) {
+        if (!values.isIndexed(name)) {
             return null;
         }
         byte[] value = new byte[name.length()];
