@@ -11,7 +11,7 @@ public final class FairShare {
     /** The reserve is a budget divided by this number. */
     private static final int RESERVE_DIVISOR = 8;
 
-    /** The reserve is large enough for this many clients that each use {@link #smallHolding}. */
+    /** The reserve is large enough for this many clients that each use {@link #reserveEligibleMax}. */
     private static final int RESERVE_CLIENTS = 128;
 
     private FairShare() {}
@@ -26,7 +26,7 @@ public final class FairShare {
      */
     public static boolean admits(long budget, long used, long held, long wanted) {
         long after = used + wanted;
-        return after <= unreserved(budget) || (after <= budget && held + wanted <= smallHolding(budget));
+        return after <= unreserved(budget) || (after <= budget && held + wanted <= reserveEligibleMax(budget));
     }
 
     /** The part of a budget that any client may take. */
@@ -35,7 +35,7 @@ public final class FairShare {
     }
 
     /** The most that a client may hold and still draw on the reserve. */
-    public static long smallHolding(long budget) {
+    public static long reserveEligibleMax(long budget) {
         return Math.max(1, budget / RESERVE_DIVISOR / RESERVE_CLIENTS);
     }
 }

@@ -97,7 +97,7 @@ final class SendBudget {
         boolean othersFirst = !waitingReaders.isEmpty() || !account.knownToRead && !waitingOthers.isEmpty();
         return othersFirst
                 && account != resumed
-                && account.unsent + bytes > Math.max(ItemSize.ALLOWANCE_BYTES, FairShare.smallHolding(max));
+                && account.unsent + bytes > Math.max(ItemSize.ALLOWANCE_BYTES, FairShare.reserveEligibleMax(max));
     }
 
     /** Undoes one reservation. */

@@ -77,7 +77,7 @@ public final class RequestBudget {
     }
 
     private boolean admits(long used, long held, long wanted) {
-        boolean small = held <= Math.max(FairShare.smallHolding(max), CHUNK_BYTES);
+        boolean small = held <= Math.max(FairShare.reserveEligibleMax(max), CHUNK_BYTES);
         return FairShare.admits(max, used, held, wanted) && (small || held + wanted <= max - used - wanted);
     }
 
@@ -146,7 +146,7 @@ public final class RequestBudget {
          */
         public boolean tryAcquireLowPriority(long cost) {
             long needed = held + capped(cost) - ALLOWANCE_BYTES;
-            if (needed > credit && needed > FairShare.smallHolding(max) && borrowed.get() >= max - max / 4) {
+            if (needed > credit && needed > FairShare.reserveEligibleMax(max) && borrowed.get() >= max - max / 4) {
                 closeStalledBorrower();
                 return false;
             }
@@ -157,7 +157,7 @@ public final class RequestBudget {
             while (true) {
                 long used = borrowed.get();
                 if (!admits(used, credit, missing)) {
-                    if (credit <= FairShare.smallHolding(max)) {
+                    if (credit <= FairShare.reserveEligibleMax(max)) {
                         closeStalledBorrower();
                     }
                     return false;
@@ -212,7 +212,7 @@ public final class RequestBudget {
          * @param continues whether the previous check was recent enough for its observations to count
          */
         private boolean isStalled(long now, boolean continues) {
-            if (!continues || credit <= FairShare.smallHolding(max) || channel.isWritable()) {
+            if (!continues || credit <= FairShare.reserveEligibleMax(max) || channel.isWritable()) {
                 healthyNanos = now;
             }
             return now - healthyNanos >= STALL.toNanos();

@@ -90,7 +90,7 @@ public final class ResponseBudget implements ReplicaProcessor {
         }
         ConnectionAccount account = connections.get(connection);
         long held = account == null ? 0 : account.bytes;
-        long wanted = FairShare.smallHolding(max) - held;
+        long wanted = FairShare.reserveEligibleMax(max) - held;
         // The last large response may have exceeded the unreserved budget, since its size was not known in advance. Do
         // not count that excess against the reserve.
         long used = Math.min(bytes - smallHoldings, FairShare.unreserved(max)) + smallHoldings;
@@ -131,7 +131,7 @@ public final class ResponseBudget implements ReplicaProcessor {
     }
 
     private void add(ConnectionAccount account, long size) {
-        long small = FairShare.smallHolding(max);
+        long small = FairShare.reserveEligibleMax(max);
         smallHoldings -= account.bytes <= small ? account.bytes : 0;
         account.bytes += size;
         smallHoldings += account.bytes <= small ? account.bytes : 0;
