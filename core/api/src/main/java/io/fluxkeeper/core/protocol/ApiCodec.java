@@ -218,7 +218,7 @@ public final class ApiCodec implements MessageCodec {
         byte[] bytes = json.getBytes(StandardCharsets.UTF_8);
         try {
             return Json.CODEC.readReply(ServerReply.Refused.class, bytes, 0, bytes.length);
-        } catch (IllegalArgumentException notOurs) {
+        } catch (IllegalArgumentException unparseable) {
             String head = json.length() <= 300 ? json : json.substring(0, 300) + "...";
             return ServerReply.Refused.of(
                     Zxid.ZERO, ErrorCode.OUTCOME_UNKNOWN, "cannot parse the error response: " + head);

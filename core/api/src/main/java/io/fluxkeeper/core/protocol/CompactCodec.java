@@ -52,7 +52,7 @@ public final class CompactCodec implements MessageCodec {
 
     private static final ApiCodec JSON = ApiCodec.of(ApiCodec.Format.JSON);
 
-    private static final String NO_FORM =
+    private static final String STREAMS_UNSUPPORTED =
             "streams have no compact encoding; use the connection's format (JSON or CBOR)";
 
     /** The initial buffer size, which fits most messages apart from their data. */
@@ -75,7 +75,7 @@ public final class CompactCodec implements MessageCodec {
     public void write(Object message, OutputStream out) throws IOException {
         if (!FIXED_TYPES.contains(message.getClass())) {
             if (!has(message.getClass())) {
-                throw new IllegalArgumentException(NO_FORM);
+                throw new IllegalArgumentException(STREAMS_UNSUPPORTED);
             }
             JSON.write(message, out);
             return;
@@ -116,7 +116,7 @@ public final class CompactCodec implements MessageCodec {
     public <Q extends ClientRequest> Q readRequest(Class<Q> type, byte[] bytes, int offset, int length)
             throws MalformedRequestException {
         if (!has(type)) {
-            throw new MalformedRequestException(ErrorCode.MALFORMED, NO_FORM);
+            throw new MalformedRequestException(ErrorCode.MALFORMED, STREAMS_UNSUPPORTED);
         } else if (!FIXED_TYPES.contains(type)) {
             return JSON.readRequest(type, bytes, offset, length);
         }
@@ -185,7 +185,7 @@ public final class CompactCodec implements MessageCodec {
     @Override
     public <R> R readReply(Class<R> type, byte[] bytes, int offset, int length) {
         if (!has(type)) {
-            throw new IllegalArgumentException(NO_FORM);
+            throw new IllegalArgumentException(STREAMS_UNSUPPORTED);
         } else if (!FIXED_TYPES.contains(type)) {
             return JSON.readReply(type, bytes, offset, length);
         }
@@ -196,9 +196,9 @@ public final class CompactCodec implements MessageCodec {
                     : CompactReads.readReply(type, in);
             in.requireEnd();
             return type.cast(reply);
-        } catch (MalformedBytesException | ClassCastException notThat) {
+        } catch (MalformedBytesException | ClassCastException undecodable) {
             throw new IllegalArgumentException(
-                    "cannot decode the reply as " + type.getSimpleName() + ": " + notThat.getMessage(), notThat);
+                    "cannot decode the reply as " + type.getSimpleName() + ": " + undecodable.getMessage(), undecodable);
         }
     }
 

@@ -19,7 +19,7 @@ public final class ConditionCodec {
     /** The smallest condition: its kind, the path length and the root path. */
     private static final int BYTES_MIN = 1 + 4 + 1;
 
-    private static final Condition.Handler<BinaryWriter, BinaryWriter> WRITTEN = new Condition.Handler<>() {
+    private static final Condition.Handler<BinaryWriter, BinaryWriter> ENCODER = new Condition.Handler<>() {
         @Override
         public BinaryWriter onExists(BinaryWriter out, Condition.Exists condition) {
             return head(out, EXISTS, condition);
@@ -54,7 +54,7 @@ public final class ConditionCodec {
 
     public static void write(BinaryWriter out, List<Condition> conditions) {
         out.writeInt(conditions.size());
-        conditions.forEach(condition -> condition.handledBy(WRITTEN, out));
+        conditions.forEach(condition -> condition.handledBy(ENCODER, out));
     }
 
     /** @throws IllegalArgumentException if a path or version is invalid */

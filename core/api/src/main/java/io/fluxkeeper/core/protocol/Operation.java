@@ -119,7 +119,7 @@ public sealed interface Operation {
             options = CreateOptions.checked(options, path, mode);
             acl = acl == null ? null : List.copyOf(acl);
             if (acl != null) {
-                requireShort(acl);
+                requireAclWithinLimit(acl);
             }
         }
 
@@ -172,7 +172,7 @@ public sealed interface Operation {
         public SetData {
             require(path, "path");
             version = expected(version);
-            previous = asked(previous);
+            previous = trueOrNull(previous);
         }
 
         @Override
@@ -205,7 +205,7 @@ public sealed interface Operation {
         public Delete {
             require(path, "path");
             version = expected(version);
-            previous = asked(previous);
+            previous = trueOrNull(previous);
         }
 
         @Override
@@ -297,7 +297,7 @@ public sealed interface Operation {
             version = expected(version);
             acl = acl == null ? null : List.copyOf(acl);
             if (acl != null) {
-                requireShort(acl);
+                requireAclWithinLimit(acl);
             }
         }
 
@@ -327,7 +327,7 @@ public sealed interface Operation {
         }
     }
 
-    private static void requireShort(List<Acl> acl) {
+    private static void requireAclWithinLimit(List<Acl> acl) {
         long characters = acl.stream()
                 .map(Acl::identity)
                 .mapToLong(who -> (long) who.scheme().length() + who.id().length())
@@ -350,7 +350,7 @@ public sealed interface Operation {
      * Maps false to null, so that the field is omitted from the request. Older servers reject fields that they do not
      * know.
      */
-    private static @Nullable Boolean asked(@Nullable Boolean option) {
+    private static @Nullable Boolean trueOrNull(@Nullable Boolean option) {
         return Boolean.TRUE.equals(option) ? option : null;
     }
 
