@@ -31,7 +31,7 @@ final class LogRebuild {
      * Multi-Paxos: any peer's votes under the ballot that this peer had promised. This peer may safely adopt them in
      * place of its own lost votes.
      */
-    private final Map<Zxid, DurableRecord.Accepted> ofPromisedBallot = new HashMap<>();
+    private final Map<Zxid, DurableRecord.Accepted> promisedBallotVotes = new HashMap<>();
 
     LogRebuild(AcknowledgedLog acknowledged, Algorithm algorithm, StateMeta checkpoint) {
         this.acknowledged = acknowledged;
@@ -99,7 +99,7 @@ final class LogRebuild {
         } else if (record instanceof DurableRecord.Accepted vote) {
             highestVotes.merge(vote.slot(), vote, (one, other) -> other.ballot() > one.ballot() ? other : one);
             if (vote.ballot() == acknowledged.promised()) {
-                ofPromisedBallot.putIfAbsent(vote.slot(), vote);
+                promisedBallotVotes.putIfAbsent(vote.slot(), vote);
             }
         }
     }
@@ -160,7 +160,7 @@ final class LogRebuild {
     private boolean addVotes(Zxid decided, Zxid highestVote, List<DurableRecord> records) {
         for (Zxid slot = AcceptedTail.next(decided); !slot.isAfter(highestVote); slot = AcceptedTail.next(slot)) {
             DurableRecord.Accepted own = acknowledged.voteFor(slot);
-            DurableRecord.Accepted vote = own == null ? ofPromisedBallot.get(slot) : own;
+            DurableRecord.Accepted vote = own == null ? promisedBallotVotes.get(slot) : own;
             if (vote == null) {
                 return false;
             }
