@@ -81,12 +81,12 @@ final class PeerAdminProcessor {
     /** Starts a leader transfer. Writes wait for the new leader, as they do when a leader shuts down. */
     private void transferLeadership(ReplyHandle handle, @Nullable PeerId to) {
         PeerId leader = context.status.leader();
-        String whyNot = context.isLeading()
+        String rejection = context.isLeading()
                 ? context.broadcast.whyNoLeaderTransfer(to)
                 : leader == null ? "cannot transfer leadership: the ensemble has no leader" : "this peer is not the leader; send the request to peer " + leader;
-        if (whyNot != null) {
+        if (rejection != null) {
             context.output.reply(
-                    handle, ServerReply.Refused.of(context.state.applied(), ErrorCode.BAD_ARGUMENTS, whyNot));
+                    handle, ServerReply.Refused.of(context.state.applied(), ErrorCode.BAD_ARGUMENTS, rejection));
             return;
         }
         awaitingTransfer.add(handle);

@@ -783,7 +783,7 @@ public final class Replica {
 
         @Override
         public boolean canLoadBlobs() {
-            return values.hasRoom();
+            return values.hasCapacity();
         }
 
         @Override

@@ -46,7 +46,7 @@ public final class BlobLoader implements ReplicaProcessor {
     private long awaitedByAll;
 
     /** The last log entry reported to the host as trimmed from memory; null until large values are stored as blobs. */
-    private @Nullable Zxid forgotten;
+    private @Nullable Zxid lastTrimmed;
 
     public BlobLoader(ReplicaContext context, Consumer<ReplicaEffect> out) {
         this.context = context;
@@ -71,12 +71,12 @@ public final class BlobLoader implements ReplicaProcessor {
         if (!context.state.leavesValuesInJournal()) {
             return;
         }
-        if (forgotten == null) {
+        if (lastTrimmed == null) {
             context.broadcast.leaveLargeEntriesIn(forPeers);
         }
         Zxid now = context.broadcast.lastTrimmed();
-        if (!now.equals(forgotten)) {
-            forgotten = now;
+        if (!now.equals(lastTrimmed)) {
+            lastTrimmed = now;
             out.accept(new ReplicaEffect.EntriesForgotten(now));
         }
     }
@@ -91,7 +91,7 @@ public final class BlobLoader implements ReplicaProcessor {
         }
     }
 
-    public boolean hasRoom() {
+    public boolean hasCapacity() {
         return cache.bytesInFlight() < IN_FLIGHT_BYTES_MAX;
     }
 

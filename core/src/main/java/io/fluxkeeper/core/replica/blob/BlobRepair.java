@@ -135,7 +135,7 @@ public final class BlobRepair implements ReplicaProcessor {
                 return;
             }
         }
-        if (!damaged.isEmpty() && hasAskedEnoughPeers()) {
+        if (!damaged.isEmpty() && hasQueriedEnoughPeers()) {
             declareLost();
         }
     }
@@ -156,7 +156,7 @@ public final class BlobRepair implements ReplicaProcessor {
      * Whether the damaged blobs may be declared lost: all peers are connected, or a quorum is and the links are stable.
      * Without a quorum this peer serves no clients, so waiting for more peers costs nothing.
      */
-    private boolean hasAskedEnoughPeers() {
+    private boolean hasQueriedEnoughPeers() {
         if (links.keySet().containsAll(context.config.ensemble().others())) {
             return true;
         }

@@ -96,11 +96,11 @@ public final class FifoProcessor
             if (AccessRules.allow(acl, Acl.READ, identities)) {
                 return true;
             }
-            boolean onTrial = AccessRules.allow(acl, Acl.READ, identities, enforcesAcls());
-            if (onTrial) {
+            boolean allowedByDryRun = AccessRules.allow(acl, Acl.READ, identities, enforcesAcls());
+            if (allowedByDryRun) {
                 context.aclDryRun.reportExposed(path, identities);
             }
-            return onTrial;
+            return allowedByDryRun;
         }
 
         @Override
@@ -290,7 +290,7 @@ public final class FifoProcessor
         FifoQueue queue = head.queue;
         if (!context.mayRead()) {
             end(queue, "this peer is not part of a quorum");
-        } else if (!responseBudget.hasRoomFor(queue.connection)
+        } else if (!responseBudget.hasCapacityFor(queue.connection)
                 && request.mayBeLarge(read -> responseBudget.mustWait(queue.connection, read))) {
             awaitBudget(queue);
         } else {

@@ -53,7 +53,7 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
         if (watched == null || reply instanceof Refused || absent && !request.watchAbsent()) {
             return reply;
         }
-        return registrations.add(queue.connection, watched, request.path()) ? reply : noRoomForWatch();
+        return registrations.add(queue.connection, watched, request.path()) ? reply : watchLimitReached();
     }
 
     /** The reads share one size limit; a read that no longer fits is rejected. */
@@ -86,7 +86,7 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
     @Override
     public ServerReply watch(FifoQueue queue, FifoRequest.Watch request) {
         context.aclDryRun.checkWatch(request.path(), queue.identities);
-        return registrations.add(queue.connection, request.subject(), request.path()) ? done() : noRoomForWatch();
+        return registrations.add(queue.connection, request.subject(), request.path()) ? done() : watchLimitReached();
     }
 
     /**
@@ -116,7 +116,7 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
         return registrations.restore(queue.connection, request.watched(), context.state.tree()) ? done() : null;
     }
 
-    private ServerReply noRoomForWatch() {
+    private ServerReply watchLimitReached() {
         return Refused.of(context.state.applied(), ErrorCode.LIMIT_REACHED, watchBudget.exhaustedMessage());
     }
 

@@ -68,10 +68,10 @@ public final class ConsistencyChecker implements ReplicaProcessor {
     }
 
     /** On a follower: handles the leader's notice that a quorum has a different digest. */
-    public void onDigestMismatch(DigestMismatch refuted) {
-        Long mine = own.get(refuted.zxid());
-        if (mine != null && mine != refuted.digest()) {
-            diverged(refuted.zxid());
+    public void onDigestMismatch(DigestMismatch mismatch) {
+        Long mine = own.get(mismatch.zxid());
+        if (mine != null && mine != mismatch.digest()) {
+            diverged(mismatch.zxid());
         }
     }
 
@@ -93,17 +93,17 @@ public final class ConsistencyChecker implements ReplicaProcessor {
         if (mine == null || theirs == null || theirs.values().stream().allMatch(report -> report.digest() == mine)) {
             return;
         }
-        Long right = quorumDigest(mine, theirs);
-        if (right == null) {
+        Long agreed = quorumDigest(mine, theirs);
+        if (agreed == null) {
             reportUnresolvedMismatch(zxid, mine, theirs);
             return;
         }
         theirs.forEach((peer, report) -> {
-            if (report.digest() != right) {
-                context.output.send(peer, report.link(), new DigestMismatch(context.status.epoch(), zxid, right));
+            if (report.digest() != agreed) {
+                context.output.send(peer, report.link(), new DigestMismatch(context.status.epoch(), zxid, agreed));
             }
         });
-        if (!mine.equals(right)) {
+        if (!mine.equals(agreed)) {
             diverged(zxid);
         }
     }

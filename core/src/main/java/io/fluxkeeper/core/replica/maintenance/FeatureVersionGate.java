@@ -178,27 +178,27 @@ public final class FeatureVersionGate {
     }
 
     private @Nullable String checkSettingsChange(Transaction.ChangeSettings change) {
-        int inForce = context.state.semanticsVersion();
+        int currentVersion = context.state.semanticsVersion();
         if (!change.changes().containsKey(SemanticsVersion.SETTING)) {
-            return inForce >= SemanticsVersion.CHANGEABLE_SETTINGS
+            return currentVersion >= SemanticsVersion.CHANGEABLE_SETTINGS
                     ? null
                     : "changing settings requires semantics version " + SemanticsVersion.CHANGEABLE_SETTINGS
-                            + ", but this ensemble is at version " + inForce + ": " + HOW_TO_RAISE;
+                            + ", but this ensemble is at version " + currentVersion + ": " + HOW_TO_RAISE;
         }
-        if (change.semanticsVersion() <= inForce) {
+        if (change.semanticsVersion() <= currentVersion) {
             return null;
         }
         String why = checkUpgrade(change.semanticsVersion());
-        return why == null ? checkDormantQuotas(inForce, change.semanticsVersion()) : why;
+        return why == null ? checkDormantQuotas(currentVersion, change.semanticsVersion()) : why;
     }
 
     /**
      * Blocks the upgrade that enables quotas if any quota already exists, so that an old, unenforced quota does not
      * suddenly reject writes.
      */
-    private @Nullable String checkDormantQuotas(int inForce, int version) {
+    private @Nullable String checkDormantQuotas(int currentVersion, int version) {
         String limited = context.state.tree().quotas().anyPath();
-        return limited == null || inForce >= SemanticsVersion.QUOTAS || version < SemanticsVersion.QUOTAS
+        return limited == null || currentVersion >= SemanticsVersion.QUOTAS || version < SemanticsVersion.QUOTAS
                 ? null
                 : "the quota " + QuotaPaths.limits(limited) + " is not enforced yet, but semantics version "
                         + SemanticsVersion.QUOTAS + " would enforce it on " + limited

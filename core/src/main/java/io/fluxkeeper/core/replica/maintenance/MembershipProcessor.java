@@ -253,19 +253,19 @@ public final class MembershipProcessor implements ReplicaProcessor {
         }
         List<ServerReply.Member> listed = new ArrayList<>();
         for (PeerId peer : all) {
-            String place = addresses.clientAddress(peer, wanted);
-            String wish = ensemble.voters().contains(peer)
+            String clientAddress = addresses.clientAddress(peer, wanted);
+            String desiredRole = ensemble.voters().contains(peer)
                     ? "voter"
                     : ensemble.addresses().containsKey(peer) ? "observer" : "none";
             boolean votes = members != null && votes(members.committed(), members.proposed(), peer);
-            listed.add(new ServerReply.Member(peer, place, wish, votes));
+            listed.add(new ServerReply.Member(peer, clientAddress, desiredRole, votes));
         }
         Znode znode = context.state.tree().get(MemberList.PATH);
         return new ServerReply.Members(context.state.applied(), znode == null ? null : znode.version(), listed);
     }
 
-    private static boolean votes(VoterSet settled, List<VoterSet> begun, PeerId peer) {
-        return settled.peers().contains(peer)
-                || begun.stream().anyMatch(set -> set.peers().contains(peer));
+    private static boolean votes(VoterSet committed, List<VoterSet> proposed, PeerId peer) {
+        return committed.peers().contains(peer)
+                || proposed.stream().anyMatch(set -> set.peers().contains(peer));
     }
 }

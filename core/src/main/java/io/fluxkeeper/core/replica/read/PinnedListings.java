@@ -98,12 +98,12 @@ public final class PinnedListings {
             return;
         }
         for (Change change : changes) {
-            boolean ofNames = change.type() == ChangeType.CREATED || change.type() == ChangeType.DELETED;
-            ZnodePath parent = ofNames ? change.path().parent() : null;
-            List<Pin> concerned = parent == null ? null : byPath.get(parent);
-            if (concerned != null) {
+            boolean changesChildren = change.type() == ChangeType.CREATED || change.type() == ChangeType.DELETED;
+            ZnodePath parent = changesChildren ? change.path().parent() : null;
+            List<Pin> affected = parent == null ? null : byPath.get(parent);
+            if (affected != null) {
                 String name = change.path().name();
-                for (Pin pin : List.copyOf(concerned)) {
+                for (Pin pin : List.copyOf(affected)) {
                     changed(pin, name, change.type() == ChangeType.CREATED);
                 }
                 while (nameBytes > NAME_BYTES_MAX) {
@@ -207,8 +207,8 @@ public final class PinnedListings {
     private void end(Pin pin) {
         byId.remove(pin.id);
         nameBytes -= pin.nameBytes;
-        List<Pin> there = byPath.get(pin.path);
-        if (there != null && there.remove(pin) && there.isEmpty()) {
+        List<Pin> pinsAtPath = byPath.get(pin.path);
+        if (pinsAtPath != null && pinsAtPath.remove(pin) && pinsAtPath.isEmpty()) {
             byPath.remove(pin.path);
         }
     }

@@ -58,7 +58,7 @@ public final class ReadProcessor implements ReplicaProcessor {
     private final Map<Long, Runnable> leadershipChecks = new HashMap<>();
 
     /** The number of reads that wait for a read index, per connection. */
-    private final Map<Long, Integer> askedByConnection = new HashMap<>();
+    private final Map<Long, Integer> awaitingByConnection = new HashMap<>();
 
     private long lastToken;
 
@@ -147,7 +147,7 @@ public final class ReadProcessor implements ReplicaProcessor {
         pins.connectionClosed(connection);
         // Drop all of the connection's reads: the host no longer counts them against its memory budget.
         waiting.connectionClosed(connection);
-        if (askedByConnection.remove(connection) != null) {
+        if (awaitingByConnection.remove(connection) != null) {
             asked.values().removeIf(read -> read.from().connection() == connection);
         }
     }
@@ -162,7 +162,7 @@ public final class ReadProcessor implements ReplicaProcessor {
             if (oldest.getValue().deadlineTick() > context.tick) {
                 break;
             }
-            removeAsked(oldest.getKey());
+            removeAwaiting(oldest.getKey());
             rejectTimedOut(oldest.getValue().from().handle());
         }
     }
@@ -201,9 +201,9 @@ public final class ReadProcessor implements ReplicaProcessor {
 
     /** On the leader: handles a read index that a quorum has confirmed. */
     public void indexReady(long token, Zxid zxid) {
-        Runnable proven = leadershipChecks.remove(token);
-        if (proven != null) {
-            proven.run();
+        Runnable callback = leadershipChecks.remove(token);
+        if (callback != null) {
+            callback.run();
             return;
         }
         ReadIndexRequester requester = requesters.remove(token);
@@ -222,7 +222,7 @@ public final class ReadProcessor implements ReplicaProcessor {
 
     /** Continues a read with its read index, which covers everything committed before the read arrived. */
     public void onReadIndex(long token, Zxid zxid) {
-        AwaitingReadIndex read = removeAsked(token);
+        AwaitingReadIndex read = removeAwaiting(token);
         if (read == null) {
             return; // the read has timed out or was already answered
         }
@@ -242,14 +242,14 @@ public final class ReadProcessor implements ReplicaProcessor {
         }
         long token = ++lastToken;
         asked.put(token, new AwaitingReadIndex(from, request, deadline()));
-        askedByConnection.merge(from.connection(), 1, Integer::sum);
+        awaitingByConnection.merge(from.connection(), 1, Integer::sum);
         requestReadIndex(token);
     }
 
-    private @Nullable AwaitingReadIndex removeAsked(long token) {
+    private @Nullable AwaitingReadIndex removeAwaiting(long token) {
         AwaitingReadIndex read = asked.remove(token);
         if (read != null) {
-            askedByConnection.computeIfPresent(
+            awaitingByConnection.computeIfPresent(
                     read.from().connection(), (connection, count) -> count == 1 ? null : count - 1);
         }
         return read;
@@ -258,7 +258,7 @@ public final class ReadProcessor implements ReplicaProcessor {
     /** Whether the connection may have another waiting read. */
     private boolean mayWait(long connection) {
         int held = waiting.sizeOf(connection)
-                + askedByConnection.getOrDefault(connection, 0)
+                + awaitingByConnection.getOrDefault(connection, 0)
                 + responseBudget.sizeOf(connection);
         return FairShare.admits(context.config.bounds().waitingReadsMax(), size(), held, 1);
     }
@@ -290,7 +290,7 @@ public final class ReadProcessor implements ReplicaProcessor {
     }
 
     private void answer(Caller from, ReadRequest request) {
-        if (responseBudget.hasRoomFor(from.connection()) || !responseBudget.mustWait(from.connection(), request)) {
+        if (responseBudget.hasCapacityFor(from.connection()) || !responseBudget.mustWait(from.connection(), request)) {
             answerNow(from, request);
         } else if (!mayWait(from.connection())) {
             tooBusy(from.handle());

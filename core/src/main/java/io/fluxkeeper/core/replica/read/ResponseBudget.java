@@ -95,14 +95,14 @@ public final class ResponseBudget implements ReplicaProcessor {
         // not count that excess against the reserve.
         long used = Math.min(bytes - smallHoldings, FairShare.unreserved(max)) + smallHoldings;
         return wanted <= 0
-                || !values.hasRoom()
+                || !values.hasCapacity()
                 || !FairShare.admits(max, used, held, wanted)
                 || estimate.mayExceed(request, (int) Math.min(wanted, CONNECTION_BYTES_MAX));
     }
 
     /** Whether a large response may be built for this connection now. */
-    public boolean hasRoomFor(long connection) {
-        if (!values.hasRoom() || scans.isThrottled(connection)) {
+    public boolean hasCapacityFor(long connection) {
+        if (!values.hasCapacity() || scans.isThrottled(connection)) {
             return false;
         }
         if (bytes == 0) {
@@ -165,7 +165,7 @@ public final class ResponseBudget implements ReplicaProcessor {
 
     /** Resumes waiting requests while the budget has room. */
     public void resume() {
-        while (bytes < FairShare.unreserved(max) && values.hasRoom() && !blocked.isEmpty()) {
+        while (bytes < FairShare.unreserved(max) && values.hasCapacity() && !blocked.isEmpty()) {
             ConnectionAccount first = blocked.iterator().next();
             blocked.remove(first);
             resume(first);
@@ -173,7 +173,7 @@ public final class ResponseBudget implements ReplicaProcessor {
     }
 
     private void resume(ConnectionAccount account) {
-        while (!account.waiting.isEmpty() && hasRoomFor(account.connection)) {
+        while (!account.waiting.isEmpty() && hasCapacityFor(account.connection)) {
             waiting--;
             account.waiting.remove().run();
         }

@@ -133,8 +133,8 @@ final class WaitingReads {
 
     /** Removes the read from the zxid and session indexes, where it could otherwise stay forever. */
     private void forget(WaitingRead read) {
-        Set<WaitingRead> byPlace = byZxid.get(read.atLeast);
-        if (byPlace != null && byPlace.remove(read) && byPlace.isEmpty()) {
+        Set<WaitingRead> atZxid = byZxid.get(read.atLeast);
+        if (atZxid != null && atZxid.remove(read) && atZxid.isEmpty()) {
             byZxid.remove(read.atLeast);
         }
         Set<WaitingRead> ofSession = bySession.get(sessionOf(read));
@@ -149,8 +149,8 @@ final class WaitingReads {
     }
 
     private void finish(WaitingRead read, Consumer<WaitingRead> then) {
-        Set<WaitingRead> withIt = byDeadline.get(read.deadlineTick);
-        if (withIt != null && withIt.remove(read) && withIt.isEmpty()) {
+        Set<WaitingRead> atDeadline = byDeadline.get(read.deadlineTick);
+        if (atDeadline != null && atDeadline.remove(read) && atDeadline.isEmpty()) {
             byDeadline.remove(read.deadlineTick);
         }
         Set<WaitingRead> ofConnection = byConnection.get(read.from.connection());

@@ -113,8 +113,8 @@ public final class Attachments {
     }
 
     private void forget(Attachment attachment) {
-        Set<SessionId> there = byConnection.get(attachment.connection);
-        if (there != null && there.remove(attachment.session) && there.isEmpty()) {
+        Set<SessionId> sessionsOnConnection = byConnection.get(attachment.connection);
+        if (sessionsOnConnection != null && sessionsOnConnection.remove(attachment.session) && sessionsOnConnection.isEmpty()) {
             byConnection.remove(attachment.connection);
         }
     }

@@ -156,8 +156,8 @@ public final class SessionProcessor implements ReplicaProcessor {
         Zxid applied = context.state.applied();
         while (!counted.isEmpty() && !counted.peek().upTo().isAfter(applied)) {
             Heartbeat heartbeat = counted.poll().heartbeat();
-            boolean over = context.state.session(heartbeat.session()) == null;
-            ServerReply reply = over
+            boolean sessionEnded = context.state.session(heartbeat.session()) == null;
+            ServerReply reply = sessionEnded
                     ? RequestDispatcher.sessionExpired(applied, heartbeat.session())
                     : new ServerReply.HeartbeatCounted(applied);
             context.output.reply(heartbeat.handle(), reply);

@@ -133,9 +133,9 @@ public final class LeaderSequencer {
                 return DISK_FULL;
             }
         }
-        ProposalRejection notKnownToAll = versions.checkPropose(encoded);
-        if (notKnownToAll != null) {
-            return notKnownToAll;
+        ProposalRejection unsupported = versions.checkPropose(encoded);
+        if (unsupported != null) {
+            return unsupported;
         }
         StateMachine.SessionView view = cxid == 0 ? null : state.session(session);
         InFlightWrites before = cxid == 0 ? null : inFlight.get(session);

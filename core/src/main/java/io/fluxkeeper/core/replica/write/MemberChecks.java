@@ -34,8 +34,8 @@ public final class MemberChecks {
                                     + ", but this ensemble is at version " + state.semanticsVersion())
                     : null;
         }
-        String wrong = validate(operation);
-        return wrong == null ? null : new WriteRejection(ErrorCode.BAD_ARGUMENTS, path, wrong);
+        String violation = validate(operation);
+        return violation == null ? null : new WriteRejection(ErrorCode.BAD_ARGUMENTS, path, violation);
     }
 
     /** Returns the member list that the operation writes; null if the operation writes no list or an invalid one. */

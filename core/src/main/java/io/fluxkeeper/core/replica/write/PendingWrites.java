@@ -132,8 +132,8 @@ final class PendingWrites {
     }
 
     private void forgetUnsequenced(PendingWrite write) {
-        Set<PendingWrite> there = unsequencedByConnection.get(write.connection);
-        if (there != null && there.remove(write) && there.isEmpty()) {
+        Set<PendingWrite> writesOnConnection = unsequencedByConnection.get(write.connection);
+        if (writesOnConnection != null && writesOnConnection.remove(write) && writesOnConnection.isEmpty()) {
             unsequencedByConnection.remove(write.connection);
         }
     }

@@ -24,8 +24,8 @@ final class UserChecks {
                                     + ", but this ensemble is at version " + semanticsVersion)
                     : null;
         }
-        String wrong = validate(operation);
-        return wrong == null ? null : refusal(ErrorCode.BAD_ARGUMENTS, operation, wrong);
+        String violation = validate(operation);
+        return violation == null ? null : refusal(ErrorCode.BAD_ARGUMENTS, operation, violation);
     }
 
     private static @Nullable String validate(Operation operation) {
@@ -43,9 +43,9 @@ final class UserChecks {
 
     private static @Nullable String validate(String path, byte @Nullable [] data) {
         String name = Users.nameAt(path);
-        String wrong = name == null ? null : Users.validateName(name);
-        if (name == null || wrong != null) {
-            return wrong;
+        String violation = name == null ? null : Users.validateName(name);
+        if (name == null || violation != null) {
+            return violation;
         }
         try {
             Account.of(data);

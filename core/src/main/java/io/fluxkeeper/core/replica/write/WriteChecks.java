@@ -71,10 +71,10 @@ public final class WriteChecks {
 
     /** Validates both branches: an invalid branch is rejected even if it would not run. */
     @Nullable WriteRejection check(ClientRequest.When request) {
-        String later = FeatureChecks.checkWhenSupported(state.semanticsVersion());
-        if (later != null) {
+        String unsupported = FeatureChecks.checkWhenSupported(state.semanticsVersion());
+        if (unsupported != null) {
             return new WriteRejection(
-                    ErrorCode.UNIMPLEMENTED, request.when().get(0).path().value(), later);
+                    ErrorCode.UNIMPLEMENTED, request.when().get(0).path().value(), unsupported);
         }
         for (Condition condition : request.when()) {
             String path = condition.path().value();
@@ -90,9 +90,9 @@ public final class WriteChecks {
 
     private @Nullable WriteRejection check(Operation operation) {
         String path = operation.target();
-        String later = FeatureChecks.checkSupported(operation, state.semanticsVersion());
-        if (later != null) {
-            return new WriteRejection(ErrorCode.UNIMPLEMENTED, path, later);
+        String unsupported = FeatureChecks.checkSupported(operation, state.semanticsVersion());
+        if (unsupported != null) {
+            return new WriteRejection(ErrorCode.UNIMPLEMENTED, path, unsupported);
         }
         Action action = SystemZnodeChecks.actionOf(operation, state, identities);
         WriteRejection denied = action == null ? null : check(action, path);
@@ -111,8 +111,8 @@ public final class WriteChecks {
             return quota;
         }
         List<Acl> acl = operation.newAcl();
-        String wrong = acl == null ? null : validateAcl(operation, acl);
-        return wrong == null ? null : new WriteRejection(ErrorCode.INVALID_ACL, path, wrong);
+        String violation = acl == null ? null : validateAcl(operation, acl);
+        return violation == null ? null : new WriteRejection(ErrorCode.INVALID_ACL, path, violation);
     }
 
     private @Nullable WriteRejection check(Action action, String path) {
@@ -121,11 +121,11 @@ public final class WriteChecks {
     }
 
     private @Nullable String validateAcl(Operation operation, List<Acl> acl) {
-        String wrong = Acls.validate(acl, identities);
-        if (wrong != null && state.enforcesAcls()) {
-            return wrong;
+        String violation = Acls.validate(acl, identities);
+        if (violation != null && state.enforcesAcls()) {
+            return violation;
         }
-        if (wrong != null && invalidOnceEnforced == null) {
+        if (violation != null && invalidOnceEnforced == null) {
             invalidOnceEnforced = operation.target();
         }
         try {

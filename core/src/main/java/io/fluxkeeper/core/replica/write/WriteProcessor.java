@@ -199,10 +199,10 @@ public final class WriteProcessor implements ReplicaProcessor {
                     new Refused(context.state.applied(), why.code(), path, why.message(), null, null, null, null));
             return;
         }
-        Verdict.Rejection noRoom = admission.checkReply(
+        Verdict.Rejection replyLimitRejection = admission.checkReply(
                 stamp, (long) why.path().length() + why.message().length());
-        if (noRoom != null) {
-            refuse(caller.handle(), noRoom.code(), noRoom.message());
+        if (replyLimitRejection != null) {
+            refuse(caller.handle(), replyLimitRejection.code(), replyLimitRejection.message());
             return;
         }
         Transaction.Body body = new Transaction.RefusedWrite(stamp, generation, why.code(), why.path(), why.message());

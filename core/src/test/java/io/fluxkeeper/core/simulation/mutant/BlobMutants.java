@@ -61,7 +61,7 @@ final class BlobMutants {
                             "a value is never given up",
                             HEALS,
                             "replica/blob/BlobRepair",
-                            "!damaged.isEmpty() && hasAskedEnoughPeers()",
+                            "!damaged.isEmpty() && hasQueriedEnoughPeers()",
                             "false"),
                     Mutant.of(
                             "a repaired value stays lost",

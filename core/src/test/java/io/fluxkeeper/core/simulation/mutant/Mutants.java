@@ -226,8 +226,8 @@ public final class Mutants {
                     "a heartbeat of a session that is over is confirmed",
                     "sessions",
                     "replica/session/SessionProcessor",
-                    "boolean over = context.state.session(heartbeat.session()) == null;",
-                    "boolean over = false;"),
+                    "boolean sessionEnded = context.state.session(heartbeat.session()) == null;",
+                    "boolean sessionEnded = false;"),
             Mutant.of(
                     "ephemerals outlive their session",
                     "watch before data, watch events, reads, ephemerals",
