@@ -76,18 +76,18 @@ public final class DirectoryCheck {
         try (StateStore store = states.open(name)) {
             Zxid applied = store.meta().applied();
             if (applied.equals(Zxid.ZERO)) {
-                results.add(reach(name + ", empty", store, journal));
+                results.add(checkJournalCoverage(name + ", empty", store, journal));
                 return;
             }
             StateMachine.Loader loader = StateMachine.loader(EnsembleSettings.DEFAULT);
-            BlobRefCollector named = new BlobRefCollector();
+            BlobRefCollector blobRefs = new BlobRefCollector();
             store.load((table, key, row) -> {
                 loader.accept(table, key, row);
-                named.accept(table, key, row);
+                blobRefs.accept(table, key, row);
             });
             StateMachine state = loader.finish(store.meta());
-            results.add(reach(name + ", " + state.znodeCount() + " znodes at " + applied, store, journal));
-            values(named, state.tree());
+            results.add(checkJournalCoverage(name + ", " + state.znodeCount() + " znodes at " + applied, store, journal));
+            values(blobRefs, state.tree());
         } catch (DamagedStateException damaged) {
             results.add(new Result("state", false, String.valueOf(damaged.getMessage())));
         } catch (UnsupportedStateVersionException newer) {
@@ -97,18 +97,18 @@ public final class DirectoryCheck {
     }
 
     /** Checks that the journal reaches back to the checkpoint, which is useless without the transactions after it. */
-    private static Result reach(String detail, StateStore store, JournalRecovery journal) {
+    private static Result checkJournalCoverage(String detail, StateStore store, JournalRecovery journal) {
         journal.extendBackTo(store.meta().applied(), store.meta().chain());
         boolean gap = journal.base().isAfter(store.meta().applied());
         return new Result("state", !gap, gap ? detail + ", but the journal starts later, at zxid " + journal.base() : detail);
     }
 
-    private void values(BlobRefCollector named, ZnodeTree tree) throws IOException {
+    private void values(BlobRefCollector blobRefs, ZnodeTree tree) throws IOException {
         try (BlobFiles values = BlobFiles.open(files, JournalSettings.DEFAULT)) {
-            BlobCheck check = BlobCheck.of(values, named, tree);
-            long givenUp = values.damage().count(BlobCondition.LOST);
-            String read = named.sorted().size() + " large values"
-                    + (givenUp == 0 ? "" : ", of which " + givenUp + " were already marked as lost");
+            BlobCheck check = BlobCheck.of(values, blobRefs, tree);
+            long lostCount = values.damage().count(BlobCondition.LOST);
+            String read = blobRefs.sorted().size() + " large values"
+                    + (lostCount == 0 ? "" : ", of which " + lostCount + " were already marked as lost");
             results.add(new Result("values", check.isPassed(), check.isPassed() ? read : check.describe()));
         }
     }
