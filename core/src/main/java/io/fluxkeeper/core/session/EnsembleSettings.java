@@ -118,18 +118,18 @@ public record EnsembleSettings(
      */
     public static EnsembleSettings ofNames(Map<String, Long> rows) {
         TreeMap<String, Long> rest = new TreeMap<>(rows);
-        int version = take(rest, SemanticsVersion.SETTING);
+        int version = removeRequired(rest, SemanticsVersion.SETTING);
         EnsembleSettings settings = new EnsembleSettings(
                 version,
-                take(rest, "sessionTimeoutMillisMin"),
-                take(rest, "sessionTimeoutMillisMax"),
-                take(rest, "sessionsMax"),
-                take(rest, "windowWritesMax"),
-                take(rest, "replyTableBytesMax"),
-                take(rest, "ephemeralsMax"),
-                take(rest, "endedSessionsMax"),
-                take(rest, "changeLogCountMax"),
-                take(rest, "changeLogBytesMax"),
+                removeRequired(rest, "sessionTimeoutMillisMin"),
+                removeRequired(rest, "sessionTimeoutMillisMax"),
+                removeRequired(rest, "sessionsMax"),
+                removeRequired(rest, "windowWritesMax"),
+                removeRequired(rest, "replyTableBytesMax"),
+                removeRequired(rest, "ephemeralsMax"),
+                removeRequired(rest, "endedSessionsMax"),
+                removeRequired(rest, "changeLogCountMax"),
+                removeRequired(rest, "changeLogBytesMax"),
                 rest);
         TreeSet<String> names = new TreeSet<>();
         SettingDefinition.of(version).forEach(setting -> names.add(setting.name()));
@@ -203,7 +203,7 @@ public record EnsembleSettings(
         return ofNames(rows);
     }
 
-    private static int take(Map<String, Long> rows, String name) {
+    private static int removeRequired(Map<String, Long> rows, String name) {
         Long value = rows.remove(name);
         if (value == null) {
             throw new IllegalArgumentException("setting " + name + " is missing");
