@@ -19,12 +19,12 @@ import java.util.SortedSet;
 /** Reads several znodes from the same state. Each read succeeds or fails independently. */
 final class CombinedReads {
     private final StateMachine state;
-    private final List<Identity> who;
+    private final List<Identity> identities;
 
-    /** @param who the reader's authenticated identities */
-    CombinedReads(StateMachine state, List<Identity> who) {
+    /** @param identities the reader's authenticated identities */
+    CombinedReads(StateMachine state, List<Identity> identities) {
         this.state = state;
-        this.who = who;
+        this.identities = identities;
     }
 
     /**
@@ -34,7 +34,7 @@ final class CombinedReads {
      */
     ServerReply all(ClientRequest.MultiRead request, int bytesMax) {
         List<ReadResult> results = new ArrayList<>(request.reads().size());
-        ReadAllowance allowance = new ReadAllowance(state, bytesMax, who);
+        ReadAllowance allowance = new ReadAllowance(state, bytesMax, identities);
         for (ReadOperation read : request.reads()) {
             results.add(ReadResult.of(allowance.read(read.alone())));
         }
@@ -88,13 +88,13 @@ final class CombinedReads {
     private ListedChild child(ZnodePath parent, String name, boolean withData, int bytesMax) {
         ZnodePath path = parent.child(name);
         if (QuotaPaths.usedIn(path.value()) != null) { // quota usage is computed on each read
-            ServerReply use = state.read(new ClientRequest.GetData(path, ReadStamp.NONE), bytesMax, who);
+            ServerReply use = state.read(new ClientRequest.GetData(path, ReadStamp.NONE), bytesMax, identities);
             return use instanceof ServerReply.Data data
                     ? new ListedChild(name, withData ? data.data() : null, data.stat())
                     : new ListedChild(name, null, null);
         }
         Znode znode = state.tree().get(path.value());
-        if (znode == null || !state.mayRead(znode, who)) {
+        if (znode == null || !state.mayRead(znode, identities)) {
             return new ListedChild(name, null, null);
         }
         Stat stat = znode.stat();

@@ -29,19 +29,19 @@ record DamagedHistory(PartialState.Written state, List<ReplicatedEntry> entries)
     /**
      * Salvages the intact rows, and the log entries that follow them.
      *
-     * @param givenUp the state file that this startup found damaged; empty if there is none, or if the damage was found
+     * @param abandonedFile the state file that this startup found damaged; empty if there is none, or if the damage was found
      *     in an earlier run as part of an ensemble
      * @return null if nothing can be salvaged
      */
-    static @Nullable DamagedHistory salvage(FileSystemPort files, StateDirectory stores, String givenUp, PeerId self)
+    static @Nullable DamagedHistory salvage(FileSystemPort files, StateDirectory stores, String abandonedFile, PeerId self)
             throws IOException {
         DamagedJournal copy = new DamagedJournal(files);
-        if (givenUp.isEmpty() && copy.membership() == null) {
+        if (abandonedFile.isEmpty() && copy.membership() == null) {
             return null;
         }
-        FileSystemPort journal = givenUp.isEmpty() ? copy : files;
+        FileSystemPort journal = abandonedFile.isEmpty() ? copy : files;
         AcknowledgedLog log = AcknowledgedLog.read(journal, self);
-        List<String> names = givenUp.isEmpty() ? stores.setAside(log.stateFile()) : List.of(givenUp);
+        List<String> names = abandonedFile.isEmpty() ? stores.setAside(log.stateFile()) : List.of(abandonedFile);
         if (names.isEmpty()) {
             return null;
         }

@@ -98,8 +98,8 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
         this.timeMillis = timeMillis;
     }
 
-    Applied run(Transaction transaction, @Nullable EntryBlobs ofEntry) {
-        values = ofEntry;
+    Applied run(Transaction transaction, @Nullable EntryBlobs entryBlobs) {
+        values = entryBlobs;
         Outcome outcome;
         try {
             outcome = transaction.body().handledBy(this);
@@ -115,7 +115,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
     }
 
     /** The result of a no-op entry. */
-    Applied nothing() {
+    Applied noOp() {
         return new Applied(null, new ServerReply.Synced(zxid), List.of(), null, null, null, null);
     }
 
@@ -127,8 +127,8 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
             changes = outcome.plan.changes();
         }
         if (!changes.isEmpty()) {
-            boolean sayHistory = sessions.settings().semanticsVersion() >= SemanticsVersion.HISTORY_IN_CHANGES;
-            log.append(zxid, sayHistory ? entry : null, changes, StateRows::hashOfChanges, rows);
+            boolean includeHistory = sessions.settings().semanticsVersion() >= SemanticsVersion.HISTORY_IN_CHANGES;
+            log.append(zxid, includeHistory ? entry : null, changes, StateRows::hashOfChanges, rows);
         }
         if (outcome.recordUnder != null && outcome.reply instanceof WriteReply reply) {
             sessions.record(outcome.recordUnder, reply, rows);
@@ -155,12 +155,12 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
     public Outcome onWrite(Write given) {
         Write write = given.knownTo(sessions.settings().semanticsVersion());
         WriteStamp stamp = write.stamp();
-        WriteReply instead = stamp == null ? null : sessions.checkWrite(zxid, stamp, write.generation());
-        if (instead != null) {
-            return Outcome.answer(instead);
+        WriteReply earlyReply = stamp == null ? null : sessions.checkWrite(zxid, stamp, write.generation());
+        if (earlyReply != null) {
+            return Outcome.answer(earlyReply);
         }
         try {
-            TreePlan plan = planOf(stamp).withAuthorizer(accessOf(write.identities()));
+            TreePlan plan = planOf(stamp).withAuthorizer(authorizerFor(write.identities()));
             Refused refused = plan.execute(write.operations(), write.multi());
             return refused != null
                     ? new Outcome(refused, null, stamp, null, null, null, null)
@@ -173,12 +173,12 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
     @Override
     public Outcome onWhen(When choice) {
         WriteStamp stamp = choice.stamp();
-        WriteReply instead = stamp == null ? null : sessions.checkWrite(zxid, stamp, choice.generation());
-        if (instead != null) {
-            return Outcome.answer(instead);
+        WriteReply earlyReply = stamp == null ? null : sessions.checkWrite(zxid, stamp, choice.generation());
+        if (earlyReply != null) {
+            return Outcome.answer(earlyReply);
         }
         try {
-            WriteAuthorizer access = accessOf(choice.identities());
+            WriteAuthorizer access = authorizerFor(choice.identities());
             ConditionEvaluator conditions = new ConditionEvaluator(tree, choice.when());
             Refused refused = conditions.checkReadAccess(access, zxid);
             boolean hold = refused == null && conditions.allTrue();
@@ -215,7 +215,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
         return sessions.settings().semanticsVersion() >= SemanticsVersion.QUOTAS ? plan.withinQuotas() : plan;
     }
 
-    private WriteAuthorizer accessOf(List<Identity> writer) {
+    private WriteAuthorizer authorizerFor(List<Identity> writer) {
         return new WriteAuthorizer(
                 tree.hasAcls() ? EffectiveIdentities.of(writer, tree) : writer,
                 sessions.enforcesAcls(),
@@ -243,9 +243,9 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
 
     @Override
     public Outcome onRefusedWrite(RefusedWrite write) {
-        WriteReply instead = sessions.checkWrite(zxid, write.stamp(), write.generation());
-        if (instead != null) {
-            return Outcome.answer(instead);
+        WriteReply earlyReply = sessions.checkWrite(zxid, write.stamp(), write.generation());
+        if (earlyReply != null) {
+            return Outcome.answer(earlyReply);
         }
         String path = write.path().isEmpty() ? null : write.path();
         Refused refused = new Refused(zxid, write.code(), path, write.message(), null, null, null, null);
@@ -280,8 +280,8 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
 
     @Override
     public Outcome onCloseSession(CloseSession close) {
-        WriteReply instead = sessions.checkWrite(zxid, close.stamp(), close.generation());
-        return instead != null ? Outcome.answer(instead) : ended(close.stamp().session(), close.stamp());
+        WriteReply earlyReply = sessions.checkWrite(zxid, close.stamp(), close.generation());
+        return earlyReply != null ? Outcome.answer(earlyReply) : ended(close.stamp().session(), close.stamp());
     }
 
     @Override
@@ -328,11 +328,11 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
         } catch (IllegalArgumentException notAllowed) {
             return Outcome.answer(Refused.of(zxid, ErrorCode.BAD_ARGUMENTS, String.valueOf(notAllowed.getMessage())));
         }
-        String planted =
+        String conflictingPath =
                 ReservedPaths.findConflict(tree, sessions.settings().semanticsVersion(), next.semanticsVersion());
-        if (planted != null) {
+        if (conflictingPath != null) {
             return Outcome.answer(
-                    Refused.at(zxid, ErrorCode.BAD_ARGUMENTS, planted, ReservedPaths.conflictMessage(planted)));
+                    Refused.at(zxid, ErrorCode.BAD_ARGUMENTS, conflictingPath, ReservedPaths.conflictMessage(conflictingPath)));
         }
         return new Outcome(new ServerReply.SettingsChanged(zxid), null, null, null, null, next, null);
     }

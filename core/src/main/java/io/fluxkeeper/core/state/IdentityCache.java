@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class IdentityCache {
     /** The number of cache slots; a power of two. Each slot keeps the last identity list that hashed to it. */
-    private static final int KEPT_MAX = 1 << 8;
+    private static final int SLOT_COUNT = 1 << 8;
 
     /** Identity lists longer than this many bytes are not cached. */
     private static final int BYTES_MAX = 256;
@@ -21,7 +21,7 @@ final class IdentityCache {
     private record Seen(byte[] bytes, List<Identity> who) {}
 
     /** Shared between threads without locking. Entries are immutable, and a lost update is only a cache miss. */
-    private final @Nullable Seen[] slots = new Seen[KEPT_MAX];
+    private final @Nullable Seen[] slots = new Seen[SLOT_COUNT];
 
     /** Decodes a list of identities, which must be all that remains in the reader. */
     List<Identity> read(BinaryReader in) {
@@ -30,18 +30,18 @@ final class IdentityCache {
             return decode(in);
         }
         int hash = in.hashOfRemaining();
-        int slot = (hash ^ hash >>> 16) & KEPT_MAX - 1;
+        int slot = (hash ^ hash >>> 16) & SLOT_COUNT - 1;
         Seen seen = slots[slot];
         if (seen != null && in.remainingEquals(seen.bytes)) {
             in.skip(length);
             return seen.who;
         }
         byte[] bytes = in.readRaw(length);
-        BinaryReader again = new BinaryReader(bytes);
-        List<Identity> who = decode(again);
-        again.requireEnd();
-        slots[slot] = new Seen(bytes, who);
-        return who;
+        BinaryReader copy = new BinaryReader(bytes);
+        List<Identity> decoded = decode(copy);
+        copy.requireEnd();
+        slots[slot] = new Seen(bytes, decoded);
+        return decoded;
     }
 
     private static List<Identity> decode(BinaryReader in) {

@@ -188,14 +188,14 @@ public final class PeerRecovery {
      * Durably records this startup in the persisted membership, and returns the updated membership. If no membership is
      * stored, the configured peers become the members.
      */
-    private PersistedMembership begin(Options options) throws IOException {
+    private PersistedMembership recordBoot(Options options) throws IOException {
         SortedSet<PeerId> configured = options.ensemble();
-        PersistedMembership memory = readMembership();
+        PersistedMembership membership = readMembership();
         if (configured == null) {
-            return memory;
+            return membership;
         }
-        JointConfig members = memory.members();
-        if (members != null && !acceptLoss && !canReachQuorum(members, configured, memory.hasMemberList())) {
+        JointConfig members = membership.members();
+        if (members != null && !acceptLoss && !canReachQuorum(members, configured, membership.hasMemberList())) {
             throw new DataDirectoryException(
                     "The data directory " + files.location() + " belongs to an ensemble of the peers "
                             + members.describe() + ", but this peer is configured with " + describe(configured)
@@ -203,17 +203,17 @@ public final class PeerRecovery {
                             + " If the others are permanently lost, start once with --accept-loss.");
         }
         if (journal.membership() == Membership.FOUNDED) {
-            memory = memory.withInitialConfig(configured);
+            membership = membership.withInitialConfig(configured);
         }
         if (options.acceptLoss() && !acceptLoss) {
             journal.note(
                     "--accept-loss was already used and applies to one start only. To use it again, first start the"
                             + " peer once without it.");
         }
-        memory = memory.with(memory.boots().next(options.startBits()))
-                .withLossAccepted(memory.lossAccepted() && options.acceptLoss());
-        EnsembleFile.write(files, memory);
-        return memory;
+        membership = membership.with(membership.boots().next(options.startBits()))
+                .withLossAccepted(membership.lossAccepted() && options.acceptLoss());
+        EnsembleFile.write(files, membership);
+        return membership;
     }
 
     /**
@@ -257,15 +257,15 @@ public final class PeerRecovery {
     }
 
     private Recovered finish(Options options, Closeable lock) throws IOException {
-        PersistedMembership memory = begin(options);
+        PersistedMembership membership = recordBoot(options);
 
-        BlobStateStores valued = new BlobStateStores(stores, values);
-        StateStore opened = valued.with(selection.select());
+        BlobStateStores blobStores = new BlobStateStores(stores, values);
+        StateStore opened = blobStores.with(selection.select());
         StateMachine state = selection.state();
         refuseDamagedRestore();
         selection.keepDamagedJournal();
         if (journal.membership() == Membership.LEARNER) {
-            valued.keepAllUntilInService();
+            blobStores.keepAllUntilInService();
         }
         journal.raiseFormat(state.semanticsVersion());
         FileJournal written = FileJournal.start(files, options.journal(), journal, values);
@@ -280,7 +280,7 @@ public final class PeerRecovery {
             Zxid committed = Zxid.max(journal.committed(), opened.meta().applied());
             Zxid applied = replay(opened, committed);
             if (!acceptLoss && journal.membership() == Membership.FOUNDED) {
-                forgetDamaged(opened, selection.replacesListed(opened));
+                deleteDamagedStates(opened, selection.replacesListed(opened));
             }
             RecoveredLog log = new RecoveredLog(
                     journal.membership(),
@@ -293,11 +293,11 @@ public final class PeerRecovery {
                     applied,
                     committed,
                     journal.accepted(),
-                    memory,
+                    membership,
                     acceptLoss,
                     journal.note());
             return new Recovered(
-                    log, written.lastNumber(), journal.format(), written, opened, valued, values, state, lock);
+                    log, written.lastNumber(), journal.format(), written, opened, blobStores, values, state, lock);
         } catch (UnknownFormatException newer) {
             try (written) {
                 throw new DataDirectoryException(String.valueOf(newer.getMessage()));
@@ -331,7 +331,7 @@ public final class PeerRecovery {
      *
      * @param rebuilt whether the state was rebuilt and must be committed first
      */
-    private void forgetDamaged(StateStore intact, boolean rebuilt) throws IOException {
+    private void deleteDamagedStates(StateStore intact, boolean rebuilt) throws IOException {
         if (rebuilt) {
             intact.commit();
         }

@@ -12,7 +12,7 @@ public final class ReadAllowance {
     private static final int ALWAYS_RETURNED_BYTES = 128;
 
     private final StateMachine state;
-    private final List<Identity> who;
+    private final List<Identity> identities;
     private final int bytesMax;
     private int left;
 
@@ -22,10 +22,10 @@ public final class ReadAllowance {
      */
     private int listingBytesMax;
 
-    /** @param who the identities of the client */
-    public ReadAllowance(StateMachine state, int bytesMax, List<Identity> who) {
+    /** @param identities the identities of the client */
+    public ReadAllowance(StateMachine state, int bytesMax, List<Identity> identities) {
         this.state = state;
-        this.who = who;
+        this.identities = identities;
         this.bytesMax = bytesMax;
         this.left = bytesMax;
         this.listingBytesMax = bytesMax;
@@ -34,7 +34,7 @@ public final class ReadAllowance {
     /** Returns the read's result, or {@code REPLY_TOO_LARGE} if the result exceeds the remaining allowance. */
     public ServerReply read(ClientRequest.ReadRequest request) {
         boolean listing = request instanceof ClientRequest.Children;
-        ServerReply reply = state.read(request, listing ? Math.min(left, listingBytesMax) : left, who);
+        ServerReply reply = state.read(request, listing ? Math.min(left, listingBytesMax) : left, identities);
         if (listing && reply instanceof ServerReply.Refused refused && refused.code() == ErrorCode.REPLY_TOO_LARGE) {
             listingBytesMax /= 2;
         }

@@ -24,7 +24,7 @@ final class RowHash {
     private RowHash() {}
 
     static long ofKey(StateTable table, String key) {
-        long hash = beginning(table);
+        long hash = seed(table);
         char slash = table == StateTable.ZNODES ? StateTable.SLASH_IN_KEYS : '/'; // hash the key in its stored form
         for (int i = 0; i < key.length(); i++) {
             char c = key.charAt(i);
@@ -35,7 +35,7 @@ final class RowHash {
 
     /** Like {@link #ofKey}, for a key of two numbers in 32 hexadecimal digits, without building the string. */
     static long ofHexKey(StateTable table, long first, long second) {
-        return mix(withHex(withHex(beginning(table), first), second) + 2 * HEX_DIGITS);
+        return mix(withHex(withHex(seed(table), first), second) + 2 * HEX_DIGITS);
     }
 
     private static long withHex(long hash, long value) {
@@ -53,7 +53,7 @@ final class RowHash {
     }
 
     /** The seed for each table. Digests are stored, so this must not depend on {@code ordinal()}. */
-    private static long beginning(StateTable table) {
+    private static long seed(StateTable table) {
         return switch (table) {
             case ZNODES -> 1;
             case SESSIONS -> 2;

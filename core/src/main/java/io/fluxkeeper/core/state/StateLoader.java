@@ -114,9 +114,9 @@ final class StateLoader implements StateMachine.Loader {
                     + StateRows.hex(meta.digest()) + " at zxid " + meta.applied());
         }
         if (empty) {
-            StateMachine nothing = new StateMachine(founding, meta.applied(), supportedVersion);
-            nothing.changes().mark(mark);
-            return nothing;
+            StateMachine emptyState = new StateMachine(founding, meta.applied(), supportedVersion);
+            emptyState.changes().mark(mark);
+            return emptyState;
         }
         Long time = settings.remove(StateMachine.TIME_SETTING);
         if (time == null) {
@@ -124,11 +124,11 @@ final class StateLoader implements StateMachine.Loader {
         }
         SessionTable table = new SessionTable(restoredSettings());
         ChangeLog log = changes == null ? emptyLog(table.settings()) : changes;
-        String whole = restoreSessions(table);
-        whole = whole != null ? whole : tree.findInconsistency();
-        whole = whole != null ? whole : strayEphemerals(table);
-        if (whole != null) {
-            throw new DamagedStateException(whole);
+        String inconsistency = restoreSessions(table);
+        inconsistency = inconsistency != null ? inconsistency : tree.findInconsistency();
+        inconsistency = inconsistency != null ? inconsistency : strayEphemerals(table);
+        if (inconsistency != null) {
+            throw new DamagedStateException(inconsistency);
         }
         return new StateMachine(tree, table, log, new StateRows(digest), meta.applied(), time, supportedVersion);
     }
@@ -166,11 +166,11 @@ final class StateLoader implements StateMachine.Loader {
 
     /** Returns null if this release supports the state's semantics version and row formats; otherwise the reason. */
     private @Nullable String checkVersion() {
-        TreeMap<String, Long> ofEnsemble = new TreeMap<>(settings);
-        ofEnsemble.remove(StateMachine.TIME_SETTING);
-        String ofSettings = EnsembleSettings.checkSupported(ofEnsemble, supportedVersion);
-        if (ofSettings != null) {
-            return ofSettings;
+        TreeMap<String, Long> ensembleSettings = new TreeMap<>(settings);
+        ensembleSettings.remove(StateMachine.TIME_SETTING);
+        String settingsError = EnsembleSettings.checkSupported(ensembleSettings, supportedVersion);
+        if (settingsError != null) {
+            return settingsError;
         }
         return unknown == null ? null : "has a row that this version cannot read (" + unknown + ")";
     }

@@ -133,7 +133,7 @@ public final class StateMachine {
             addInitialRows();
         }
         if (payload.length == 0) {
-            return execution(zxid, payload).nothing();
+            return execution(zxid, payload).noOp();
         }
         boolean large = payload.length > BlobRef.LENGTH_MIN && leavesValuesInJournal();
         EntryBlobs values = large ? new EntryBlobs(zxid) : null;
@@ -220,7 +220,7 @@ public final class StateMachine {
 
         @Override
         public ServerReply onExists(ClientRequest.Exists request, int bytesMax) {
-            Znode znode = shown(request.path());
+            Znode znode = visibleZnode(request.path());
             return new ServerReply.Existence(applied, znode == null ? null : znode.stat());
         }
 
@@ -231,7 +231,7 @@ public final class StateMachine {
 
         @Override
         public ServerReply onGetAcl(ClientRequest.GetAcl request, int bytesMax) {
-            Znode znode = shown(request.path());
+            Znode znode = visibleZnode(request.path());
             return znode == null ? missing(request.path()) : new ServerReply.Access(applied, znode.acl(), znode.stat());
         }
 
@@ -551,7 +551,7 @@ public final class StateMachine {
 
     private ServerReply data(ClientRequest.GetData request, int replyBytesMax) {
         String path = request.path().value();
-        Znode znode = shown(request.path());
+        Znode znode = visibleZnode(request.path());
         if (znode == null) {
             return missing(request.path());
         }
@@ -597,7 +597,7 @@ public final class StateMachine {
 
     private ServerReply children(ClientRequest.Children request, int replyBytesMax) {
         String path = request.path().value();
-        Znode parent = shown(request.path());
+        Znode parent = visibleZnode(request.path());
         if (parent == null) {
             return missing(request.path());
         }
@@ -616,7 +616,7 @@ public final class StateMachine {
     }
 
     /** The znode as clients see it, with quota usage computed on the fly; null if it does not exist. */
-    private @Nullable Znode shown(ZnodePath path) {
+    private @Nullable Znode visibleZnode(ZnodePath path) {
         Znode znode = tree.get(path.value());
         String used =
                 znode == null || tree.quotas().isEmpty() || !enforcesQuotas() ? null : QuotaPaths.usedIn(path.value());

@@ -47,7 +47,7 @@ final class StateSelection {
     private @Nullable StateStore store;
     private StateMachine state;
     /** The blob references in the most recently loaded rows. */
-    private BlobRefCollector named = new BlobRefCollector();
+    private BlobRefCollector blobRefs = new BlobRefCollector();
     /** False once a problem is found that cannot be fixed by copying rows and log entries from other peers. */
     private boolean repairable = true;
     /** Whether this startup has discarded the history. */
@@ -188,14 +188,14 @@ final class StateSelection {
      * @throws DataDirectoryException if the state is intact but was written by a newer release
      */
     private StateMachine read(StateStore opened) throws IOException {
-        named = new BlobRefCollector();
+        blobRefs = new BlobRefCollector();
         if (opened.meta().applied().equals(Zxid.ZERO)) {
             return emptyStateMachine();
         }
         StateMachine.Loader loader = StateMachine.loader(founding, supportedVersion);
         opened.load((table, key, row) -> {
             loader.accept(table, key, row);
-            named.accept(table, key, row);
+            blobRefs.accept(table, key, row);
         });
         try {
             return loader.finish(opened.meta());
@@ -207,7 +207,7 @@ final class StateSelection {
 
     /** Verifies the loaded state's blobs. In an ensemble, a peer with unreadable blobs keeps its state and its vote. */
     private void checkValues() throws IOException {
-        BlobCheck check = BlobCheck.of(values, named, state.tree());
+        BlobCheck check = BlobCheck.of(values, blobRefs, state.tree());
         if (check.isPassed()) {
             return;
         }
@@ -224,27 +224,27 @@ final class StateSelection {
     }
 
     /** Rebuilds the state from the journal if the journal has the whole history; otherwise resets the history. */
-    private StateStore rebuild(String why) throws IOException {
+    private StateStore rebuild(String reason) throws IOException {
         if (!journal.base().equals(Zxid.ZERO)) {
-            return resetHistory(why);
+            return resetHistory(reason);
         }
         closeStore();
         state = emptyStateMachine();
-        journal.rebuildState(emptyState(), why);
+        journal.rebuildState(emptyState(), reason);
         return stores.open(journal.stateFile());
     }
 
-    private StateStore resetHistory(String why) throws IOException {
-        return resetHistory(why, false);
+    private StateStore resetHistory(String reason) throws IOException {
+        return resetHistory(reason, false);
     }
 
     /**
      * Discards the journal's entries. If only the journal is damaged, or loss is accepted, the history restarts at the
      * newest intact checkpoint, which may be newer than any other peer's data. Otherwise the history restarts empty.
      */
-    private StateStore resetHistory(String why, boolean journalAtFault) throws IOException {
+    private StateStore resetHistory(String reason, boolean journalAtFault) throws IOException {
         closeStore();
-        journal.loseVote(why);
+        journal.loseVote(reason);
         String left = acceptLoss || journalAtFault ? newestIntactState() : null;
         if (left != null) {
             StateStore opened = stores.open(left);
