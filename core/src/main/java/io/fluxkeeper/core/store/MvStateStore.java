@@ -323,9 +323,9 @@ final class MvStateStore implements StateStore {
 
     @Override
     public boolean pollDamage() {
-        boolean met = damageFound;
+        boolean found = damageFound;
         damageFound = false;
-        return met;
+        return found;
     }
 
     @Override

@@ -129,7 +129,7 @@ public final class MvStateStores implements StateDirectory {
     @Override
     public void deleteAllBut(String fileName) throws IOException {
         for (String name : files.list()) {
-            if (StateFileNames.isOurs(name) && !name.equals(fileName)) {
+            if (StateFileNames.isStateOrIncoming(name) && !name.equals(fileName)) {
                 files.delete(name);
             }
         }

@@ -50,14 +50,14 @@ final class StateFileNames {
                 .toList();
     }
 
-    static boolean isOurs(String name) {
+    static boolean isStateOrIncoming(String name) {
         return isState(name) || name.startsWith(RECEIVING_PREFIX) && name.endsWith(SUFFIX);
     }
 
     private static String free(String stem, Predicate<String> taken) {
         String name = stem + SUFFIX;
-        for (int again = 1; taken.test(name); again++) {
-            name = stem + "-" + again + SUFFIX;
+        for (int attempt = 1; taken.test(name); attempt++) {
+            name = stem + "-" + attempt + SUFFIX;
         }
         return name;
     }

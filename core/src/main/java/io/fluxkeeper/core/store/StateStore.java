@@ -44,10 +44,10 @@ public interface StateStore extends AutoCloseable {
     /**
      * Performs one short step of reclaiming the space of unreferenced blobs. May commit.
      *
-     * @param anyway whether to search for such blobs even if little was written since the last search
+     * @param force whether to search for such blobs even if little was written since the last search
      * @return whether more steps remain
      */
-    default boolean reclaimStep(boolean anyway) throws IOException {
+    default boolean reclaimStep(boolean force) throws IOException {
         return false;
     }
 

@@ -116,8 +116,8 @@ public final class VersionedStateFiles implements StateDirectory {
         if (damage == Damage.LOST_ROWS) {
             rows.tailMap(key, true).clear();
         } else {
-            byte[] sound = Objects.requireNonNull(rows.get(key));
-            byte[] stored = damage == Damage.ZEROED_ROW ? new byte[sound.length] : sound.clone();
+            byte[] intact = Objects.requireNonNull(rows.get(key));
+            byte[] stored = damage == Damage.ZEROED_ROW ? new byte[intact.length] : intact.clone();
             if (damage == Damage.FLIPPED_BIT) {
                 stored[random.nextInt(stored.length)] ^= (byte) (1 << random.nextInt(8));
             }
@@ -194,7 +194,7 @@ public final class VersionedStateFiles implements StateDirectory {
 
     @Override
     public void deleteAllBut(String fileName) {
-        files.keySet().removeIf(name -> StateFileNames.isOurs(name) && !name.equals(fileName));
+        files.keySet().removeIf(name -> StateFileNames.isStateOrIncoming(name) && !name.equals(fileName));
     }
 
     @Override
