@@ -39,7 +39,7 @@ final class SubtreeDeletion {
         String allowed = null;
         boolean listed = false;
         for (String path = end.next(); path != null; path = end.next()) {
-            if (!hasRoomFor(path)) {
+            if (!fitsInTransaction(path)) {
                 return new OperationResult.SubtreeDeleted(visibleCount - before, true);
             }
             Znode znode = plan.get(path);
@@ -64,7 +64,7 @@ final class SubtreeDeletion {
     }
 
     /** The first znode always fits, so that every transaction makes progress. */
-    private boolean hasRoomFor(String path) {
+    private boolean fitsInTransaction(String path) {
         return znodes == 0
                 || znodes < Operation.DeleteSubtree.ZNODES_MAX
                         && characters + path.length() <= Operation.DeleteSubtree.CHARACTERS_MAX;

@@ -551,11 +551,11 @@ public final class TreePlan {
      * @param aclPath the znode whose ACL applies
      */
     @Nullable Refused checkAccess(Operation operation, String path, String aclPath, @Nullable List<Acl> acl) {
-        String why = access.checkPermission(operation, aclPath, acl);
-        if (why == null && operation.permission() != Acl.READ && SystemPathAuthorizer.appliesTo(path)) {
-            why = new SystemPathAuthorizer(this, access).check(operation, path);
+        String reason = access.checkPermission(operation, aclPath, acl);
+        if (reason == null && operation.permission() != Acl.READ && SystemPathAuthorizer.appliesTo(path)) {
+            reason = new SystemPathAuthorizer(this, access).check(operation, path);
         }
-        return why == null ? null : refused(ErrorCode.NO_AUTH, path, why);
+        return reason == null ? null : refused(ErrorCode.NO_AUTH, path, reason);
     }
 
     /** Whether the writer may read the znode's data and list its children. */

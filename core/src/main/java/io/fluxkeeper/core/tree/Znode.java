@@ -79,7 +79,7 @@ public final class Znode {
             long ephemeralOwner) {
         this.data = data;
         this.dataLength =
-                data instanceof byte[] bytes ? bytes.length : data instanceof BlobRef name ? name.length() : 0;
+                data instanceof byte[] bytes ? bytes.length : data instanceof BlobRef ref ? ref.length() : 0;
         this.acl = PackedAcl.forStorage(acl);
         this.czxid = czxid;
         this.mzxid = mzxid;
@@ -169,8 +169,8 @@ public final class Znode {
     }
 
     /** Returns a copy that holds a blob reference instead of the data. */
-    Znode withBlobRef(BlobRef name) {
-        return withContent(name);
+    Znode withBlobRef(BlobRef ref) {
+        return withContent(ref);
     }
 
     private Znode withContent(Object held) {
@@ -225,15 +225,15 @@ public final class Znode {
      * Returns the data, which must not be a blob (see {@link #blobRef}). {@link ZnodeDataSource} can also read blobs.
      */
     public byte @Nullable [] data() {
-        if (data instanceof BlobRef name) {
-            throw new Invariant.Broken("znode data (" + name + ") must be read from the journal, not from the heap");
+        if (data instanceof BlobRef ref) {
+            throw new Invariant.Broken("znode data (" + ref + ") must be read from the journal, not from the heap");
         }
         return (byte[]) data;
     }
 
     /** Returns the blob reference, or null if the data is on the heap. */
     public @Nullable BlobRef blobRef() {
-        return data instanceof BlobRef name ? name : null;
+        return data instanceof BlobRef ref ? ref : null;
     }
 
     /** The size of the data, or of its blob reference, on the heap and in the stored row. */
@@ -328,8 +328,8 @@ public final class Znode {
             out.writeLong(Math.abs(ephemeralOwner));
         }
         AclCodec.writeAcl(out, acl);
-        if (data instanceof BlobRef name) {
-            name.writeTo(out.writeInt(BlobRef.MARK));
+        if (data instanceof BlobRef ref) {
+            ref.writeTo(out.writeInt(BlobRef.MARK));
         } else {
             out.writeBytes((byte[]) data);
         }
@@ -355,8 +355,8 @@ public final class Znode {
             long storedOwner = format == CONTAINER_FORMAT ? CONTAINER : in.readNonNegative("an owner");
             long owner = format == TTL_FORMAT ? -storedOwner : storedOwner;
             List<Acl> acl = AclCodec.readAcl(in);
-            BlobRef name = BlobRef.readIfMarked(in);
-            Object data = name == null ? in.readNullableBytes() : name;
+            BlobRef ref = BlobRef.readIfMarked(in);
+            Object data = ref == null ? in.readNullableBytes() : ref;
             in.requireEnd();
             return new Znode(
                     data, acl, czxid, mzxid, pzxid, ctime, mtime, version, creates, aversion, numChildren, owner);

@@ -29,29 +29,29 @@ public final class ZnodeDataSource {
         source = newSource;
     }
 
-    public void markLost(BlobRef name) {
-        lost.add(name);
+    public void markLost(BlobRef ref) {
+        lost.add(ref);
     }
 
     /** Marks the blob as readable again. */
-    public void restore(BlobRef name) {
-        lost.remove(name);
+    public void restore(BlobRef ref) {
+        lost.remove(ref);
     }
 
     /** Replaces the set of lost blobs. */
-    public void setLost(Set<BlobRef> names) {
+    public void setLost(Set<BlobRef> refs) {
         lost.clear();
-        lost.addAll(names);
+        lost.addAll(refs);
     }
 
     /** Lists the znodes that hold these blobs, for a message to the operator. Visits the whole tree. */
-    public static String describe(ZnodeTree tree, Set<BlobRef> names) {
+    public static String describe(ZnodeTree tree, Set<BlobRef> refs) {
         List<String> paths = new ArrayList<>();
         int count = 0;
         String root = ZnodePath.ROOT.value();
         for (String path = root; path != null; path = tree.next(root, path, Integer.MAX_VALUE)) {
-            BlobRef name = Objects.requireNonNull(tree.get(path)).blobRef();
-            if (name != null && names.contains(name) && ++count <= DESCRIBED_PATHS_MAX) {
+            BlobRef ref = Objects.requireNonNull(tree.get(path)).blobRef();
+            if (ref != null && refs.contains(ref) && ++count <= DESCRIBED_PATHS_MAX) {
                 paths.add(LogSanitizer.sanitize(path, PATH_CHARACTERS_MAX));
             }
         }
@@ -72,16 +72,16 @@ public final class ZnodeDataSource {
 
     /** Returns a range of the znode's data; null if the data is null or lost. */
     public byte @Nullable [] of(Znode znode, int from, int to) {
-        BlobRef name = znode.blobRef();
-        if (name != null) {
-            return lost.contains(name) ? null : source.partOf(name, from, to);
+        BlobRef ref = znode.blobRef();
+        if (ref != null) {
+            return lost.contains(ref) ? null : source.partOf(ref, from, to);
         }
         byte[] data = znode.data();
         return data == null || to - from == data.length ? data : Arrays.copyOfRange(data, from, to);
     }
 
     /** Returns the blob's bytes, or null if the blob is lost. */
-    public byte @Nullable [] of(BlobRef name) {
-        return lost.contains(name) ? null : source.bytesOf(name);
+    public byte @Nullable [] of(BlobRef ref) {
+        return lost.contains(ref) ? null : source.bytesOf(ref);
     }
 }
