@@ -21,12 +21,12 @@ final class BlobLru {
         this.bytesMax = bytesMax;
     }
 
-    byte @Nullable [] get(BlobRef name) {
-        return values.get(name);
+    byte @Nullable [] get(BlobRef ref) {
+        return values.get(ref);
     }
 
-    void put(BlobRef name, byte[] value) {
-        if (values.put(name, value) == null) {
+    void put(BlobRef ref, byte[] value) {
+        if (values.put(ref, value) == null) {
             bytes += heapOf(value);
         }
         Iterator<byte[]> oldest = values.values().iterator();

@@ -55,11 +55,11 @@ public record BlobRef(long zxid, int at, int length, long checksum) implements C
      * @throws MalformedBytesException if the bytes are not a valid reference
      */
     public static BlobRef read(BinaryReader in) {
-        BlobRef name = new BlobRef(in.readNonNegative("a zxid"), in.readInt(), in.readInt(), in.readLong());
-        if (name.at < 0 || name.length < LENGTH_MIN) {
-            throw new MalformedBytesException("invalid blob reference: " + name.length + " bytes at offset " + name.at);
+        BlobRef ref = new BlobRef(in.readNonNegative("a zxid"), in.readInt(), in.readInt(), in.readLong());
+        if (ref.at < 0 || ref.length < LENGTH_MIN) {
+            throw new MalformedBytesException("invalid blob reference: " + ref.length + " bytes at offset " + ref.at);
         }
-        return name;
+        return ref;
     }
 
     /** Reads a reference from a data field. If the field holds inline data, returns null and consumes nothing. */

@@ -9,14 +9,14 @@ import io.fluxkeeper.core.Invariant;
 @FunctionalInterface
 public interface BlobSource {
     /** For a state whose blobs are never read. */
-    BlobSource NONE = (name, from, to) -> {
-        throw new Invariant.Broken("no blob source is set; cannot read " + name);
+    BlobSource NONE = (ref, from, to) -> {
+        throw new Invariant.Broken("no blob source is set; cannot read " + ref);
     };
 
     /** Returns a range of the blob. The caller must not modify the array. */
-    byte[] partOf(BlobRef name, int from, int to);
+    byte[] partOf(BlobRef ref, int from, int to);
 
-    default byte[] bytesOf(BlobRef name) {
-        return partOf(name, 0, name.length());
+    default byte[] bytesOf(BlobRef ref) {
+        return partOf(ref, 0, ref.length());
     }
 }
