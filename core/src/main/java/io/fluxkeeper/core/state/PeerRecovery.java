@@ -265,7 +265,7 @@ public final class PeerRecovery {
         refuseDamagedRestore();
         selection.keepDamagedJournal();
         if (journal.membership() == Membership.LEARNER) {
-            blobStores.keepAllUntilInService();
+            blobStores.pauseCompactionUntilServing();
         }
         journal.raiseFormat(state.semanticsVersion());
         FileJournal written = FileJournal.start(files, options.journal(), journal, values);

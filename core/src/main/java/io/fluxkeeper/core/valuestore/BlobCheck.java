@@ -27,17 +27,17 @@ public final class BlobCheck {
      * @param tree the tree loaded from the same rows. Blobs that were declared lost earlier get marked as lost in this
      *     tree
      */
-    public static BlobCheck of(BlobFiles values, BlobRefCollector named, ZnodeTree tree) throws IOException {
+    public static BlobCheck of(BlobFiles values, BlobRefCollector blobRefs, ZnodeTree tree) throws IOException {
         BlobCheck check = new BlobCheck(values, tree);
         byte[] bytes = new byte[0];
-        for (BlobRef name : named.sorted()) {
-            bytes = bytes.length == name.length() ? bytes : new byte[name.length()];
-            BlobFiles.Found found = values.read(name, bytes);
+        for (BlobRef ref : blobRefs.sorted()) {
+            bytes = bytes.length == ref.length() ? bytes : new byte[ref.length()];
+            BlobFiles.Found found = values.read(ref, bytes);
             if (found == BlobFiles.Found.LOST) {
-                tree.values().markLost(name);
-                values.damage().lost(name);
+                tree.values().markLost(ref);
+                values.damage().lost(ref);
             } else if (found == BlobFiles.Found.NOTHING) {
-                check.unreadable.add(name);
+                check.unreadable.add(ref);
             }
         }
         return check;
@@ -60,9 +60,9 @@ public final class BlobCheck {
     /** Durably marks the unreadable blobs as lost. The znodes that refer to them are kept. */
     public void declareLost() throws IOException {
         try (BlobWriter writer = values.writer()) {
-            for (BlobRef name : unreadable) {
-                writer.add(name, new byte[0]);
-                tree.values().markLost(name);
+            for (BlobRef ref : unreadable) {
+                writer.add(ref, new byte[0]);
+                tree.values().markLost(ref);
             }
             writer.publish();
         }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BlobCompaction implements Closeable {
     /** Blobs are copied only while the free disk space is at least this multiple of their size. */
-    private static final int ROOM_TO_MOVE = 2;
+    private static final int FREE_SPACE_FACTOR = 2;
 
     /** Commits a new checkpoint. */
     @FunctionalInterface
@@ -79,7 +79,7 @@ final class BlobCompaction implements Closeable {
     }
 
     private void compact(CompactionPlanner.Use use) throws IOException {
-        if (use.needed() > 0 && values.freeBytes() < ROOM_TO_MOVE * use.needed()) {
+        if (use.needed() > 0 && values.freeBytes() < FREE_SPACE_FACTOR * use.needed()) {
             toDelete.remove(use.file());
             return;
         }
@@ -101,14 +101,14 @@ final class BlobCompaction implements Closeable {
      *
      * @return false if the blob is damaged; its file then stays until the blob is repaired or no longer needed
      */
-    private boolean save(BlobRef name) throws IOException {
-        byte[] bytes = new byte[name.length()];
-        BlobFiles.Found elsewhere = values.read(name, bytes, toDelete);
-        BlobFiles.Found best = elsewhere == BlobFiles.Found.WHOLE ? elsewhere : values.read(name, bytes);
+    private boolean save(BlobRef ref) throws IOException {
+        byte[] bytes = new byte[ref.length()];
+        BlobFiles.Found elsewhere = values.read(ref, bytes, toDelete);
+        BlobFiles.Found best = elsewhere == BlobFiles.Found.WHOLE ? elsewhere : values.read(ref, bytes);
         if (best != elsewhere) {
-            writer.add(name, best == BlobFiles.Found.WHOLE ? bytes : new byte[0]);
-        } else if (best == BlobFiles.Found.NOTHING && marking.isInUse(name)) {
-            values.damage().unreadable(name);
+            writer.add(ref, best == BlobFiles.Found.WHOLE ? bytes : new byte[0]);
+        } else if (best == BlobFiles.Found.NOTHING && marking.isInUse(ref)) {
+            values.damage().unreadable(ref);
             return false;
         }
         return true;

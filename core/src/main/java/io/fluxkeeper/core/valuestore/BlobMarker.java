@@ -24,7 +24,7 @@ final class BlobMarker implements Closeable {
 
     private final StateDirectory states;
     private final Iterator<String> keptFiles;
-    private final BlobRefCollector named = new BlobRefCollector();
+    private final BlobRefCollector blobRefs = new BlobRefCollector();
     private StateStore.Pin pin;
     private Iterator<StateChunk> chunks;
 
@@ -53,10 +53,10 @@ final class BlobMarker implements Closeable {
 
     private boolean readNextChunk() throws IOException {
         if (chunks.hasNext()) {
-            chunks.next().forEachRow(named);
+            chunks.next().forEachRow(blobRefs);
             return true;
         }
-        inUse = inUse == null ? List.copyOf(named.sorted()) : inUse;
+        inUse = inUse == null ? List.copyOf(blobRefs.sorted()) : inUse;
         close();
         if (!keptFiles.hasNext()) {
             return false;
@@ -79,7 +79,7 @@ final class BlobMarker implements Closeable {
 
     /** The marked blobs, sorted. Call only after the last step. */
     List<BlobRef> needed() {
-        return named.sortedSoFar();
+        return blobRefs.sortedSoFar();
     }
 
     /** Whether the current state references the blob, as opposed to only a kept state file. */
@@ -88,7 +88,7 @@ final class BlobMarker implements Closeable {
     }
 
     long rowBytes() {
-        return named.rowBytes();
+        return blobRefs.rowBytes();
     }
 
     @Override

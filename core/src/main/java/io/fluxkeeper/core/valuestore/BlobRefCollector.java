@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects the blob references in rows. */
 public final class BlobRefCollector implements StateVisitor {
-    private final List<BlobRef> names = new ArrayList<>();
+    private final List<BlobRef> refs = new ArrayList<>();
     private long rowBytes;
 
     /**
@@ -37,11 +37,11 @@ public final class BlobRefCollector implements StateVisitor {
 
     private void collect(StateTable table, byte[] row) {
         if (table == StateTable.CHANGES) {
-            ChangeBlock.forEachBlobRef(row, names::add);
+            ChangeBlock.forEachBlobRef(row, refs::add);
         } else if (table == StateTable.ZNODES) {
             BlobRef name = Znode.decode(row).blobRef();
             if (name != null) {
-                names.add(name);
+                refs.add(name);
             }
         }
     }
@@ -61,14 +61,14 @@ public final class BlobRefCollector implements StateVisitor {
 
     /** Like {@link #sorted}, but ignores malformed rows. */
     public List<BlobRef> sortedSoFar() {
-        Collections.sort(names);
+        Collections.sort(refs);
         int distinct = 0;
-        for (int i = 0; i < names.size(); i++) {
-            if (distinct == 0 || !names.get(i).equals(names.get(distinct - 1))) {
-                names.set(distinct++, names.get(i));
+        for (int i = 0; i < refs.size(); i++) {
+            if (distinct == 0 || !refs.get(i).equals(refs.get(distinct - 1))) {
+                refs.set(distinct++, refs.get(i));
             }
         }
-        names.subList(distinct, names.size()).clear();
-        return names;
+        refs.subList(distinct, refs.size()).clear();
+        return refs;
     }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class BlobStateReceiver implements StateStores.StateReceiver {
     private final StateStores.StateReceiver rows;
     private final BlobWriter writer;
-    private final BlobRefCollector named = new BlobRefCollector();
+    private final BlobRefCollector blobRefs = new BlobRefCollector();
 
     /** The blobs still expected; null while rows are arriving. */
     private @Nullable Iterator<BlobRef> expected;
@@ -34,7 +34,7 @@ final class BlobStateReceiver implements StateStores.StateReceiver {
             acceptValues(chunk);
         } else if (expected == null) {
             rows.accept(chunk);
-            chunk.forEachRow(named);
+            chunk.forEachRow(blobRefs);
         } else {
             throw new DamagedStateException("invalid snapshot: table rows must come before large values");
         }
@@ -56,7 +56,7 @@ final class BlobStateReceiver implements StateStores.StateReceiver {
 
     private Iterator<BlobRef> expected() throws DamagedStateException {
         if (expected == null) {
-            expected = named.sorted().iterator();
+            expected = blobRefs.sorted().iterator();
         }
         return expected;
     }

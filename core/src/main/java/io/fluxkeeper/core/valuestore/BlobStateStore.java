@@ -29,9 +29,9 @@ final class BlobStateStore implements StateStore {
     private final BlobFiles values;
     private final List<BlobStatePin> pins = new ArrayList<>();
 
-    private @Nullable BlobCompaction sweep;
-    private long sweepAtBytes;
-    private boolean folded;
+    private @Nullable BlobCompaction compaction;
+    private long compactAtBytes;
+    private boolean hasStagedChanges;
 
     BlobStateStore(StateStore rows, BlobStateStores stores) {
         this.rows = rows;
@@ -40,27 +40,27 @@ final class BlobStateStore implements StateStore {
     }
 
     @Override
-    public boolean reclaimStep(boolean anyway) throws IOException {
+    public boolean reclaimStep(boolean force) throws IOException {
 
-        BlobCompaction running = sweep;
+        BlobCompaction running = compaction;
         if (running == null) {
-            sweep = isSweepDue(anyway) ? new BlobCompaction(rows, stores, this::commitAgain) : null;
+            compaction = isCompactionDue(force) ? new BlobCompaction(rows, stores, this::commitAgain) : null;
         } else if (!running.step()) {
-            sweep = null;
+            compaction = null;
             running.close();
-            sweepAtBytes = values.retiredBytes()
+            compactAtBytes = values.retiredBytes()
                     + Math.max(NEW_FILES_MIN * values.fileBytes(), NEW_BYTES_PER_ROW_BYTE * running.rowBytes());
         }
-        return sweep != null;
+        return compaction != null;
     }
 
-    private boolean isSweepDue(boolean anyway) throws IOException {
-        return !values.retired().isEmpty() && (anyway || values.retiredBytes() >= sweepAtBytes) && stores.canCompact();
+    private boolean isCompactionDue(boolean force) throws IOException {
+        return !values.retired().isEmpty() && (force || values.retiredBytes() >= compactAtBytes) && stores.canCompact();
     }
 
     /** Commits a new checkpoint even if nothing has changed. */
     private void commitAgain() throws IOException {
-        if (!folded) {
+        if (!hasStagedChanges) {
             StateMeta same = rows.meta();
             rows.stage(new StateDelta(same.applied(), same.chain(), same.digest(), List.of()));
         }
@@ -69,14 +69,14 @@ final class BlobStateStore implements StateStore {
 
     @Override
     public void stage(StateDelta delta) throws IOException {
-        folded = true;
+        hasStagedChanges = true;
         rows.stage(delta);
     }
 
     @Override
     public void commit() throws IOException {
         rows.commit();
-        folded = false;
+        hasStagedChanges = false;
     }
 
     @Override
@@ -110,8 +110,8 @@ final class BlobStateStore implements StateStore {
     @Override
     public void close() throws IOException {
         try (rows;
-                BlobCompaction givenUp = sweep) {
-            sweep = null;
+                BlobCompaction abandoned = compaction) {
+            compaction = null;
             pins.forEach(BlobStatePin::release);
         }
     }

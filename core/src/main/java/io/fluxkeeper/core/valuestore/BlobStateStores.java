@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class BlobStateStores implements StateStores {
     final StateDirectory states;
     final BlobFiles values;
-    private volatile boolean healing;
+    private volatile boolean compactionPaused;
 
     public BlobStateStores(StateDirectory states, BlobFiles values) {
         this.states = states;
@@ -41,7 +41,7 @@ public final class BlobStateStores implements StateStores {
 
     /** Whether marking can find every live blob: no snapshot is about to be installed, and no state is damaged. */
     boolean canCompact() throws IOException {
-        return !healing && states.names().size() == 1 && !states.hasDamaged();
+        return !compactionPaused && states.names().size() == 1 && !states.hasDamaged();
     }
 
     @Override
@@ -68,13 +68,13 @@ public final class BlobStateStores implements StateStores {
      * Pauses compaction until the peer serves again. This peer may have the only intact copy of blobs whose znodes are
      * missing from its state.
      */
-    public void keepAllUntilInService() {
-        healing = true;
+    public void pauseCompactionUntilServing() {
+        compactionPaused = true;
     }
 
     @Override
     public void onServing(boolean follows) throws IOException {
-        healing = false;
+        compactionPaused = false;
         states.onServing(follows);
     }
 }

@@ -19,7 +19,7 @@ final class BlobMutants {
                             "the cleaner forgets the values of the change log",
                             LOST,
                             "valuestore/BlobRefCollector",
-                            "ChangeBlock.forEachBlobRef(row, names::add);",
+                            "ChangeBlock.forEachBlobRef(row, refs::add);",
                             ""),
                     Mutant.of(
                             "the cleaner forgets the entries of the history",
@@ -37,7 +37,7 @@ final class BlobMutants {
                             "a start does not read the values",
                             LOST + ", " + HEALS,
                             "valuestore/BlobCheck",
-                            "check.unreadable.add(name);",
+                            "check.unreadable.add(ref);",
                             ""),
                     Mutant.of(
                             "an answer leaves before its value is read",
