@@ -20,12 +20,12 @@ final class AclFilter {
     /** Allows everything. */
     static final AclFilter ALLOW_ALL = new AclFilter(List.of(), false, null);
 
-    private final List<Identity> who;
+    private final List<Identity> identities;
     private final boolean enforced;
     private final @Nullable ZnodeTree tree;
 
-    private AclFilter(List<Identity> who, boolean enforced, @Nullable ZnodeTree tree) {
-        this.who = who;
+    private AclFilter(List<Identity> identities, boolean enforced, @Nullable ZnodeTree tree) {
+        this.identities = identities;
         this.enforced = enforced;
         this.tree = tree;
     }
@@ -36,9 +36,9 @@ final class AclFilter {
      * @param enforced whether ACLs are enforced
      * @param tree used to look up which users still exist
      */
-    static AclFilter of(List<Identity> who, ZnodePath path, boolean enforced, ZnodeTree tree) {
-        boolean mayMeetUsers = path.contains(USERS) || Users.isWithin(path.value());
-        return (enforced || mayMeetUsers) && !AccessRules.isSuper(who) ? new AclFilter(who, enforced, tree) : ALLOW_ALL;
+    static AclFilter of(List<Identity> identities, ZnodePath path, boolean enforced, ZnodeTree tree) {
+        boolean mayIncludeUsers = path.contains(USERS) || Users.isWithin(path.value());
+        return (enforced || mayIncludeUsers) && !AccessRules.isSuper(identities) ? new AclFilter(identities, enforced, tree) : ALLOW_ALL;
     }
 
     /** Whether the two filters differ in whether they enforce ACLs. */
@@ -54,7 +54,7 @@ final class AclFilter {
     boolean allows(@Nullable List<Acl> acl) {
         return acl == null
                 || tree == null
-                || AccessRules.allow(acl, Acl.READ, EffectiveIdentities.of(who, tree), enforced);
+                || AccessRules.allow(acl, Acl.READ, EffectiveIdentities.of(identities, tree), enforced);
     }
 
     /** Returns the event type that the client sees for the change, or null if the change is hidden. */

@@ -18,7 +18,7 @@ final class Subscription {
     final boolean withStat;
 
     /** The client's authenticated identities at the time it subscribed. */
-    final List<Identity> who;
+    final List<Identity> identities;
 
     /** The ACL filter under the current enforcement setting. */
     AclFilter aclFilter;
@@ -108,7 +108,7 @@ final class Subscription {
             ChangePosition position,
             boolean resumed,
             boolean showsState,
-            List<Identity> who,
+            List<Identity> identities,
             AclFilter aclFilter) {
         this.id = id;
         this.connection = connection;
@@ -119,7 +119,7 @@ final class Subscription {
         this.position = position;
         this.resumed = resumed;
         this.showsState = showsState;
-        this.who = who;
+        this.identities = identities;
         this.aclFilter = aclFilter;
         this.lastSent = position.zxid();
     }

@@ -15,7 +15,7 @@ public interface WatchOutput {
     void end(long subscription, ServerReply.Refused why);
 
     /** Reports that a client receives an item for this znode only because ACLs are not enforced. */
-    default void wouldHide(ZnodePath path, List<Identity> who) {}
+    default void wouldHide(ZnodePath path, List<Identity> identities) {}
 
     /** Requests the ensemble's commit point (a read index). The result is passed to {@link Watches#committed}. */
     void requestCommitPoint();

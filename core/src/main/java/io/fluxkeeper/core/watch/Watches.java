@@ -131,19 +131,19 @@ public final class Watches {
      * Registers a stream. Nothing is sent until it has demand, but its start position is fixed now: either {@code from}
      * or the last applied transaction.
      *
-     * @param who the client's authenticated identities
+     * @param identities the client's authenticated identities
      * @param flowControlled whether {@link #itemsSent} will be called for its items
      */
     public void subscribe(
             long connectionNumber,
             long id,
             ClientRequest.StreamRequest request,
-            List<Identity> who,
+            List<Identity> identities,
             boolean flowControlled) {
         // Operators are exempt from the limit: the peer watches the user accounts as an operator, and clients must not
         // be able to block that watch.
         if (!FairShare.admits(bounds.subscriptionsMax(), byId.size(), sizeOf(connectionNumber), 1)
-                && !AccessRules.isSuper(who)) {
+                && !AccessRules.isSuper(identities)) {
             output.end(
                     id,
                     Refused.of(
@@ -168,8 +168,8 @@ public final class Watches {
                 from,
                 request.from() != null,
                 request instanceof ClientRequest.Observe || request.shown() != null,
-                who,
-                AclFilter.of(who, request.path(), aclsEnforced, tree));
+                identities,
+                AclFilter.of(identities, request.path(), aclsEnforced, tree));
         subscription.dryRunFilter = dryRunFilterOf(subscription);
         subscription.flowControlled = flowControlled;
         if (request instanceof ClientRequest.Observe observe) {
@@ -209,14 +209,14 @@ public final class Watches {
     }
 
     private void refreshAclFilters(Subscription subscription) {
-        subscription.aclFilter = AclFilter.of(subscription.who, subscription.interest.path(), aclsEnforced, tree);
+        subscription.aclFilter = AclFilter.of(subscription.identities, subscription.interest.path(), aclsEnforced, tree);
         subscription.dryRunFilter = dryRunFilterOf(subscription);
     }
 
     private AclFilter dryRunFilterOf(Subscription subscription) {
         return aclsEnforced
                 ? AclFilter.ALLOW_ALL
-                : AclFilter.of(subscription.who, subscription.interest.path(), true, tree);
+                : AclFilter.of(subscription.identities, subscription.interest.path(), true, tree);
     }
 
     /** Adds to the number of items that the subscriber has requested. */
@@ -375,9 +375,9 @@ public final class Watches {
      * @param zxid an upper bound on everything committed at the time of the request; null if it is unavailable for now
      */
     public void committed(@Nullable Zxid zxid) {
-        List<Subscription> asked = awaitingCommitPoint;
+        List<Subscription> awaiting = awaitingCommitPoint;
         awaitingCommitPoint = List.of();
-        for (Subscription subscription : asked) {
+        for (Subscription subscription : awaiting) {
             Zxid awaited = subscription.awaitedState;
             if (zxid == null || awaited == null || !awaited.isAfter(zxid)) {
                 continue;
@@ -475,7 +475,7 @@ public final class Watches {
         applied = zxid;
         byId.values().forEach(this::refreshAclFilters);
         pages.logReplaced();
-        aheadOfState.values().forEach(there -> there.forEach(subscription -> subscription.awaitedState = null));
+        aheadOfState.values().forEach(waiters -> waiters.forEach(subscription -> subscription.awaitedState = null));
         aheadOfState.clear();
         byId.values().forEach(this::wake);
     }
@@ -525,7 +525,7 @@ public final class Watches {
             ZnodePath denied =
                     subscription.dryRunFilter.isLimited() ? subscription.deniedInDryRun(change, aclsOf(change)) : null;
             if (denied != null) {
-                output.wouldHide(denied, subscription.who);
+                output.wouldHide(denied, subscription.identities);
             }
         }
 
@@ -621,7 +621,7 @@ public final class Watches {
             send(subscription, turn.items());
             subscription.awaitsBlobs = output.isWaitingForBlobs(subscription.id);
         }
-        turn.dryRunDenials().forEach(path -> output.wouldHide(path, subscription.who));
+        turn.dryRunDenials().forEach(path -> output.wouldHide(path, subscription.identities));
         ZnodePath tooLong = turn.tooLong();
         if (tooLong != null) {
             endTooLarge(tooLong, subscription);

@@ -305,7 +305,7 @@ public final class ZooKeeperWatches {
      */
     public boolean restore(long connection, RestoredWatches watched, ZnodeTree tree) {
         List<WatchedEvent> missed = new ArrayList<>();
-        boolean room = true;
+        boolean allAdded = true;
         for (String path : watched.data()) {
             Stat stat = stat(tree, path);
             if (stat == null) {
@@ -313,14 +313,14 @@ public final class ZooKeeperWatches {
             } else if (stat.mzxid().isAfter(watched.seen())) {
                 missed.add(WatchedEvent.missed(WatchedEvent.Kind.DATA_CHANGED, path));
             } else {
-                room &= add(connection, WatchKind.DATA, path);
+                allAdded &= add(connection, WatchKind.DATA, path);
             }
         }
         for (String path : watched.absent()) {
             if (stat(tree, path) != null) {
                 missed.add(WatchedEvent.missed(WatchedEvent.Kind.CREATED, path));
             } else {
-                room &= add(connection, WatchKind.DATA, path);
+                allAdded &= add(connection, WatchKind.DATA, path);
             }
         }
         for (String path : watched.children()) {
@@ -330,21 +330,21 @@ public final class ZooKeeperWatches {
             } else if (stat.pzxid().isAfter(watched.seen())) {
                 missed.add(WatchedEvent.missed(WatchedEvent.Kind.CHILDREN_CHANGED, path));
             } else {
-                room &= add(connection, WatchKind.CHILDREN, path);
+                allAdded &= add(connection, WatchKind.CHILDREN, path);
             }
         }
         for (String path : watched.persistent()) {
-            room &= add(connection, WatchKind.PERSISTENT, path);
+            allAdded &= add(connection, WatchKind.PERSISTENT, path);
         }
         for (String path : watched.recursive()) {
-            room &= add(connection, WatchKind.RECURSIVE, path);
+            allAdded &= add(connection, WatchKind.RECURSIVE, path);
         }
         for (WatchedEvent event : missed) {
             Znode znode = tree.get(event.path());
             List<Acl> gone = Users.isWithin(event.path()) ? Users.ACL : null; // also hide which users do not exist
             fire(Set.of(connection), event, znode == null ? gone : znode.acl());
         }
-        return room;
+        return allAdded;
     }
 
     private static @Nullable Stat stat(ZnodeTree tree, String path) {
