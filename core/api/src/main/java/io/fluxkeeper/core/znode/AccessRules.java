@@ -15,14 +15,14 @@ public final class AccessRules {
      * @param acl null means open to all. An empty ACL, which an older version may have stored, is open too, as in
      *     ZooKeeper
      * @param permission a bit mask of {@link Acl#READ} and the other permissions; any one of them is sufficient
-     * @param who the client's authenticated identities
+     * @param identities the client's authenticated identities
      */
-    public static boolean allow(@Nullable List<Acl> acl, int permission, List<Identity> who) {
-        if (acl == null || acl.isEmpty() || isSuper(who)) {
+    public static boolean allow(@Nullable List<Acl> acl, int permission, List<Identity> identities) {
+        if (acl == null || acl.isEmpty() || isSuper(identities)) {
             return true;
         }
         for (Acl entry : acl) {
-            if ((entry.permissions() & permission) != 0 && matches(entry.identity(), who)) {
+            if ((entry.permissions() & permission) != 0 && matches(entry.identity(), identities)) {
                 return true;
             }
         }
@@ -30,13 +30,13 @@ public final class AccessRules {
     }
 
     /** Checks the ACL only if ACLs are enforced. The ACL that protects {@link Users} is always checked. */
-    public static boolean allow(@Nullable List<Acl> acl, int permission, List<Identity> who, boolean enforced) {
-        return acl == null || !enforced && !Users.isAccountAcl(acl) || allow(acl, permission, who);
+    public static boolean allow(@Nullable List<Acl> acl, int permission, List<Identity> identities, boolean enforced) {
+        return acl == null || !enforced && !Users.isAccountAcl(acl) || allow(acl, permission, identities);
     }
 
     /** Whether the client is a superuser, to whom no ACL applies. */
-    public static boolean isSuper(List<Identity> who) {
-        for (Identity identity : who) {
+    public static boolean isSuper(List<Identity> identities) {
+        for (Identity identity : identities) {
             if (identity.equals(Identity.SUPER)) {
                 return true;
             }
@@ -49,11 +49,11 @@ public final class AccessRules {
         return IpRange.parse(text) != null;
     }
 
-    private static boolean matches(Identity allowed, List<Identity> who) {
+    private static boolean matches(Identity allowed, List<Identity> identities) {
         if (allowed.equals(Identity.ANYONE)) {
             return true;
         }
-        for (Identity identity : who) {
+        for (Identity identity : identities) {
             if (identity.equals(allowed) || isWithin(allowed, identity)) {
                 return true;
             }

@@ -79,11 +79,11 @@ public record Account(@Nullable PasswordHash password, SortedMap<String, String>
         SortedMap<String, String> tokens = new TreeMap<>();
         String text = data == null ? "" : new String(data, StandardCharsets.UTF_8);
         for (String line : text.lines().toList()) {
-            String[] words = line.split(" ", -1);
-            if (words.length == 5 && words[0].equals(PASSWORD) && words[1].equals(PBKDF2) && password == null) {
-                password = new PasswordHash(Integer.parseInt(words[2]), base64(words[3]), base64(words[4]));
-            } else if (words.length == 3 && words[0].equals(TOKEN) && Users.validateName(words[1]) == null) {
-                tokens.put(words[1], words[2]);
+            String[] fields = line.split(" ", -1);
+            if (fields.length == 5 && fields[0].equals(PASSWORD) && fields[1].equals(PBKDF2) && password == null) {
+                password = new PasswordHash(Integer.parseInt(fields[2]), base64(fields[3]), base64(fields[4]));
+            } else if (fields.length == 3 && fields[0].equals(TOKEN) && Users.validateName(fields[1]) == null) {
+                tokens.put(fields[1], fields[2]);
             } else {
                 throw new IllegalArgumentException("each line of an account must be `" + PASSWORD + " " + PBKDF2
                         + " ITERATIONS SALT HASH` or `" + TOKEN + " NAME HASH`");

@@ -49,8 +49,8 @@ public record Acl(int permissions, Identity identity) {
 
     /** Returns the permission bit for a letter, or 0 if the letter is unknown. */
     public static int permissionOf(char letter) {
-        int place = LETTERS.indexOf(letter);
-        return place < 0 ? 0 : BITS[place];
+        int index = LETTERS.indexOf(letter);
+        return index < 0 ? 0 : BITS[index];
     }
 
     /** Returns a copy with the password digest masked, for clients that may not change the ACL. */

@@ -16,22 +16,22 @@ public final class Acls {
     /**
      * Returns an error message, or null if the ACL is valid.
      *
-     * @param who the authenticated identities of the client that sets the ACL
+     * @param identities the authenticated identities of the client that sets the ACL
      */
-    public static @Nullable String validate(List<Acl> acl, List<Identity> who) {
+    public static @Nullable String validate(List<Acl> acl, List<Identity> identities) {
         if (acl.isEmpty()) {
             return "an ACL must have at least one entry; omit the ACL to allow all access";
         }
         for (Acl entry : acl) {
-            String wrong = validate(entry.identity(), who);
-            if (wrong != null) {
-                return wrong;
+            String error = validate(entry.identity(), identities);
+            if (error != null) {
+                return error;
             }
         }
         return null;
     }
 
-    private static @Nullable String validate(Identity identity, List<Identity> who) {
+    private static @Nullable String validate(Identity identity, List<Identity> identities) {
         String id = identity.id();
         return switch (identity.scheme()) {
             case "world" ->
@@ -44,7 +44,7 @@ public final class Acls {
                         : "the scheme ip has an address or a network such as 10.0.0.0/8, not " + id;
             case Users.SCHEME -> Users.validateName(id);
             case "sasl", "x509" -> id.isEmpty() ? "the scheme " + identity.scheme() + " needs an id" : null;
-            case AUTH -> authenticated(who).isEmpty() ? "the scheme 'auth' requires an authenticated client" : null;
+            case AUTH -> authenticated(identities).isEmpty() ? "the scheme 'auth' requires an authenticated client" : null;
             default ->
                 "unknown scheme " + identity.scheme() + "; valid schemes: world, auth, digest, ip, sasl, user, x509";
         };
@@ -54,10 +54,10 @@ public final class Acls {
      * Replaces each {@code auth} entry with the client's identities and removes duplicates. The {@code auth} entry
      * stays if the client has not authenticated.
      */
-    public static List<Acl> resolved(List<Acl> acl, List<Identity> who) {
+    public static List<Acl> resolved(List<Acl> acl, List<Identity> identities) {
         Set<Acl> resolved = new LinkedHashSet<>();
         for (Acl entry : acl) {
-            List<Identity> authenticatedIds = entry.identity().scheme().equals(AUTH) ? authenticated(who) : List.of();
+            List<Identity> authenticatedIds = entry.identity().scheme().equals(AUTH) ? authenticated(identities) : List.of();
             if (authenticatedIds.isEmpty()) {
                 resolved.add(entry);
             }
@@ -67,8 +67,8 @@ public final class Acls {
     }
 
     /** Returns the identities that {@code auth} expands to. IP addresses are excluded: they identify no user. */
-    private static List<Identity> authenticated(List<Identity> who) {
-        return who.stream()
+    private static List<Identity> authenticated(List<Identity> identities) {
+        return identities.stream()
                 .filter(identity -> !identity.equals(Identity.ANYONE)
                         && !identity.equals(Identity.SUPER)
                         && !identity.scheme().equals("ip"))

@@ -106,15 +106,15 @@ public final class IdentityFormat {
     }
 
     private static String unquote(String text) {
-        String wrong = "a quoted identity must be one JSON string, not " + text;
+        String error = "a quoted identity must be one JSON string, not " + text;
         if (endOfQuoted(text, 0) != text.length()) {
-            throw new IllegalArgumentException(wrong);
+            throw new IllegalArgumentException(error);
         }
         try (JsonParser parser = new JsonFactory().createParser(text)) {
             parser.nextToken();
             return parser.getText();
         } catch (IOException malformed) {
-            throw new IllegalArgumentException(wrong, malformed);
+            throw new IllegalArgumentException(error, malformed);
         }
     }
 }

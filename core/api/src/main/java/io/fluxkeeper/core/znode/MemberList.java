@@ -62,9 +62,9 @@ public record MemberList(SortedMap<PeerId, Member> peers) {
         if (peers.values().stream().noneMatch(Member::votes)) {
             throw new IllegalArgumentException("the ensemble must keep at least one voting member");
         }
-        Map<String, PeerId> places = new HashMap<>();
+        Map<String, PeerId> peersByAddress = new HashMap<>();
         for (Entry<PeerId, Member> peer : peers.entrySet()) {
-            PeerId other = places.put(peer.getValue().forPeers(), peer.getKey());
+            PeerId other = peersByAddress.put(peer.getValue().forPeers(), peer.getKey());
             if (other != null) {
                 throw new IllegalArgumentException(
                         "peers " + other + " and " + peer.getKey() + " cannot both have the address "

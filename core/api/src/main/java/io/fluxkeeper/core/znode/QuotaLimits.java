@@ -46,8 +46,8 @@ public record QuotaLimits(
      *
      * @param limit null for no limit
      */
-    public static boolean isAbove(long there, @Nullable Long limit) {
-        return limit != null && there > limit;
+    public static boolean isAbove(long usage, @Nullable Long limit) {
+        return limit != null && usage > limit;
     }
 
     /**
@@ -65,15 +65,15 @@ public record QuotaLimits(
             if (value == null && !text.isEmpty()) {
                 return null;
             }
-            int place = place(nameAndValue[0]);
-            if (place >= 0) {
-                limits[place] = value == null || value < 0 ? null : value;
+            int index = indexOf(nameAndValue[0]);
+            if (index >= 0) {
+                limits[index] = value == null || value < 0 ? null : value;
             }
         }
         return new QuotaLimits(limits[0], limits[1], limits[2], limits[3]);
     }
 
-    private static int place(String name) {
+    private static int indexOf(String name) {
         return switch (name) {
             case SOFT_COUNT -> 0;
             case SOFT_BYTES -> 1;

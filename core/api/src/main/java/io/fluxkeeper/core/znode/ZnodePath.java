@@ -17,9 +17,9 @@ public record ZnodePath(@JsonValue String value) implements Comparable<ZnodePath
     /** @throws IllegalArgumentException if the path is invalid */
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     public ZnodePath {
-        String wrong = whatIsWrongWith(value);
-        if (wrong != null) {
-            throw new IllegalArgumentException(wrong);
+        String error = validate(value);
+        if (error != null) {
+            throw new IllegalArgumentException(error);
         }
     }
 
@@ -82,7 +82,7 @@ public record ZnodePath(@JsonValue String value) implements Comparable<ZnodePath
         return value;
     }
 
-    private static @Nullable String whatIsWrongWith(@Nullable String path) {
+    private static @Nullable String validate(@Nullable String path) {
         if (path == null || path.isEmpty()) {
             return "a path must not be empty; use / for the root";
         }
@@ -94,9 +94,9 @@ public record ZnodePath(@JsonValue String value) implements Comparable<ZnodePath
         for (int i = 1; i <= length; i++) {
             char c = i == length ? '/' : path.charAt(i);
             if (c == '/') {
-                String wrong = length == 1 ? null : whatIsWrongWithSegment(path, segmentStart, i);
-                if (wrong != null) {
-                    return wrong;
+                String error = length == 1 ? null : validateSegment(path, segmentStart, i);
+                if (error != null) {
+                    return error;
                 }
                 segmentStart = i + 1;
             } else if (isForbidden(c)) {
@@ -106,7 +106,7 @@ public record ZnodePath(@JsonValue String value) implements Comparable<ZnodePath
         return null;
     }
 
-    private static @Nullable String whatIsWrongWithSegment(String path, int start, int end) {
+    private static @Nullable String validateSegment(String path, int start, int end) {
         int length = end - start;
         if (length == 0) {
             return end == path.length()
