@@ -53,7 +53,7 @@ public final class HappyEyeballs<W, R> implements Disposable {
     private final List<Disposable> begun = new ArrayList<>();
     private @Nullable Disposable next;
     private int failures;
-    private boolean over;
+    private boolean finished;
 
     /**
      * @param candidates supplies the next candidate when it is due
@@ -81,7 +81,7 @@ public final class HappyEyeballs<W, R> implements Disposable {
             next.dispose();
             next = null;
         }
-        if (over || begun.size() == candidatesMax) {
+        if (finished || begun.size() == candidatesMax) {
             return;
         }
         W candidate = candidates.get();
@@ -97,17 +97,17 @@ public final class HappyEyeballs<W, R> implements Disposable {
     }
 
     private void reached(W candidate, R result) {
-        if (!over) {
+        if (!finished) {
             dispose();
             listener.reached(candidate, result);
         }
     }
 
     private void failed(W candidate, Throwable why) {
-        if (!over) {
+        if (!finished) {
             failures++;
-            over = failures == candidatesMax;
-            listener.failed(candidate, why, over);
+            finished = failures == candidatesMax;
+            listener.failed(candidate, why, finished);
             begin();
         }
     }
@@ -115,7 +115,7 @@ public final class HappyEyeballs<W, R> implements Disposable {
     /** Cancels all attempts. */
     @Override
     public void dispose() {
-        over = true;
+        finished = true;
         if (next != null) {
             next.dispose();
         }
@@ -124,6 +124,6 @@ public final class HappyEyeballs<W, R> implements Disposable {
 
     @Override
     public boolean isDisposed() {
-        return over;
+        return finished;
     }
 }

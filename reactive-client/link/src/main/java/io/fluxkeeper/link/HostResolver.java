@@ -109,12 +109,12 @@ public final class HostResolver implements AutoCloseable {
                 addresses.stream().filter(each -> isIpv6(each) == sixFirst).toList();
         List<InetSocketAddress> second =
                 addresses.stream().filter(each -> isIpv6(each) != sixFirst).toList();
-        List<InetSocketAddress> turns = new ArrayList<>();
+        List<InetSocketAddress> interleaved = new ArrayList<>();
         for (int i = 0; i < Math.max(first.size(), second.size()); i++) {
-            first.stream().skip(i).limit(1).forEach(turns::add);
-            second.stream().skip(i).limit(1).forEach(turns::add);
+            first.stream().skip(i).limit(1).forEach(interleaved::add);
+            second.stream().skip(i).limit(1).forEach(interleaved::add);
         }
-        return turns.subList(0, Math.min(ADDRESSES_MAX, turns.size()));
+        return interleaved.subList(0, Math.min(ADDRESSES_MAX, interleaved.size()));
     }
 
     private static boolean isIpv6(InetSocketAddress address) {

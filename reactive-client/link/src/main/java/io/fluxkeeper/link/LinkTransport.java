@@ -137,11 +137,11 @@ public final class LinkTransport implements ClientTransport {
         }
 
         void begin() {
-            sink.onCancel(() -> loop.execute(this::giveUp));
+            sink.onCancel(() -> loop.execute(this::abandon));
             addresses.begin();
         }
 
-        private void giveUp() {
+        private void abandon() {
             addresses.dispose();
             if (reached != null) { // connected while the cancellation was queued; close it to avoid a leak
                 reached.dispose();
@@ -170,22 +170,22 @@ public final class LinkTransport implements ClientTransport {
     private Disposable dial(InetSocketAddress address, Consumer<Connection> reached, Consumer<Throwable> failed) {
         Dialled dialled = new Dialled(reached, failed);
         client.remoteAddress(() -> address).connect().subscribe(dialled);
-        return dialled::giveUp;
+        return dialled::abandon;
     }
 
     /** The attempt on one address. Its mutable state is confined to the event loop. */
     private final class Dialled extends BaseSubscriber<Connection> {
         private final Consumer<Connection> reached;
         private final Consumer<Throwable> failed;
-        private boolean givenUp;
+        private boolean abandoned;
 
         Dialled(Consumer<Connection> reached, Consumer<Throwable> failed) {
             this.reached = reached;
             this.failed = failed;
         }
 
-        void giveUp() {
-            givenUp = true;
+        void abandon() {
+            abandoned = true;
             cancel();
         }
 
@@ -208,7 +208,7 @@ public final class LinkTransport implements ClientTransport {
 
         private void connected(Connection connection) {
             loop.execute(() -> {
-                if (givenUp) {
+                if (abandoned) {
                     connection.dispose();
                 } else {
                     reached.accept(connection);

@@ -66,8 +66,8 @@ public final class LiveConnection extends ForwardingConnection {
     private volatile KeepAlive requested;
 
     // Confined to the event loop.
-    private boolean heard;
-    private boolean heardBefore;
+    private boolean receivedSinceTick;
+    private boolean receivedAnything;
     private long silentIntervals;
     private @Nullable Future<?> next;
 
@@ -122,9 +122,9 @@ public final class LiveConnection extends ForwardingConnection {
     private final class ActivityHandler extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object bytes) {
-            heard = true;
-            if (!heardBefore) {
-                heardBefore = true;
+            receivedSinceTick = true;
+            if (!receivedAnything) {
+                receivedAnything = true;
                 listener.onFirstBytes();
             }
             context.fireChannelRead(bytes);
@@ -174,7 +174,7 @@ public final class LiveConnection extends ForwardingConnection {
             return false;
         }
         if (!dialled && size >= SETUP_BYTES_MIN && is(FrameType.SETUP, frame)) {
-            requested = new KeepAlive(takeMillis(frame, SETUP_INTERVAL_AT), takeMillis(frame, SETUP_LIFETIME_AT));
+            requested = new KeepAlive(readAndClearMillis(frame, SETUP_INTERVAL_AT), readAndClearMillis(frame, SETUP_LIFETIME_AT));
             beginTicks();
         }
         return true;
@@ -189,7 +189,7 @@ public final class LiveConnection extends ForwardingConnection {
     }
 
     /** Reads a duration from the SETUP frame and overwrites it with 0, which disables RSocket's own keep-alive. */
-    private static Duration takeMillis(ByteBuf frame, int at) {
+    private static Duration readAndClearMillis(ByteBuf frame, int at) {
         int millis = frame.getInt(frame.readerIndex() + at);
         frame.setInt(frame.readerIndex() + at, 0);
         return Duration.ofMillis(millis);
@@ -208,8 +208,8 @@ public final class LiveConnection extends ForwardingConnection {
     }
 
     private void tick(KeepAlive keepAlive) {
-        silentIntervals = heard ? 0 : silentIntervals + 1;
-        heard = false;
+        silentIntervals = receivedSinceTick ? 0 : silentIntervals + 1;
+        receivedSinceTick = false;
         if (silentIntervals >= keepAlive.silentIntervalsMax()) {
             listener.onTimeout(
                     "nothing was received for " + keepAlive.lifetime().toMillis() + " ms");
@@ -238,9 +238,9 @@ public final class LiveConnection extends ForwardingConnection {
         source.sendErrorAndClose(error);
         KeepAlive keepAlive = localKeepAlive.apply(requested);
         channel.eventLoop().execute(() -> {
-            Future<?> goodbye = channel.eventLoop()
+            Future<?> closeTimeout = channel.eventLoop()
                     .schedule(this::dispose, keepAlive.lifetime().toNanos(), TimeUnit.NANOSECONDS);
-            channel.closeFuture().addListener(closed -> goodbye.cancel(false));
+            channel.closeFuture().addListener(closed -> closeTimeout.cancel(false));
         });
     }
 }

@@ -21,24 +21,24 @@ final class SystemResolver extends AddressResolverGroup<InetSocketAddress> {
         return new InetNameResolver(executor) {
             @Override
             protected void doResolve(String name, Promise<InetAddress> promise) {
-                answer(promise, () -> InetAddress.getByName(name));
+                resolveAsync(promise, () -> InetAddress.getByName(name));
             }
 
             @Override
             protected void doResolveAll(String name, Promise<List<InetAddress>> promise) {
-                answer(promise, () -> List.of(InetAddress.getAllByName(name)));
+                resolveAsync(promise, () -> List.of(InetAddress.getAllByName(name)));
             }
         }.asAddressResolver();
     }
 
-    private interface Question<T> {
-        T ask() throws UnknownHostException;
+    private interface Lookup<T> {
+        T resolve() throws UnknownHostException;
     }
 
-    private static <T> void answer(Promise<T> promise, Question<T> question) {
+    private static <T> void resolveAsync(Promise<T> promise, Lookup<T> lookup) {
         Schedulers.boundedElastic().schedule(() -> {
             try {
-                promise.trySuccess(question.ask());
+                promise.trySuccess(lookup.resolve());
             } catch (UnknownHostException unknown) {
                 promise.tryFailure(unknown);
             }
