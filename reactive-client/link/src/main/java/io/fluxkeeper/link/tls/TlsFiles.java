@@ -60,7 +60,7 @@ public record TlsFiles(
         return ca == null ? List.of() : Pem.certificates(ca);
     }
 
-    private record Own(PrivateKey key, X509Certificate[] chain) {}
+    private record KeyAndChain(PrivateKey key, X509Certificate[] chain) {}
 
     /**
      * A client context for TLS 1.3. The caller must enable host name verification, as {@link ClientTls} does.
@@ -69,7 +69,7 @@ public record TlsFiles(
      */
     public SslContext forClient() {
         SslContextBuilder builder = SslContextBuilder.forClient().protocols("TLSv1.3");
-        Own own = own();
+        KeyAndChain own = loadKeyAndChain();
         if (own != null) {
             builder.keyManager(own.key, own.chain);
         }
@@ -83,7 +83,7 @@ public record TlsFiles(
      * @throws TlsFileException if a file is unusable
      */
     public SslContext forServer(ClientAuth clients, String... protocols) {
-        Own own = own();
+        KeyAndChain own = loadKeyAndChain();
         if (own == null) {
             throw new IllegalArgumentException("a TLS server needs a certificate and its key");
         }
@@ -105,7 +105,7 @@ public record TlsFiles(
         }
     }
 
-    private @Nullable Own own() {
+    private @Nullable KeyAndChain loadKeyAndChain() {
         Path certificateFile = certificate;
         Path keyFile = key;
         if (certificateFile == null || keyFile == null) {
@@ -116,7 +116,7 @@ public record TlsFiles(
         if (!keyMatches(ofCertificate, chain.get(0).getPublicKey())) {
             throw new TlsFileException(keyFile, "is not the key of the certificate in " + certificateFile, null);
         }
-        return new Own(ofCertificate, chain.toArray(X509Certificate[]::new));
+        return new KeyAndChain(ofCertificate, chain.toArray(X509Certificate[]::new));
     }
 
     private static boolean keyMatches(PrivateKey key, PublicKey certified) {
