@@ -80,8 +80,8 @@ public final class EmbeddedEnsemble {
             PeerAddress address;
             try {
                 address = allocateAddress(peer);
-            } catch (IOException cannot) {
-                return Mono.error(new StartException("no free port for another peer: " + cannot.getMessage(), cannot));
+            } catch (IOException failure) {
+                return Mono.error(new StartException("no free port for another peer: " + failure.getMessage(), failure));
             }
             return start(peer).then(change(peer, address.toString(), true)).thenReturn(peer);
         });
@@ -111,7 +111,7 @@ public final class EmbeddedEnsemble {
                         .then(client.members()
                                 .list()
                                 .filter(list -> votes(list, peer) == votes)
-                                .repeatWhenEmpty(CHANGE_POLLS_MAX, looks -> looks.delayElements(POLL_INTERVAL)))
+                                .repeatWhenEmpty(CHANGE_POLLS_MAX, polls -> polls.delayElements(POLL_INTERVAL)))
                         .then(),
                 FluxkeeperClient::close);
     }
@@ -155,9 +155,9 @@ public final class EmbeddedEnsemble {
                     try {
                         EmbeddedEnsemble ensemble = new EmbeddedEnsemble(count, settings);
                         return ensemble.startAll();
-                    } catch (IOException cannot) {
+                    } catch (IOException failure) {
                         return Mono.error(new StartException(
-                                "cannot start the embedded ensemble: " + cannot.getMessage(), cannot));
+                                "cannot start the embedded ensemble: " + failure.getMessage(), failure));
                     }
                 })
                 .retryWhen(Retry.max(START_TRIES - 1)
@@ -169,7 +169,7 @@ public final class EmbeddedEnsemble {
         return Flux.fromIterable(members.keySet())
                 .flatMap(this::start)
                 .then(Mono.just(this))
-                .onErrorResume(cannot -> close().onErrorComplete().then(Mono.error(cannot)));
+                .onErrorResume(failure -> close().onErrorComplete().then(Mono.error(failure)));
     }
 
     /** Starts a stopped peer with its existing data. Completes when it listens. */

@@ -205,41 +205,41 @@ public final class FluxkeeperServer {
         private void startInto(CompletableFuture<FluxkeeperServer> started) {
             TemporaryDirectory temporary = null;
             try {
-                ServerConfig whole = config;
-                if (whole == null && !text.has(ConfigKey.DATA)) {
+                ServerConfig resolvedConfig = config;
+                if (resolvedConfig == null && !text.has(ConfigKey.DATA)) {
                     temporary = TemporaryDirectory.create();
                 }
-                if (whole == null) {
-                    whole = ServerConfig.of(withDefaults(temporary));
+                if (resolvedConfig == null) {
+                    resolvedConfig = ServerConfig.of(withDefaults(temporary));
                 }
-                started.complete(new FluxkeeperServer(new PeerSupervisor(peersOf(whole)), temporary));
-            } catch (Exception | Error cannot) {
+                started.complete(new FluxkeeperServer(new PeerSupervisor(peersOf(resolvedConfig)), temporary));
+            } catch (Exception | Error failure) {
                 try {
                     if (temporary != null) {
                         temporary.delete();
                     }
                 } catch (RuntimeException left) {
-                    cannot.addSuppressed(left);
+                    failure.addSuppressed(left);
                 }
                 started.completeExceptionally(
-                        cannot instanceof LinkageError misfit ? classPathMismatch(misfit) : cannot);
+                        failure instanceof LinkageError linkageError ? classPathMismatch(linkageError) : failure);
             }
         }
 
         /** Copies the settings, so that later changes to this builder do not affect a restart. */
-        private Supplier<RunningPeer> peersOf(ServerConfig whole) {
+        private Supplier<RunningPeer> peersOf(ServerConfig resolvedConfig) {
             Supplier<PeerComponents> partsNow = parts;
             MeterRegistry metersNow = meters;
             ObservationRegistry observationsNow = observations;
             Runnable onHeapExhaustedNow = onHeapExhausted;
-            return () -> new RunningPeer(whole, partsNow.get(), metersNow, observationsNow, onHeapExhaustedNow);
+            return () -> new RunningPeer(resolvedConfig, partsNow.get(), metersNow, observationsNow, onHeapExhaustedNow);
         }
 
         /**
          * Wraps the error, because Reactor rethrows a LinkageError instead of signalling it, and the caller would hang.
          */
-        private static StartException classPathMismatch(LinkageError misfit) {
-            return new StartException("the class path has incompatible library versions: " + misfit, misfit);
+        private static StartException classPathMismatch(LinkageError linkageError) {
+            return new StartException("the class path has incompatible library versions: " + linkageError, linkageError);
         }
 
         private ConfigText withDefaults(@Nullable TemporaryDirectory temporary) {

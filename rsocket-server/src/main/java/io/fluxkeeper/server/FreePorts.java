@@ -39,7 +39,7 @@ final class FreePorts {
     static List<Integer> allocate(int count) throws IOException {
         List<Integer> ports = new ArrayList<>();
         RandomGenerator random = RandomGenerator.getDefault();
-        int block = ownBlock();
+        int block = claimBlock();
         for (int tries = 0; ports.size() < count; tries++) {
             if (tries == TRIES) {
                 release(ports);
@@ -60,7 +60,7 @@ final class FreePorts {
     }
 
     /** Returns the first port of this process's block, or -1 while other processes hold all blocks. */
-    private static int ownBlock() throws IOException {
+    private static int claimBlock() throws IOException {
         synchronized (IN_USE) {
             for (int first = LOWEST; claim == null && first < HIGHEST; first += BLOCK) {
                 Socket socket = new Socket();

@@ -71,8 +71,8 @@ public final class Main {
     }
 
     public static void main(String[] args) {
-        setUnlessGiven(ProcessLogging.CONFIGURATION_FILE, "fluxkeeper-logback.xml");
-        setUnlessGiven(LEAK_DETECTION, "disabled");
+        setPropertyIfAbsent(ProcessLogging.CONFIGURATION_FILE, "fluxkeeper-logback.xml");
+        setPropertyIfAbsent(LEAK_DETECTION, "disabled");
         HeapExhausted.installHandler();
         System.exit(execute(args));
     }
@@ -86,7 +86,7 @@ public final class Main {
         return new Main(System.out, System.err, PeerAssembly::new, new ThisProcess(), PeerAssembly::warmUp).run(args);
     }
 
-    private static void setUnlessGiven(String property, String value) {
+    private static void setPropertyIfAbsent(String property, String value) {
         if (System.getProperty(property) == null) {
             System.setProperty(property, value);
         }
@@ -135,7 +135,7 @@ public final class Main {
                 return OK;
             }
             ConfigText text = flags.toText();
-            setUnlessGiven(LOG_FORMAT, text.get(ConfigKey.LOG_FORMAT)); // first, so config warnings use it
+            setPropertyIfAbsent(LOG_FORMAT, text.get(ConfigKey.LOG_FORMAT)); // first, so config warnings use it
             ServerConfig config = ServerConfig.of(text);
             if (backup == null) {
                 AuditFile.configure(text.get(ConfigKey.AUDIT), config.data());
@@ -150,12 +150,12 @@ public final class Main {
                 DataOverride.check(config, overridden);
             }
             return run(config, flags.isBare());
-        } catch (ParameterException wrong) {
-            return printError(oneLine(wrong) + " (--help lists all flags)", WRONG_CONFIGURATION);
-        } catch (ConfigException wrong) {
-            return printError(oneLine(wrong), WRONG_CONFIGURATION);
-        } catch (StartException cannot) {
-            return printError(oneLine(cannot), CANNOT_START);
+        } catch (ParameterException invalid) {
+            return printError(oneLine(invalid) + " (--help lists all flags)", WRONG_CONFIGURATION);
+        } catch (ConfigException invalid) {
+            return printError(oneLine(invalid), WRONG_CONFIGURATION);
+        } catch (StartException startFailure) {
+            return printError(oneLine(startFailure), CANNOT_START);
         }
     }
 
@@ -168,10 +168,10 @@ public final class Main {
                     .onHeapExhausted(process::onHeapExhausted)
                     .start()
                     .block();
-        } catch (ConfigException wrong) {
-            return printError(oneLine(wrong), WRONG_CONFIGURATION);
-        } catch (StartException cannot) {
-            return printError(oneLine(cannot), CANNOT_START);
+        } catch (ConfigException invalid) {
+            return printError(oneLine(invalid), WRONG_CONFIGURATION);
+        } catch (StartException startFailure) {
+            return printError(oneLine(startFailure), CANNOT_START);
         } catch (RuntimeException unexpected) {
             return printError("cannot start: " + oneLine(unexpected), CANNOT_START);
         }
@@ -183,9 +183,9 @@ public final class Main {
         out.println(readyLine(server, bare));
         out.flush();
         warmup.accept(config);
-        int how = awaitEnd(server);
-        code.complete(how);
-        return how;
+        int exitCode = awaitEnd(server);
+        code.complete(exitCode);
+        return exitCode;
     }
 
     private int awaitEnd(FluxkeeperServer server) {

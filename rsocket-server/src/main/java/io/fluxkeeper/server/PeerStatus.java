@@ -59,20 +59,20 @@ public record PeerStatus(
      * @param previousNote the previously logged note, which is not repeated
      */
     public String describe(@Nullable String previousNote) {
-        StringBuilder words = new StringBuilder(role.name());
+        StringBuilder text = new StringBuilder(role.name());
         if (role == Role.FOLLOWING && leader != null) {
-            words.append(" peer ").append(leader);
+            text.append(" peer ").append(leader);
         }
-        words.append(", epoch ").append(epoch);
+        text.append(", epoch ").append(epoch);
         if (membership == Membership.LEARNER) {
-            words.append(", without a vote until a leader confirms this peer");
+            text.append(", without a vote until a leader confirms this peer");
         }
         if (!serving && role != Role.LOOKING) {
-            words.append(", not serving yet");
+            text.append(", not serving yet");
         }
         if (note != null && !note.equals(previousNote)) {
-            words.append(": ").append(note);
+            text.append(": ").append(note);
         }
-        return words.toString();
+        return text.toString();
     }
 }
