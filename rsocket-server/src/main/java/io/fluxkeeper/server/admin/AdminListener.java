@@ -127,7 +127,7 @@ public final class AdminListener {
         Mono<AdminResponse> answer = operators
                 .refusal(request, who)
                 .timeout(RESPONSE_TIMEOUT)
-                .onErrorResume(failed -> Mono.just(answerFor(failed)))
+                .onErrorResume(failed -> Mono.just(errorResponse(failed)))
                 .switchIfEmpty(Mono.defer(() -> answerOperator(page, request, query, who)));
         return operators.audited(request, who, query, answer);
     }
@@ -168,13 +168,13 @@ public final class AdminListener {
                                         HttpResponseStatus.GATEWAY_TIMEOUT,
                                         "no answer within " + RESPONSE_TIMEOUT.toSeconds()
                                                 + " s: the change may or may not have been applied"))))
-                .onErrorResume(failed -> Mono.just(answerFor(failed)));
+                .onErrorResume(failed -> Mono.just(errorResponse(failed)));
     }
 
     private static Mono<AdminResponse> answer(AdminEndpoint page, AdminRequest query) {
         return Mono.defer(() -> page.answer(query))
                 .timeout(page.timeout(), Mono.fromSupplier(() -> timeoutResponse(page.timeout())))
-                .onErrorResume(failed -> Mono.just(answerFor(failed)));
+                .onErrorResume(failed -> Mono.just(errorResponse(failed)));
     }
 
     private static AdminResponse timeoutResponse(Duration waited) {
@@ -183,7 +183,7 @@ public final class AdminListener {
                 "the replica did not answer within " + waited.toSeconds() + " s");
     }
 
-    private static AdminResponse answerFor(Throwable failed) {
+    private static AdminResponse errorResponse(Throwable failed) {
         if (failed instanceof AdminEndpoint.AdminRequestException wrong) {
             return AdminResponse.error(wrong.status(), String.valueOf(wrong.getMessage()));
         }

@@ -44,7 +44,7 @@ public final class BackupPage implements AdminEndpoint {
     private static final int POLLS_MAX = 200;
 
     /** The timeout for the start of the response. A backup begins with a checkpoint, which takes seconds under load. */
-    private static final Duration BEGIN_MAX = Duration.ofSeconds(45);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(45);
 
     private final AdminQuery adminQuery;
     private final StoreTasks store;
@@ -75,7 +75,7 @@ public final class BackupPage implements AdminEndpoint {
 
     @Override
     public Duration timeout() {
-        return BEGIN_MAX;
+        return START_TIMEOUT;
     }
 
     @Override
@@ -94,7 +94,7 @@ public final class BackupPage implements AdminEndpoint {
         return adminQuery
                 .submit(new ClientRequest.Sync(ReadStamp.NONE)) // include every write that any peer has acknowledged
                 .flatMap(synced -> version.tryPin(synced.zxid())
-                        .repeatWhenEmpty(POLLS_MAX, looks -> looks.delayElements(POLL_INTERVAL)))
+                        .repeatWhenEmpty(POLLS_MAX, polls -> polls.delayElements(POLL_INTERVAL)))
                 .map(ready -> new AdminResponse(
                         HttpResponseStatus.OK,
                         "application/octet-stream",
@@ -133,11 +133,11 @@ public final class BackupPage implements AdminEndpoint {
         private final BackupWriter writer = new BackupWriter();
         private boolean released;
 
-        /** Takes the snapshot for the backup; empty if the store has not yet applied the zxid {@code least}. */
-        Mono<PinnedState> tryPin(Zxid least) {
+        /** Takes the snapshot for the backup; empty if the store has not yet applied the zxid {@code minZxid}. */
+        Mono<PinnedState> tryPin(Zxid minZxid) {
             return Mono.create(sink -> store.execute((inUse, files) -> {
                 inUse.commit(); // include the changes since the last checkpoint
-                if (least.isAfter(inUse.meta().applied())) {
+                if (minZxid.isAfter(inUse.meta().applied())) {
                     sink.success();
                     return;
                 }

@@ -62,10 +62,10 @@ public record ChangesPage(AdminQuery adminQuery, PeersByClient peers, String tok
     }
 
     private static byte[] event(TreeEvent event) {
-        if (event instanceof TreeEvent.OfZnode told) {
+        if (event instanceof TreeEvent.OfZnode znodeEvent) {
             String type =
                     event instanceof TreeEvent.Changed changed ? changed.type().name() : "PRESENT";
-            return event(event.zxid(), type, told.path(), told.stat());
+            return event(event.zxid(), type, znodeEvent.path(), znodeEvent.stat());
         }
         return event(event.zxid(), event instanceof TreeEvent.Reset ? "RESET" : "EXACT", null, null);
     }

@@ -25,7 +25,7 @@ public record FindPage(AdminQuery adminQuery) implements AdminEndpoint {
     /** Limits the total length of the paths that a search holds: its results, and the znodes still to be listed. */
     private static final int CHARACTERS_MAX = 2 << 20;
 
-    private static final int LISTED_AT_ONCE = 1_000;
+    private static final int PAGE_SIZE = 1_000;
 
     /** The time limit of a search; shorter than the request timeout, so that a partial result can still be sent. */
     private static final Duration TIME_MAX = Duration.ofSeconds(3);
@@ -64,16 +64,16 @@ public record FindPage(AdminQuery adminQuery) implements AdminEndpoint {
             this.part = part;
         }
 
-        Flux<PendingListing> follow(PendingListing place) {
+        Flux<PendingListing> follow(PendingListing listing) {
             if (isFull()) {
                 return Flux.empty();
             }
             return adminQuery
                     .submit(new ClientRequest.ListChildren(
-                            place.parent, place.after, LISTED_AT_ONCE, false, ReadStamp.NONE))
+                            listing.parent, listing.after, PAGE_SIZE, false, ReadStamp.NONE))
                     .cast(ServerReply.Listed.class)
                     .onErrorResume(AdminRequestException.class, gone -> scanned == 0 ? Mono.error(gone) : Mono.empty())
-                    .flatMapIterable(listed -> scan(place, listed))
+                    .flatMapIterable(listed -> scan(listing, listed))
                     .doOnTerminate(() -> listings--);
         }
 
@@ -84,7 +84,7 @@ public record FindPage(AdminQuery adminQuery) implements AdminEndpoint {
                     || System.nanoTime() - until > 0;
         }
 
-        private List<PendingListing> scan(PendingListing place, ServerReply.Listed listed) {
+        private List<PendingListing> scan(PendingListing listing, ServerReply.Listed listed) {
             List<PendingListing> next = new ArrayList<>();
             for (ListedChild child : listed.children()) {
                 if (characters > CHARACTERS_MAX) {
@@ -92,7 +92,7 @@ public record FindPage(AdminQuery adminQuery) implements AdminEndpoint {
                     return List.of();
                 }
                 scanned++;
-                ZnodePath path = place.parent.child(child.name());
+                ZnodePath path = listing.parent.child(child.name());
                 if (found.size() < ITEMS_MAX
                         && child.name().toLowerCase(Locale.ROOT).contains(part)) {
                     found.add(path.value());
@@ -106,11 +106,11 @@ public record FindPage(AdminQuery adminQuery) implements AdminEndpoint {
             }
             if (listed.more()) {
                 next.add(new PendingListing(
-                        place.parent,
+                        listing.parent,
                         listed.children().get(listed.children().size() - 1).name()));
             }
             listings += next.size();
-            characters -= listed.more() ? 0 : place.parent.value().length();
+            characters -= listed.more() ? 0 : listing.parent.value().length();
             return next;
         }
 

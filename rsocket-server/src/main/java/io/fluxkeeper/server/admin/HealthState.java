@@ -17,7 +17,7 @@ public final class HealthState {
     static final Duration ELECTION_MAX = Duration.ofSeconds(10);
 
     /** How long one iteration of the replica loop may take before the liveness probe fails. */
-    static final Duration TURN_MAX = Duration.ofSeconds(60);
+    static final Duration LOOP_STALL_TIMEOUT = Duration.ofSeconds(60);
 
     private static final HealthSnapshot STARTING =
             new HealthSnapshot(LifecycleStage.STARTING, false, 0, "the peer is starting");
@@ -58,16 +58,16 @@ public final class HealthState {
     private volatile Supplier<@Nullable String> warnings = () -> null;
 
     public HealthState() {
-        this(TURN_MAX);
+        this(LOOP_STALL_TIMEOUT);
     }
 
-    /** @param turnMax overrides {@link #TURN_MAX} */
+    /** @param turnMax overrides {@link #LOOP_STALL_TIMEOUT} */
     public HealthState(Duration turnMax) {
         this(turnMax, System::nanoTime);
     }
 
     HealthState(LongSupplier nanoTime) {
-        this(TURN_MAX, nanoTime);
+        this(LOOP_STALL_TIMEOUT, nanoTime);
     }
 
     private HealthState(Duration turnMax, LongSupplier nanoTime) {
@@ -90,16 +90,16 @@ public final class HealthState {
     /**
      * Records a change in the peer's status.
      *
-     * @param words the status as text, as it appears in the log
+     * @param description the status as text, as it appears in the log
      */
-    public synchronized void changed(boolean serving, String words) {
+    public synchronized void changed(boolean serving, String description) {
         long until = now.serving && !serving ? notZero(nanoTime.getAsLong()) : now.servedUntilNanos;
-        now = new HealthSnapshot(now.stage, serving, until, words);
+        now = new HealthSnapshot(now.stage, serving, until, description);
     }
 
     /** Records a stall of the local disk. An election cannot fix that, so the peer becomes unready immediately. */
-    public synchronized void stalled(String words) {
-        now = new HealthSnapshot(now.stage, false, 0, words);
+    public synchronized void stalled(String description) {
+        now = new HealthSnapshot(now.stage, false, 0, description);
     }
 
     /** Sets the source of {@link #warning}, which may be called on any thread. */
@@ -129,13 +129,13 @@ public final class HealthState {
     /** The readiness probe: whether clients should be sent to this peer. */
     public ProbeResult ready() {
         HealthSnapshot condition = now;
-        boolean elects = condition.servedUntilNanos != 0
+        boolean inElectionGracePeriod = condition.servedUntilNanos != 0
                 && nanoTime.getAsLong() - condition.servedUntilNanos <= ELECTION_MAX.toNanos();
         ProbeResult live = live();
         if (!live.ok()) {
             return live;
         }
-        return condition.stage == LifecycleStage.RUNNING && (condition.serving || elects)
+        return condition.stage == LifecycleStage.RUNNING && (condition.serving || inElectionGracePeriod)
                 ? ProbeResult.HEALTHY
                 : new ProbeResult(condition.words);
     }

@@ -30,28 +30,28 @@ public record HoldersPage(AdminQuery adminQuery) implements AdminEndpoint {
     public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of("path"));
         ZnodePath path = query.znode("path");
-        return line(path)
-                .flatMap(line -> line.size() > 0 ? Mono.just(json(line.participants(), line.size())) : leases(path));
+        return readQueue(path)
+                .flatMap(queue -> queue.size() > 0 ? Mono.just(json(queue.participants(), queue.size())) : leases(path));
     }
 
     /** Reads the path as a Curator semaphore, which keeps its znodes one level deeper than a lock. */
     private Mono<AdminResponse> leases(ZnodePath path) {
         return Mono.zip(
-                lineIfAny(path.child(LockQueueView.LEASES)),
-                lineIfAny(path.child(LockQueueView.LOCKS)),
-                (given, wanting) -> {
-                    List<LockQueueView.Participant> places = given.size() == 0 ? List.of() : given.leases(wanting);
-                    return json(places, Math.max(places.size(), given.size()));
+                readQueueIfExists(path.child(LockQueueView.LEASES)),
+                readQueueIfExists(path.child(LockQueueView.LOCKS)),
+                (granted, waiting) -> {
+                    List<LockQueueView.Participant> participants = granted.size() == 0 ? List.of() : granted.leases(waiting);
+                    return json(participants, Math.max(participants.size(), granted.size()));
                 });
     }
 
-    private Mono<LockQueueView> lineIfAny(ZnodePath path) {
-        return line(path)
+    private Mono<LockQueueView> readQueueIfExists(ZnodePath path) {
+        return readQueue(path)
                 .onErrorReturn(
                         AdminRequestException.having(HttpResponseStatus.NOT_FOUND), new LockQueueView(ITEMS_MAX));
     }
 
-    private Mono<LockQueueView> line(ZnodePath path) {
+    private Mono<LockQueueView> readQueue(ZnodePath path) {
         return page(path, null)
                 .expand(page -> page.more()
                         ? page(
@@ -86,19 +86,19 @@ public record HoldersPage(AdminQuery adminQuery) implements AdminEndpoint {
         return stat != null && stat.ephemeralOwner().value() != 0;
     }
 
-    private static AdminResponse json(List<LockQueueView.Participant> places, long count) {
+    private static AdminResponse json(List<LockQueueView.Participant> participants, long count) {
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("items", places.stream().map(HoldersPage::item).toList());
-        json.put("more", count - places.size());
+        json.put("items", participants.stream().map(HoldersPage::item).toList());
+        json.put("more", count - participants.size());
         return AdminResponse.json(json);
     }
 
-    private static Map<String, Object> item(LockQueueView.Participant place) {
+    private static Map<String, Object> item(LockQueueView.Participant participant) {
         Map<String, Object> json = new LinkedHashMap<>();
-        json.put("holds", place.holds());
-        json.put("since", place.since());
-        json.put("name", place.name());
-        json.put("session", place.owner().toString());
+        json.put("holds", participant.holds());
+        json.put("since", participant.since());
+        json.put("name", participant.name());
+        json.put("session", participant.owner().toString());
         return json;
     }
 }

@@ -88,28 +88,28 @@ final class OperatorAuthenticator {
         if (trail == null) {
             return answer;
         }
-        AtomicBoolean told = new AtomicBoolean();
-        Consumer<String> tell = result -> {
-            if (told.compareAndSet(false, true)) {
-                trail.done("admin", what(request, query), result);
+        AtomicBoolean recorded = new AtomicBoolean();
+        Consumer<String> recordResult = result -> {
+            if (recorded.compareAndSet(false, true)) {
+                trail.done("admin", describeRequest(request, query), result);
             }
         };
-        return answer.doOnNext(given -> tell.accept(result(given)))
-                .delayUntil(given ->
+        return answer.doOnNext(response -> recordResult.accept(result(response)))
+                .delayUntil(response ->
                         front.requestObservers().audit().hasBacklog() ? Mono.delay(BACKLOG_PAUSE) : Mono.empty())
-                .doOnCancel(() -> tell.accept(ErrorCode.OUTCOME_UNKNOWN.name())); // a write may still be applied
+                .doOnCancel(() -> recordResult.accept(ErrorCode.OUTCOME_UNKNOWN.name())); // a write may still be applied
     }
 
     /** Describes the request for the audit log. Writes are prefixed with their HTTP method. */
-    private static String what(HttpServerRequest request, AdminRequest query) {
+    private static String describeRequest(HttpServerRequest request, AdminRequest query) {
         HttpMethod method = request.method();
         return AdminListener.isRead(method) ? query.forAudit() : method + " " + query.forAudit();
     }
 
-    private static String result(AdminResponse given) {
-        return given.status().equals(HttpResponseStatus.OK)
+    private static String result(AdminResponse response) {
+        return response.status().equals(HttpResponseStatus.OK)
                 ? "OK"
-                : given.status().codeAsText().toString();
+                : response.status().codeAsText().toString();
     }
 
     /**
@@ -146,8 +146,8 @@ final class OperatorAuthenticator {
     }
 
     /** Reads the account linearizably, so that a removed token stops working immediately. */
-    private Mono<AdminResponse> refusalOfUser(Caller caller, byte[] proof) {
-        return Mono.create(sink -> front.users().authenticateToken(caller, proof, why -> {
+    private Mono<AdminResponse> refusalOfUser(Caller caller, byte[] credentials) {
+        return Mono.create(sink -> front.users().authenticateToken(caller, credentials, why -> {
             if (why != null) {
                 boolean wrong = why.code() == ErrorCode.NO_AUTH;
                 sink.success(AdminResponse.error(

@@ -41,8 +41,8 @@ final class PeerJson {
     }
 
     /** Formats each ACL entry as {@code getacl} prints it. */
-    static List<String> acl(@Nullable List<Acl> lines) {
-        return (lines == null ? List.of(Acl.OPEN) : lines)
+    static List<String> acl(@Nullable List<Acl> entries) {
+        return (entries == null ? List.of(Acl.OPEN) : entries)
                 .stream().map(Acl::text).toList();
     }
 

@@ -45,16 +45,16 @@ public record ZnodePage(AdminQuery adminQuery) implements AdminEndpoint {
         Mono<ServerReply.Access> access = adminQuery
                 .submit(new ClientRequest.GetAcl(path, ReadStamp.NONE))
                 .cast(ServerReply.Access.class);
-        return Mono.zip(data, access, (held, allowed) -> AdminResponse.json(json(path, held, allowed.acl())));
+        return Mono.zip(data, access, (dataReply, allowed) -> AdminResponse.json(json(path, dataReply, allowed.acl())));
     }
 
     private static Map<String, @Nullable Object> json(
-            ZnodePath path, ServerReply.Data held, @Nullable List<Acl> allowed) {
-        byte[] data = held.data();
-        boolean whole = held.stat().dataLength() <= DATA_BYTES_MAX;
+            ZnodePath path, ServerReply.Data dataReply, @Nullable List<Acl> allowed) {
+        byte[] data = dataReply.data();
+        boolean whole = dataReply.stat().dataLength() <= DATA_BYTES_MAX;
         Map<String, @Nullable Object> json = new LinkedHashMap<>();
         json.put("path", path.value());
-        json.put("stat", PeerJson.stat(held.stat()));
+        json.put("stat", PeerJson.stat(dataReply.stat()));
         json.put("acl", PeerJson.acl(allowed));
         json.put("text", data != null && whole ? text(data) : null);
         json.put("data", data == null ? null : Base64.getEncoder().encodeToString(data));

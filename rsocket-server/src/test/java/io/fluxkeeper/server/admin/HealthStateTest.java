@@ -70,7 +70,7 @@ class HealthStateTest {
     @Test
     void stuckReplicaFailsBothProbes() {
         serves();
-        pass(HealthState.TURN_MAX);
+        pass(HealthState.LOOP_STALL_TIMEOUT);
         assertThat(vitals.live().ok()).isTrue();
 
         pass(Duration.ofSeconds(1));
