@@ -26,7 +26,7 @@ public final class AuditLog {
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
 
     /** During a backlog, a client may still send requests if its audit lines use less memory than this. */
-    private static final long SMALL_HOLDING_BYTES = 8 << 10;
+    private static final long CLIENT_ALLOWANCE_BYTES = 8 << 10;
 
     /** Beyond this backlog, all clients get back-pressure. */
     private static final long BACKLOG_BYTES_MAX = 3 * LogThread.BACKLOG_BYTES;
@@ -71,10 +71,10 @@ public final class AuditLog {
      *
      * @param held the memory of that client's reserved and queued lines
      */
-    boolean hasRoom(long held) {
+    boolean hasCapacity(long held) {
         long backlog = thread.waitingBytes() + reservedBytes.get();
         return backlog < LogThread.BACKLOG_BYTES
-                || (held < SMALL_HOLDING_BYTES && backlog < BACKLOG_BYTES_MAX)
+                || (held < CLIENT_ALLOWANCE_BYTES && backlog < BACKLOG_BYTES_MAX)
                 || thread.isDiskHung();
     }
 

@@ -56,8 +56,8 @@ public final class AuditTrail {
      * Whether the client may send another audited request. This back-pressure keeps a flood of requests from causing
      * lines to be dropped.
      */
-    public boolean hasRoom() {
-        return log.hasRoom(held.get());
+    public boolean hasCapacity() {
+        return log.hasCapacity(held.get());
     }
 
     /** The heap size of a queued line about this path. */
@@ -87,31 +87,31 @@ public final class AuditTrail {
     /**
      * Records an operation that changes no znode.
      *
-     * @param about the operation's target, possibly untrusted client input; may be empty
+     * @param target the operation's target, possibly untrusted client input; may be empty
      */
-    public void done(String operation, String about, @Nullable SessionId session, ServerReply reply) {
-        done(operation, about, session, result(reply), zxid(reply));
+    public void done(String operation, String target, @Nullable SessionId session, ServerReply reply) {
+        done(operation, target, session, result(reply), zxid(reply));
     }
 
     /** Records an operation that did not go through the replica. */
-    public void done(String operation, String about, String result) {
-        write(operation, about, null, result, null, false);
+    public void done(String operation, String target, String result) {
+        write(operation, target, null, result, null, false);
     }
 
-    private void done(String operation, String about, @Nullable SessionId session, String result, @Nullable Zxid zxid) {
-        write(operation, about, session, result, zxid, true);
+    private void done(String operation, String target, @Nullable SessionId session, String result, @Nullable Zxid zxid) {
+        write(operation, target, session, result, zxid, true);
     }
 
     private void write(
             String operation,
-            String about,
+            String target,
             @Nullable SessionId session,
             String result,
             @Nullable Zxid zxid,
             boolean admitted) {
         // Consecutive lines share one string of identities, so only the first line that uses a new string is charged
         // for it.
-        long bytes = lineBytes(about) + (refreshIdentities() ? (long) Character.BYTES * identitiesText.length() : 0);
+        long bytes = lineBytes(target) + (refreshIdentities() ? (long) Character.BYTES * identitiesText.length() : 0);
         AuditLine line = new AuditLine(
                 System.currentTimeMillis(),
                 protocol,
@@ -119,7 +119,7 @@ public final class AuditTrail {
                 identitiesText,
                 session,
                 operation,
-                LogText.truncate(about),
+                LogText.truncate(target),
                 result,
                 zxid,
                 trace);

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes log lines on behalf of threads that must not block on the disk. Clients get back-pressure while there is a
- * backlog (see {@link AuditTrail#hasRoom}), so their lines are dropped only if the disk hangs. Dropped lines are
+ * backlog (see {@link AuditTrail#hasCapacity}), so their lines are dropped only if the disk hangs. Dropped lines are
  * counted and reported.
  */
 public final class LogThread implements WorkerThread.Work {
@@ -32,7 +32,7 @@ public final class LogThread implements WorkerThread.Work {
     /** The disk is considered hung if one line takes longer than this. */
     private static final Duration HANGS_AFTER = Duration.ofSeconds(5);
 
-    private static final int LINES_PER_TURN = 10_000;
+    private static final int LINES_PER_BATCH = 10_000;
     private static final long IDLE = Long.MIN_VALUE;
 
     private record QueuedLine(Runnable write, long bytes) {}
@@ -94,7 +94,7 @@ public final class LogThread implements WorkerThread.Work {
      * Queues a line, or drops it if the backlog is too large.
      *
      * @param bytes the heap size of the queued line
-     * @param admitted whether the line's request passed {@link AuditTrail#hasRoom}; such lines are dropped only if the
+     * @param admitted whether the line's request passed {@link AuditTrail#hasCapacity}; such lines are dropped only if the
      *     disk hangs
      * @return false if the line was dropped
      */
@@ -131,7 +131,7 @@ public final class LogThread implements WorkerThread.Work {
     /** Writes a bounded number of lines, so that drops are still reported while the disk stays behind. */
     @Override
     public long runOnce() {
-        for (int left = LINES_PER_TURN; left > 0; left--) {
+        for (int left = LINES_PER_BATCH; left > 0; left--) {
             QueuedLine line = lines.poll();
             if (line == null) {
                 break;
@@ -171,7 +171,7 @@ public final class LogThread implements WorkerThread.Work {
 
     @Override
     public void end() {
-        for (int left = lines.size(); left > 0; left -= LINES_PER_TURN) {
+        for (int left = lines.size(); left > 0; left -= LINES_PER_BATCH) {
             long unused = runOnce();
         }
         reportDropped(true);

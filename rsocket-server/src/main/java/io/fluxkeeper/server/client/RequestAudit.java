@@ -33,7 +33,7 @@ final class RequestAudit extends ConnectionAudit<PendingRequest> {
         if (!isAudited(route.route())) {
             return null;
         }
-        if (trail.hasRoom()) {
+        if (trail.hasCapacity()) {
             reportThrottled();
             return null;
         }

@@ -401,7 +401,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     }
 
     private boolean hasAuditRoom() {
-        boolean room = trail == null || trail.hasRoom();
+        boolean room = trail == null || trail.hasCapacity();
         if (!room) {
             awaitRoom();
         }

@@ -46,7 +46,7 @@ class ConnectionAuditTest {
 
     @AfterEach
     void everyReservationIsReleased() {
-        assertThat(trail.hasRoom()).isTrue();
+        assertThat(trail.hasCapacity()).isTrue();
     }
 
     @Test
@@ -57,7 +57,7 @@ class ConnectionAuditTest {
         audit.submitted(second);
 
         audit.answered(second, OK);
-        assertThat(trail.hasRoom()).isFalse();
+        assertThat(trail.hasCapacity()).isFalse();
         audit.answered(first, OK);
 
         assertThat(outcomes).containsExactly("write OK", "write OK");
@@ -81,7 +81,7 @@ class ConnectionAuditTest {
         audit.submitted(numbered);
 
         audit.closed();
-        assertThat(trail.hasRoom()).isFalse();
+        assertThat(trail.hasCapacity()).isFalse();
         audit.answered(numbered, OK);
 
         assertThat(outcomes).containsExactly("numbered OK");
