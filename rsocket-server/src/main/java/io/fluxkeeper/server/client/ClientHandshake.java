@@ -186,9 +186,9 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
 
     private void closed() {
         endHandshake();
-        ClientConnection over = connection;
-        if (over != null) {
-            over.closed();
+        ClientConnection closedConnection = connection;
+        if (closedConnection != null) {
+            closedConnection.closed();
             connection = null;
         }
         ticket.leave();

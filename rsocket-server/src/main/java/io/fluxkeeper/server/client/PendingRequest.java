@@ -133,10 +133,10 @@ final class PendingRequest implements ReplyHandle, Runnable {
     /** Builds the replica's input for this request. */
     ReplicaInput input(byte[] freshPassword) {
         ConnectionServices connection = processor.connection;
-        ClientRequest asked = request;
-        if (asked != null) {
+        ClientRequest clientRequest = request;
+        if (clientRequest != null) {
             return new ReplicaInput.Requested(
-                    connection.number, this, asked, freshPassword, connection.identities.known());
+                    connection.number, this, clientRequest, freshPassword, connection.identities.known());
         }
         Invalid why = Objects.requireNonNull(invalid);
         return new ReplicaInput.InvalidWrite(connection.number, this, why.stamp(), why.code(), why.message());

@@ -223,7 +223,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
         }
         out.setMedium(start, out.writerIndex() - start - PipelineFormat.LENGTH_BYTES);
         if (out.readableBytes() > PipelineFormat.PAYLOAD_BYTES_MAX) {
-            cutAt(start, out);
+            splitAt(start, out);
         }
     }
 
@@ -257,7 +257,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
     }
 
     /** Sends the buffer as two payloads, because the last response, at {@code start}, does not fit into the first. */
-    private void cutAt(int start, ByteBuf out) {
+    private void splitAt(int start, ByteBuf out) {
         buffered = null;
         if (start > 0) {
             emit(out.readRetainedSlice(start));
