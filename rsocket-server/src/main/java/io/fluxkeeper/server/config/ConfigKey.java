@@ -88,17 +88,17 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
             "a list or comma-separated string of SCHEME:ID identities, such as"
                     + " sasl:admin,digest:admin:xQJmxLMiHGwaqBvst5y6rkB6HQs=",
             ConfigValues::identities);
-    public static final ConfigKey<Boolean> PLAIN = key("access.plain", "false", "true or false", ConfigValues::yesOrNo);
+    public static final ConfigKey<Boolean> PLAIN = key("access.plain", "false", "true or false", ConfigValues::parseBoolean);
     public static final ConfigKey<Set<String>> REQUIRED =
-            key("access.required", "", "a comma-separated list of the authentication schemes user, sasl and x509", ConfigValues::requirable);
+            key("access.required", "", "a comma-separated list of the authentication schemes user, sasl and x509", ConfigValues::requiredSchemes);
     public static final ConfigKey<Path> JAAS =
             key("access.jaas", "", "the path of a JAAS file that has a Server section", ConfigValues::path);
     /** This key and {@link #REMOVE_REALM} have the same names as in ZooKeeper. */
     public static final ConfigKey<Boolean> REMOVE_HOST =
-            key("kerberos.removeHostFromPrincipal", "false", "true or false", ConfigValues::yesOrNo);
+            key("kerberos.removeHostFromPrincipal", "false", "true or false", ConfigValues::parseBoolean);
 
     public static final ConfigKey<Boolean> REMOVE_REALM =
-            key("kerberos.removeRealmFromPrincipal", "false", "true or false", ConfigValues::yesOrNo);
+            key("kerberos.removeRealmFromPrincipal", "false", "true or false", ConfigValues::parseBoolean);
     public static final ConfigKey<Path> TLS_CERTIFICATE = key("tls.certificate", "", "the path of a PEM file with this peer's certificate chain", ConfigValues::path);
 
     public static final ConfigKey<Path> TLS_KEY = key("tls.key", "", "the path of a PEM file with this peer's private key", ConfigValues::path);
@@ -118,7 +118,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
             "zab or multi-paxos",
             text -> Algorithm.of(text).orElseThrow(IllegalArgumentException::new));
     public static final ConfigKey<Boolean> ACCEPT_LOSS =
-            key("acceptLoss", "false", "true or false", ConfigValues::yesOrNo);
+            key("acceptLoss", "false", "true or false", ConfigValues::parseBoolean);
     public static final ConfigKey<SortedSet<PeerId>> FOUND =
             key("found", "", "comma-separated peer ids, without duplicates", ConfigValues::peerIds);
     /** Applies to the standalone server only; an application that embeds a peer configures logging itself. */

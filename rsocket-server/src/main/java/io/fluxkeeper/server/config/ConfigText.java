@@ -67,9 +67,9 @@ public final class ConfigText {
 
     /** Returns the parsed value or the key's default; empty if there is neither. */
     <T> Optional<T> find(ConfigKey<T> key) {
-        RawConfigValue said = values.get(key.name());
-        if (said != null) {
-            return Optional.of(said.as(key));
+        RawConfigValue configured = values.get(key.name());
+        if (configured != null) {
+            return Optional.of(configured.as(key));
         }
         return key.defaultText().isEmpty() ? Optional.empty() : Optional.of(key.parse(key.defaultText()));
     }
@@ -81,9 +81,9 @@ public final class ConfigText {
 
     /** Returns the data directory. See {@link LegacyDataDirectory} for when it differs from the configured one. */
     Path dataDirectory() {
-        Path said = get(ConfigKey.DATA);
+        Path configured = get(ConfigKey.DATA);
         RawConfigValue value = values.get(ConfigKey.DATA.name());
-        return value == null ? said : LegacyDataDirectory.orElse(said, value.legacyText());
+        return value == null ? configured : LegacyDataDirectory.orElse(configured, value.legacyText());
     }
 
     /** Copies the values of a YAML file into this object. */
@@ -157,7 +157,7 @@ public final class ConfigText {
             try {
                 return Variables.expand(scalar.typed(), environment);
             } catch (IllegalArgumentException unknown) {
-                if (key.equals(ConfigKey.DATA) && LegacyDataDirectory.isIn(scalar.asYaml())) {
+                if (key.equals(ConfigKey.DATA) && LegacyDataDirectory.exists(scalar.asYaml())) {
                     return scalar.typed();
                 }
                 throw error(node, key.name() + ": " + unknown.getMessage());

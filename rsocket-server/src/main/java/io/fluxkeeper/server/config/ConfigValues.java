@@ -50,7 +50,7 @@ final class ConfigValues {
         return value;
     }
 
-    static boolean yesOrNo(String text) {
+    static boolean parseBoolean(String text) {
         boolean yes = text.equalsIgnoreCase("true");
         require(yes || text.equalsIgnoreCase("false"));
         return yes;
@@ -171,7 +171,7 @@ final class ConfigValues {
         return identities;
     }
 
-    static Set<String> requirable(String text) {
+    static Set<String> requiredSchemes(String text) {
         Set<String> schemes = new LinkedHashSet<>();
         for (String part : text.split(",", -1)) {
             require(REQUIRABLE_SCHEMES.contains(part.strip()));

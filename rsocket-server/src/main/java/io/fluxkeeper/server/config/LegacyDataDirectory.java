@@ -16,7 +16,7 @@ final class LegacyDataDirectory {
 
     private LegacyDataDirectory() {}
 
-    static boolean isIn(String directory) {
+    static boolean exists(String directory) {
         try {
             return Files.isDirectory(Path.of(directory));
         } catch (InvalidPathException noPath) {
@@ -25,19 +25,19 @@ final class LegacyDataDirectory {
     }
 
     /**
-     * Returns the configured directory {@code said}, unless it is missing and the legacy directory exists.
+     * Returns the configured directory {@code configured}, unless it is missing and the legacy directory exists.
      *
-     * @param earlier the directory name as older releases read it
+     * @param legacyName the directory name as older releases read it
      */
-    static Path orElse(Path said, String earlier) {
-        if (Files.exists(said) || !isIn(earlier) || Path.of(earlier).equals(said)) {
-            return said;
+    static Path orElse(Path configured, String legacyName) {
+        if (Files.exists(configured) || !exists(legacyName) || Path.of(legacyName).equals(configured)) {
+            return configured;
         }
         LOG.warn(
                 "using the data directory {}, as earlier versions did with this configuration; to use {} instead,"
                         + " stop the peer and rename the directory",
-                Path.of(earlier).toAbsolutePath(),
-                said.toAbsolutePath());
-        return Path.of(earlier);
+                Path.of(legacyName).toAbsolutePath(),
+                configured.toAbsolutePath());
+        return Path.of(legacyName);
     }
 }

@@ -72,7 +72,7 @@ final class LiteralYaml {
             LiteralYaml reading = new LiteralYaml(source, parser);
             Node root = reading.node(first);
             if (parser.nextToken() != null) {
-                throw reading.refused("begins a second YAML document; the file must contain only one");
+                throw reading.syntaxError("begins a second YAML document; the file must contain only one");
             }
             return root;
         } catch (JsonProcessingException malformed) {
@@ -86,8 +86,8 @@ final class LiteralYaml {
         int line = parser.currentTokenLocation().getLineNr();
         return switch (token) {
             case VALUE_NULL -> new Scalar(line, "", "");
-            case START_OBJECT -> level(line);
-            case START_ARRAY -> items(line);
+            case START_OBJECT -> mapping(line);
+            case START_ARRAY -> sequence(line);
             case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> new Scalar(line, parser.getText(), number());
             case VALUE_TRUE, VALUE_FALSE -> new Scalar(line, parser.getText(), token.asString());
             default -> string(line);
@@ -96,7 +96,7 @@ final class LiteralYaml {
 
     private Node string(int line) throws IOException {
         if (parser.isCurrentAlias()) {
-            throw refused("uses a YAML alias (*" + parser.getText() + "), which is not supported; write the value itself");
+            throw syntaxError("uses a YAML alias (*" + parser.getText() + "), which is not supported; write the value itself");
         }
         String text = parser.getText();
         return new Scalar(line, text == null ? "" : text, text == null ? "" : text);
@@ -105,12 +105,12 @@ final class LiteralYaml {
     private String number() throws IOException {
         try {
             return String.valueOf(parser.getNumberValue());
-        } catch (JsonProcessingException noNumberAfterAll) {
+        } catch (JsonProcessingException notANumber) {
             return parser.getText();
         }
     }
 
-    private SequenceNode items(int line) throws IOException {
+    private SequenceNode sequence(int line) throws IOException {
         List<Node> nodes = new ArrayList<>();
         for (JsonToken token = parser.nextToken(); token != JsonToken.END_ARRAY; token = parser.nextToken()) {
             nodes.add(node(token));
@@ -118,7 +118,7 @@ final class LiteralYaml {
         return new SequenceNode(line, nodes);
     }
 
-    private MappingNode level(int line) throws IOException {
+    private MappingNode mapping(int line) throws IOException {
         Map<String, Node> nodes = new LinkedHashMap<>();
         while (parser.nextToken() != JsonToken.END_OBJECT) {
             String name = parser.currentName();
@@ -127,7 +127,7 @@ final class LiteralYaml {
         return new MappingNode(line, nodes);
     }
 
-    private ConfigException refused(String what) {
+    private ConfigException syntaxError(String what) {
         return new ConfigException(
                 source + ": line " + parser.currentTokenLocation().getLineNr() + " " + what);
     }

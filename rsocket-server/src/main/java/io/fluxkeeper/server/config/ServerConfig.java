@@ -298,12 +298,12 @@ public record ServerConfig(
                 stallTicks(text.get(ConfigKey.SUBSCRIBER_STALL_TIME), timing),
                 Math.toIntExact(text.get(ConfigKey.REPLY_BYTES_MAX)),
                 text.get(ConfigKey.TREE_BYTES_MAX),
-                answerBytesMax(),
+                responseBytesMax(),
                 text.get(ConfigKey.VALUE_CACHE));
     }
 
     /** Responses are first heap objects and then direct buffers, so the budget follows the smaller memory limit. */
-    private static long answerBytesMax() {
+    private static long responseBytesMax() {
         long heap = MemoryBudgets.ofThisJvm().heap();
         long direct = Long.parseLong(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
                 .getVMOption("MaxDirectMemorySize")

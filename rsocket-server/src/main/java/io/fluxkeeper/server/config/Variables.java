@@ -45,9 +45,9 @@ final class Variables {
                     reference.group() + " is not a valid environment variable reference; write ${NAME} or ${NAME:default}");
         }
         String value = environment.get(name);
-        @Nullable String otherwise = reference.group("otherwise");
-        if (otherwise != null) {
-            return value == null || value.isEmpty() ? otherwise : value;
+        @Nullable String defaultValue = reference.group("otherwise");
+        if (defaultValue != null) {
+            return value == null || value.isEmpty() ? defaultValue : value;
         }
         if (value == null) {
             throw new IllegalArgumentException("the environment variable " + name + " is not set");
