@@ -10,7 +10,7 @@ import io.fluxkeeper.server.front.Admission;
 import io.fluxkeeper.server.front.FrontPort;
 import io.fluxkeeper.server.front.Identities;
 import io.fluxkeeper.server.front.Outbox;
-import io.fluxkeeper.server.front.ReplicaLane;
+import io.fluxkeeper.server.front.ReplicaInputQueue;
 import io.fluxkeeper.server.tls.PortTls;
 import io.netty.channel.Channel;
 import io.rsocket.Payload;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * The state that the parts of a client connection share: the client's identities, the paths to the replica and to the
  * client, and whether the connection is closing. Confined to the connection's event loop.
  *
- * <p>Inputs that must reach the replica even when its mailbox is full wait in the {@link ReplicaLane}, at most two per
+ * <p>Inputs that must reach the replica even when its mailbox is full wait in the {@link ReplicaInputQueue}, at most two per
  * watch. Requests are rejected while any are waiting.
  */
 final class ConnectionServices {
@@ -47,7 +47,7 @@ final class ConnectionServices {
     final Admission.Ticket ticket;
     final Outbox outbox;
     final SentItemsReporter sentItems;
-    final ReplicaLane lane;
+    final ReplicaInputQueue lane;
     final MessageEncoder encoder;
     final ApiCodec codec;
 
@@ -79,7 +79,7 @@ final class ConnectionServices {
         this.sentItems = new SentItemsReporter(
                 channel, unsent, outbox, bytes -> sendUrgent(new ReplicaInput.ItemsSent(number, bytes)));
         unsent.reportTo(sentItems);
-        this.lane = new ReplicaLane(channel.eventLoop(), listener.front().mailbox(), () -> {});
+        this.lane = new ReplicaInputQueue(channel.eventLoop(), listener.front().mailbox(), () -> {});
         this.encoder = listener.encoders().of(channel.eventLoop());
         this.codec = codec;
         this.gate = gate;

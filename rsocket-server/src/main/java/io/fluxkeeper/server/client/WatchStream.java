@@ -9,7 +9,7 @@ import io.fluxkeeper.core.protocol.WatchScope;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.front.FrontStream;
-import io.fluxkeeper.server.front.ReplicaLane;
+import io.fluxkeeper.server.front.ReplicaInputQueue;
 import io.netty.buffer.ByteBufUtil;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * which never exceeds it, so nothing is buffered here. Confined to the connection's event loop, except for the methods
  * of {@link FrontStream}.
  */
-final class WatchStream implements FrontStream, ReplicaLane.Waiting {
+final class WatchStream implements FrontStream, ReplicaInputQueue.Waiting {
     /** The approximate size of an item about a znode, excluding its path and data. */
     private static final long ZNODE_BYTES = 200;
 

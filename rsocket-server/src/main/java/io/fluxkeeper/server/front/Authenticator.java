@@ -101,7 +101,7 @@ public final class Authenticator {
     private void authenticate(
             FrontConnection connection,
             byte[] credentialBytes,
-            boolean takesPassword,
+            boolean acceptsPassword,
             Consumer<@Nullable Refused> then) {
         String text = credentialBytes.length <= CREDENTIAL_BYTES_MAX
                 ? new String(credentialBytes, StandardCharsets.UTF_8)
@@ -116,7 +116,7 @@ public final class Authenticator {
                             + " machine only; connect with TLS, or set access.plain in the peer's configuration"));
         } else {
             accounts.startWatching();
-            new AuthAttempt(connection, text.substring(0, colon), text.substring(colon + 1), takesPassword, then)
+            new AuthAttempt(connection, text.substring(0, colon), text.substring(colon + 1), acceptsPassword, then)
                     .begin();
         }
     }
@@ -130,7 +130,7 @@ public final class Authenticator {
         private final FrontConnection connection;
         private final String user;
         private final String secret;
-        private final boolean takesPassword;
+        private final boolean acceptsPassword;
         private final Consumer<@Nullable Refused> then;
         private final long startNanos = System.nanoTime();
 
@@ -138,12 +138,12 @@ public final class Authenticator {
                 FrontConnection connection,
                 String user,
                 String secret,
-                boolean takesPassword,
+                boolean acceptsPassword,
                 Consumer<@Nullable Refused> then) {
             this.connection = connection;
             this.user = user;
             this.secret = secret;
-            this.takesPassword = takesPassword;
+            this.acceptsPassword = acceptsPassword;
             this.then = then;
         }
 
@@ -198,7 +198,7 @@ public final class Authenticator {
                 succeed(new Credential(user, created, token, reply.zxid()));
                 return;
             }
-            if (!takesPassword) {
+            if (!acceptsPassword) {
                 reject();
                 return;
             }
@@ -208,8 +208,8 @@ public final class Authenticator {
             passwords.check(
                     new PasswordChecks.Attempt(address, user, account.password(), secret),
                     channel::isActive,
-                    right -> onLoop(() -> {
-                        if (right) {
+                    correct -> onLoop(() -> {
+                        if (correct) {
                             succeed(byPassword);
                         } else {
                             reject();

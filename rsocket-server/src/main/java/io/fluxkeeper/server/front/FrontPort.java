@@ -150,8 +150,8 @@ public final class FrontPort implements ClientPort {
 
     /** Aborts a closing channel if its client has not read the last message within the grace period. */
     public static void abortAfter(Channel channel, Duration grace) {
-        Future<?> cut = channel.eventLoop().schedule(() -> abort(channel), grace.toNanos(), TimeUnit.NANOSECONDS);
-        ChannelFuture unused = channel.closeFuture().addListener(closed -> cut.cancel(false));
+        Future<?> abortTask = channel.eventLoop().schedule(() -> abort(channel), grace.toNanos(), TimeUnit.NANOSECONDS);
+        ChannelFuture unused = channel.closeFuture().addListener(closed -> abortTask.cancel(false));
     }
 
     private static void abort(Channel channel) {

@@ -29,13 +29,13 @@ public final class PartialFrameBudget {
         return bytes.get();
     }
 
-    private void makeRoom() {
+    private void evictUntilWithinLimit() {
         while (bytes.get() > max) {
-            Map.Entry<Long, FrameAccount> longest = unfinished.pollFirstEntry();
-            if (longest == null) {
+            Map.Entry<Long, FrameAccount> oldest = unfinished.pollFirstEntry();
+            if (oldest == null) {
                 return;
             }
-            longest.getValue().makeRoom(longest.getKey());
+            oldest.getValue().requestEviction(oldest.getKey());
         }
     }
 
@@ -78,7 +78,7 @@ public final class PartialFrameBudget {
                 unfinished.put(frame, this);
             }
             if (now > before) {
-                PartialFrameBudget.this.makeRoom();
+                PartialFrameBudget.this.evictUntilWithinLimit();
             }
         }
 
@@ -102,7 +102,7 @@ public final class PartialFrameBudget {
         }
 
         /** Evicts this connection. Called on the event loop of the connection that needs the memory. */
-        private void makeRoom(long frameNumber) {
+        private void requestEviction(long frameNumber) {
             if (channel.eventLoop().inEventLoop()) {
                 evict(frameNumber);
                 return;

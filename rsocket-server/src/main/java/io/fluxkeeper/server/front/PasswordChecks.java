@@ -69,9 +69,9 @@ final class PasswordChecks {
             }
             if (wanted.getAsBoolean()) {
                 Boolean meanwhile = cache.get(fingerprint);
-                boolean right = meanwhile == null ? verify(attempt.hash, attempt.password) : meanwhile;
-                cache.put(fingerprint, right);
-                checked.accept(right);
+                boolean correct = meanwhile == null ? verify(attempt.hash, attempt.password) : meanwhile;
+                cache.put(fingerprint, correct);
+                checked.accept(correct);
             }
         };
         executor.execute(attempt.address, attempt.user, Character.BYTES * attempt.password.length(), work, rejected);

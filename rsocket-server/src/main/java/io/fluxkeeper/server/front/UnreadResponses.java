@@ -78,7 +78,7 @@ public final class UnreadResponses {
      * Evicts connections until the total is within the limit. The last backlogged connection is never evicted, because
      * the per-connection limits cover it.
      */
-    private synchronized void makeRoom() {
+    private synchronized void evictUntilWithinLimit() {
         while (bytes.get() > max && backlogged.size() > 1) {
             backlogged.stream()
                     .min(Comparator.comparingLong(meter -> meter.lastRead))
@@ -93,7 +93,7 @@ public final class UnreadResponses {
         /** Changed under this object's lock, because another event loop may evict the connection. */
         private volatile long charged;
 
-        private boolean over;
+        private boolean ended;
         private volatile long lastRead;
         private boolean sampling;
 
@@ -138,7 +138,7 @@ public final class UnreadResponses {
                 charge(now);
             }
             if (now > before && bytes.get() > max) {
-                makeRoom();
+                evictUntilWithinLimit();
             }
         }
 
@@ -166,7 +166,7 @@ public final class UnreadResponses {
         }
 
         private synchronized void charge(long now) {
-            if (over) {
+            if (ended) {
                 return;
             }
             bytes.addAndGet(now - charged);
@@ -180,7 +180,7 @@ public final class UnreadResponses {
 
         private synchronized void end() {
             charge(0);
-            over = true;
+            ended = true;
         }
 
         /** May run on any event loop. No reason is sent, because it would queue behind the unread output. */

@@ -11,7 +11,7 @@ import io.fluxkeeper.core.replica.contract.ReplyHandle;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.server.audit.AuditTrail;
 import io.fluxkeeper.server.front.FrontServices;
-import io.fluxkeeper.server.front.ReplicaLane;
+import io.fluxkeeper.server.front.ReplicaInputQueue;
 import io.netty.channel.EventLoop;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -67,7 +67,7 @@ final class ProvisionalSession {
     }
 
     /** Runs {@code connect} as soon as this peer's limit on provisional sessions allows another one. */
-    void open(ReplicaLane lane, Runnable connect) {
+    void open(ReplicaInputQueue lane, Runnable connect) {
         ReplyHandle handle = onLoop(reply -> {
             if (reply instanceof ServerReply.Settings settings) {
                 admit(sessionsMax(settings), connect);
@@ -158,7 +158,7 @@ final class ProvisionalSession {
             return;
         }
         long number = front.port().nextNumber();
-        ReplicaLane lane = new ReplicaLane(loop, front.mailbox(), () -> {});
+        ReplicaInputQueue lane = new ReplicaInputQueue(loop, front.mailbox(), () -> {});
         ReplyHandle closed = onLoop(reply -> {
             if (trail != null) {
                 trail.done(Routes.SESSION_CLOSE.name(), "access.required", opened.session(), reply);

@@ -13,7 +13,7 @@ import io.fluxkeeper.server.front.Admission;
 import io.fluxkeeper.server.front.FrontConnection;
 import io.fluxkeeper.server.front.Identities;
 import io.fluxkeeper.server.front.Outbox;
-import io.fluxkeeper.server.front.ReplicaLane;
+import io.fluxkeeper.server.front.ReplicaInputQueue;
 import io.fluxkeeper.server.front.RequestBudget;
 import io.fluxkeeper.server.front.RequestCost;
 import io.fluxkeeper.server.front.RequestTimers;
@@ -66,7 +66,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     private final ReplyEncoder writer;
     private final Outbox outbox;
     private final ResponseWriter out;
-    private final ReplicaLane lane;
+    private final ReplicaInputQueue lane;
     private final RequestBudget.ConnectionShare budget;
     private final Admission.Ticket ticket;
     private final FrameReader frames;
@@ -128,7 +128,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                 this::resumeReading,
                 () -> abort(
                         "the memory limit for unsent watch events is reached, and this client is the furthest behind in reading watch events"));
-        this.lane = new ReplicaLane(channel.eventLoop(), services.front().mailbox(), this::resumeReading);
+        this.lane = new ReplicaInputQueue(channel.eventLoop(), services.front().mailbox(), this::resumeReading);
         this.budget = services.front().unanswered().open(channel, this::abort);
         this.frames = new FrameReader(
                 services.settings().requestBytesMax(),

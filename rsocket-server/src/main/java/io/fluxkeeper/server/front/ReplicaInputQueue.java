@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * may reject requests. Inputs that must not be lost (demand, cancellations, the close) are held here and retried.
  * Confined to the connection's event loop.
  */
-public final class ReplicaLane {
+public final class ReplicaInputQueue {
     /** The delay before a held input is offered again. The replica handles thousands of inputs in that time. */
     private static final long RETRY_MILLIS = 2;
 
@@ -37,7 +37,7 @@ public final class ReplicaLane {
      *
      * @param whenDrained called when the last held input has been accepted
      */
-    public ReplicaLane(EventLoop loop, Mailbox mailbox, Runnable whenDrained) {
+    public ReplicaInputQueue(EventLoop loop, Mailbox mailbox, Runnable whenDrained) {
         this.loop = loop;
         this.mailbox = mailbox;
         this.whenDrained = whenDrained;
