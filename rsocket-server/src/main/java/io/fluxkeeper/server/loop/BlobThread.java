@@ -69,7 +69,7 @@ public final class BlobThread implements BlobTasks, WorkerThread.Work {
     }
 
     /** Called on the replica's thread; never blocks. */
-    void giveUp(ReplicaEffect.DeclareBlobsLost lost) {
+    void declareLost(ReplicaEffect.DeclareBlobsLost lost) {
         execute(() -> {
             lost.names().forEach(values.damage()::markLostIfDamaged);
             LOG.error(

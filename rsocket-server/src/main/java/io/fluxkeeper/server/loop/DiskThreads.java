@@ -50,7 +50,7 @@ public record DiskThreads(JournalThread journal, StoreThread store, BlobThread b
 
     @Override
     public void declareBlobsLost(ReplicaEffect.DeclareBlobsLost lost) {
-        blobs.giveUp(lost);
+        blobs.declareLost(lost);
     }
 
     @Override

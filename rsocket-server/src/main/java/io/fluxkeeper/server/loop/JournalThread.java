@@ -178,7 +178,7 @@ public final class JournalThread implements WorkerThread.Work {
             journal.distrustState();
             throw new StateDivergedException(diverged);
         }
-        List<JournalBatch> batches = takeAll();
+        List<JournalBatch> batches = drainQueue();
         if (!batches.isEmpty()) {
             append(batches);
         }
@@ -205,7 +205,7 @@ public final class JournalThread implements WorkerThread.Work {
                 && freeBytes.get() - settings.freeBytesMin() < NEAR_FLOOR_BYTES;
     }
 
-    private List<JournalBatch> takeAll() {
+    private List<JournalBatch> drainQueue() {
         List<JournalBatch> batches = new ArrayList<>();
         for (JournalBatch batch = queue.poll(); batch != null; batch = queue.poll()) {
             batches.add(batch);

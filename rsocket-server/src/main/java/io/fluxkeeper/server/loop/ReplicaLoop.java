@@ -37,9 +37,9 @@ public final class ReplicaLoop {
     /** Set when the peer stops or an iteration fails. No iteration starts afterwards. */
     private volatile boolean stopped;
     /** When the last iteration ended, by {@link System#nanoTime}. Written by the replica thread, read by any. */
-    private final AtomicLong lastTurnNanos = new AtomicLong(System.nanoTime());
+    private final AtomicLong lastIterationNanos = new AtomicLong(System.nanoTime());
 
-    private final StallHistory longTurns = new StallHistory();
+    private final StallHistory slowIterations = new StallHistory();
 
     /**
      * The start of the busy period that has not been recorded in the stall history yet. Written by the replica thread,
@@ -75,13 +75,13 @@ public final class ReplicaLoop {
      * When the last iteration ended, by {@link System#nanoTime}. Advances with every tick unless the loop is stalled.
      * Thread-safe.
      */
-    public long lastTurnNanos() {
-        return lastTurnNanos.get();
+    public long lastIterationNanos() {
+        return lastIterationNanos.get();
     }
 
     /** Recent slow iterations, each measured from when it was scheduled. */
-    public StallHistory longTurns() {
-        return longTurns;
+    public StallHistory slowIterations() {
+        return slowIterations;
     }
 
     public ReplicaMailbox mailbox() {
@@ -144,13 +144,13 @@ public final class ReplicaLoop {
         if (inputs > 0) {
             batchSizes.accept(inputs);
         }
-        lastTurnNanos.lazySet(recordStall());
+        lastIterationNanos.lazySet(recordStall());
         return replica.hasMoreToDo();
     }
 
     private long recordStall() {
         long now = System.nanoTime();
-        longTurns.add(dueNanos, now);
+        slowIterations.add(dueNanos, now);
         dueNanos = now;
         return now;
     }

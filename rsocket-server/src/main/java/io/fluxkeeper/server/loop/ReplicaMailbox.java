@@ -110,18 +110,18 @@ public final class ReplicaMailbox implements Mailbox {
     }
 
     private boolean offer(ClientSource source, Object item, boolean evenIfFull) {
-        boolean taken = clients.offer(new ClientInput(source, item), evenIfFull);
-        if (taken) {
+        boolean accepted = clients.offer(new ClientInput(source, item), evenIfFull);
+        if (accepted) {
             source.added();
         }
-        return wakeIf(taken);
+        return wakeIf(accepted);
     }
 
-    private boolean wakeIf(boolean taken) {
-        if (taken) {
+    private boolean wakeIf(boolean accepted) {
+        if (accepted) {
             wakeUp.run();
         }
-        return taken;
+        return accepted;
     }
 
     /**
@@ -215,7 +215,7 @@ public final class ReplicaMailbox implements Mailbox {
             return size();
         }
 
-        void tookOne() {
+        void countRemoved() {
             size.decrementAndGet();
             if (required > 0) {
                 required--;
@@ -257,7 +257,7 @@ public final class ReplicaMailbox implements Mailbox {
                 if (input == null) {
                     break; // a producer that has counted its input but not yet added it will wake us
                 }
-                tookOne();
+                countRemoved();
                 handler.accept(input);
                 count++;
             }
@@ -328,7 +328,7 @@ public final class ReplicaMailbox implements Mailbox {
                 if (input == null) {
                     break; // a producer that has counted its input but not yet added it will wake us
                 }
-                tookOne();
+                countRemoved();
                 input.source.taken();
                 if (input.item instanceof ReplicaInput request) {
                     handler.accept(request);
@@ -384,7 +384,7 @@ public final class ReplicaMailbox implements Mailbox {
                     break;
                 }
                 current = null;
-                tookOne();
+                countRemoved();
                 handled.add(frame.handled());
             }
             return count;

@@ -15,7 +15,7 @@ public final class ReplicaThread implements ReplicaExecutor {
     private volatile @Nullable Ticks ticks;
 
     public ReplicaThread(PeerFailure failure) {
-        thread = new WorkerThread("fluxkeeper-replica", this::turn, failure);
+        thread = new WorkerThread("fluxkeeper-replica", this::runOnce, failure);
     }
 
     @Override
@@ -24,8 +24,8 @@ public final class ReplicaThread implements ReplicaExecutor {
     }
 
     @Override
-    public void execute(Runnable turn) {
-        next.set(turn);
+    public void execute(Runnable iteration) {
+        next.set(iteration);
         thread.wake();
     }
 
@@ -46,14 +46,14 @@ public final class ReplicaThread implements ReplicaExecutor {
         return thread.ended();
     }
 
-    private long turn() {
+    private long runOnce() {
         Ticks started = ticks;
         long untilTickNanos = started == null ? WorkerThread.UNTIL_WOKEN : started.tickWhenDue();
-        Runnable turn = next.getAndSet(null);
-        if (turn == null) {
+        Runnable iteration = next.getAndSet(null);
+        if (iteration == null) {
             return untilTickNanos;
         }
-        turn.run();
+        iteration.run();
         return 0;
     }
 }

@@ -18,7 +18,7 @@ public final class ScrubSchedule {
     private static final Logger LOG = LoggerFactory.getLogger(ScrubSchedule.class);
 
     /** After each step, the scrubber pauses for at least this multiple of the step's duration. */
-    static final int REST_PER_WORK = 100;
+    static final int PAUSE_PER_STEP_FACTOR = 100;
 
     private static final long FILE_CHECK_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -71,18 +71,18 @@ public final class ScrubSchedule {
         if (!settings.interval().isZero()) {
             fileCheckAtNanos = System.nanoTime() + FILE_CHECK_NANOS;
             stepAtNanos = System.nanoTime() + settings.interval().toNanos(); // startup has just read everything
-            scheduleTurn();
+            scheduleNextRun();
         }
     }
 
-    private void scheduleTurn() {
+    private void scheduleNextRun() {
         long now = System.nanoTime();
         long delay = Math.min(stepAtNanos - now, fileCheckAtNanos - now);
         CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS, Runnable::run)
-                .execute(() -> store.execute((inUse, files) -> turn(inUse)));
+                .execute(() -> store.execute((inUse, files) -> runDueWork(inUse)));
     }
 
-    private void turn(StateStore inUse) throws IOException {
+    private void runDueWork(StateStore inUse) throws IOException {
         long now = System.nanoTime();
         if (now - fileCheckAtNanos >= 0) {
             fileCheckAtNanos = now + FILE_CHECK_NANOS;
@@ -93,7 +93,7 @@ public final class ScrubSchedule {
             passDue &= scrubber.isInPass();
             step(inUse);
         }
-        scheduleTurn();
+        scheduleNextRun();
     }
 
     private void step(StateStore inUse) throws IOException {
@@ -102,7 +102,7 @@ public final class ScrubSchedule {
         long end = System.nanoTime();
         steps.record(end - start, TimeUnit.NANOSECONDS);
         bytes.add(read);
-        long rest = Math.max(REST_PER_WORK * (end - start), TimeUnit.SECONDS.toNanos(read) / settings.bytesPerSecond());
+        long rest = Math.max(PAUSE_PER_STEP_FACTOR * (end - start), TimeUnit.SECONDS.toNanos(read) / settings.bytesPerSecond());
         if (!scrubber.isInPass()) {
             passes.increment();
             rest = Math.max(rest, settings.interval().toNanos());

@@ -30,8 +30,8 @@ public final class SharedThread implements ReplicaExecutor {
     }
 
     @Override
-    public void execute(Runnable turn) {
-        thread.execute(turn);
+    public void execute(Runnable iteration) {
+        thread.execute(iteration);
     }
 
     @Override

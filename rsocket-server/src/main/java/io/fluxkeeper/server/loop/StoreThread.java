@@ -107,10 +107,10 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
      * never blocks.
      */
     public void applyDelta(StateDelta delta) {
-        PendingDelta fold = PendingDelta.of(delta);
-        int changes = waitingChanges.addAndGet(fold.changes());
-        long bytes = waitingBytes.addAndGet(fold.bytes());
-        queue.add(fold);
+        PendingDelta pendingDelta = PendingDelta.of(delta);
+        int changes = waitingChanges.addAndGet(pendingDelta.changes());
+        long bytes = waitingBytes.addAndGet(pendingDelta.bytes());
+        queue.add(pendingDelta);
         if ((changes >= settings.changesMax() || bytes >= settings.bytesMax()) && !behind) {
             // Both threads send their signal before changing the flag, so the replica receives the signals in order.
             mailbox.internal(new ReplicaInput.StoreBehind(true));
@@ -190,30 +190,30 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
     }
 
     private void perform(Work work) throws IOException {
-        if (work instanceof PendingDelta fold) {
-            applyDelta(fold);
+        if (work instanceof PendingDelta pendingDelta) {
+            applyDelta(pendingDelta);
         } else if (work instanceof Task task) {
             task.task().run(store, files);
         }
     }
 
-    private void applyDelta(PendingDelta fold) throws IOException {
-        if (uncommitted && store.uncommittedBytes() + fold.bytes() > settings.commitBytes()) {
+    private void applyDelta(PendingDelta pendingDelta) throws IOException {
+        if (uncommitted && store.uncommittedBytes() + pendingDelta.bytes() > settings.commitBytes()) {
             commit(); // a commit goes through a single buffer of limited size
         }
-        store.stage(fold.delta());
-        loggedBytes += fold.delta().loggedBytes();
+        store.stage(pendingDelta.delta());
+        loggedBytes += pendingDelta.delta().loggedBytes();
         if (!uncommitted) {
             uncommitted = true;
             commitAtNanos = System.nanoTime() + intervalNanos();
         }
-        Zxid ahead = fold.delta().ahead();
+        Zxid ahead = pendingDelta.delta().ahead();
         if (ahead != null) {
             commit();
             mailbox.internal(new ReplicaInput.StoredAhead(ahead));
         }
-        waitingChanges.addAndGet(-fold.changes());
-        waitingBytes.addAndGet(-fold.bytes());
+        waitingChanges.addAndGet(-pendingDelta.changes());
+        waitingBytes.addAndGet(-pendingDelta.bytes());
         releaseBackPressure();
     }
 

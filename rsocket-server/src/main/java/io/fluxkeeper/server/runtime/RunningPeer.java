@@ -204,7 +204,7 @@ public final class RunningPeer implements ReplicaListener {
         });
 
         RequestObservers told = RequestObservers.of(
-                config.audit(), new Delays(loop.longTurns(), journal.longAppends()), meters, observations);
+                config.audit(), new Delays(loop.slowIterations(), journal.longAppends()), meters, observations);
         closeLater(crash -> told.stop());
         requestObservers = told;
         PeerComponents.Host host = new PeerComponents.Host(
@@ -234,7 +234,7 @@ public final class RunningPeer implements ReplicaListener {
         mailbox = inputs;
         loop.start(new EffectExecutor(peers.port(), clients.port(), new DiskThreads(journal, store, values), this));
         healthState.warnWith(opened.stateSize()::membershipWarning);
-        healthState.running(loop::lastTurnNanos);
+        healthState.running(loop::lastIterationNanos);
         replicaThread.startTicks(config.timing().tickTime(), inputs::tick);
         closeLater(crash -> run(replicaThread::stopTicks));
         RuntimeException failedMeanwhile = failure;
