@@ -23,7 +23,7 @@ public final class AtomicNewFile {
     private AtomicNewFile() {}
 
     /** Fails if the file exists, so that a command can fail early instead of in {@link #write}. */
-    public static void requireNone(Path file) throws IOException {
+    public static void requireAbsent(Path file) throws IOException {
         if (Files.exists(file)) {
             throw new IOException(alreadyExists(file));
         }

@@ -68,7 +68,7 @@ public final class ImportZooKeeperCommand extends Tool {
             throw new IOException("no output file: pass --out FILE, or use --dry-run");
         }
         if (out != null) {
-            AtomicNewFile.requireNone(out);
+            AtomicNewFile.requireAbsent(out);
         }
         List<String> notes = new ArrayList<>();
         ZooKeeperConversion conversion = new ZooKeeperConversion(new ZooKeeperData(data, logs).read(notes));

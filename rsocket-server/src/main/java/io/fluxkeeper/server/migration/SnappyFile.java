@@ -62,12 +62,12 @@ final class SnappyFile extends InputStream {
             if (packed.length < length) {
                 throw new EOFException("the file ends inside a Snappy block");
             }
-            block = unpacked(packed);
+            block = decompress(packed);
         }
         return true;
     }
 
-    private static ByteBuf unpacked(byte[] packed) throws IOException {
+    private static ByteBuf decompress(byte[] packed) throws IOException {
         ByteBuf whole = Unpooled.buffer(2 * packed.length);
         try {
             new Snappy().decode(Unpooled.wrappedBuffer(packed), whole);

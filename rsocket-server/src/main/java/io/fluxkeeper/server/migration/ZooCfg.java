@@ -33,51 +33,51 @@ final class ZooCfg {
     private static final int SESSION_TICKS_MAX = 20;
 
     /** Maps the prefix of a ZooKeeper key to a note on its Fluxkeeper equivalent. */
-    private static final Map<String, String> EQUIVALENTS = instead();
+    private static final Map<String, String> EQUIVALENTS = equivalents();
 
-    private final TreeMap<String, String> given = new TreeMap<>();
+    private final TreeMap<String, String> settings = new TreeMap<>();
     private final List<String> notes = new ArrayList<>();
     private @Nullable String clientPort;
 
-    private static Map<String, String> instead() {
-        Map<String, String> instead = new LinkedHashMap<>();
-        instead.put("autopurge.", "not needed; old files are deleted automatically");
-        instead.put("snap", "not needed; the state is checkpointed every ten seconds");
-        instead.put("preAllocSize", "not needed; the journal chooses the size");
-        instead.put("initLimit", "not converted; the equivalent is timing.initTicks, which has a suitable default");
-        instead.put("syncLimit", "not converted; the equivalent is timing.syncTicks, which has a suitable default");
-        instead.put("globalOutstandingLimit", "use mailbox.clientInputsMax");
-        instead.put("4lw.commands.whitelist", "use zookeeper.words; by default, all supported four-letter commands are enabled");
-        instead.put("metricsProvider.", "not needed; the admin port serves Prometheus metrics at /metrics");
-        instead.put("ssl.quorum.", "use tls.peers, with certificates in PEM files");
-        instead.put("sslQuorum", "use tls.peers");
-        instead.put("portUnification", "use `tls.clients: both` to accept plaintext and TLS on one port");
-        instead.put("ssl.", "use tls.certificate, tls.key and tls.ca, with PEM files: see rsocket-server/docs/tls.md");
-        instead.put("quorum.auth.", "use tls.peers; peers authenticate each other with certificates");
-        instead.put("authProvider.", "use access.jaas for SASL; digest, ip and x509 are always enabled");
-        instead.put("jaas", "use access.jaas");
-        instead.put("kerberos.", "use the Fluxkeeper key of the same name");
-        instead.put("DigestAuthenticationProvider.superDigest", "use access.super");
-        instead.put("reconfigEnabled", "not needed; run `fluxkeeper ensemble` to change the members");
-        instead.put("standaloneEnabled", "not needed; run `fluxkeeper ensemble` to change the members");
-        instead.put("extendedTypesEnabled", "not needed; TTL znodes are always enabled");
-        instead.put("jute.maxbuffer", "use zookeeper.requestBytesMax");
-        instead.put("electionAlg", "not needed; the consensus key selects the algorithm");
-        instead.put("dataLogDir", "use journal.directory; pass the old dataLogDir as --logs when you import the data");
-        return instead;
+    private static Map<String, String> equivalents() {
+        Map<String, String> equivalents = new LinkedHashMap<>();
+        equivalents.put("autopurge.", "not needed; old files are deleted automatically");
+        equivalents.put("snap", "not needed; the state is checkpointed every ten seconds");
+        equivalents.put("preAllocSize", "not needed; the journal chooses the size");
+        equivalents.put("initLimit", "not converted; the equivalent is timing.initTicks, which has a suitable default");
+        equivalents.put("syncLimit", "not converted; the equivalent is timing.syncTicks, which has a suitable default");
+        equivalents.put("globalOutstandingLimit", "use mailbox.clientInputsMax");
+        equivalents.put("4lw.commands.whitelist", "use zookeeper.words; by default, all supported four-letter commands are enabled");
+        equivalents.put("metricsProvider.", "not needed; the admin port serves Prometheus metrics at /metrics");
+        equivalents.put("ssl.quorum.", "use tls.peers, with certificates in PEM files");
+        equivalents.put("sslQuorum", "use tls.peers");
+        equivalents.put("portUnification", "use `tls.clients: both` to accept plaintext and TLS on one port");
+        equivalents.put("ssl.", "use tls.certificate, tls.key and tls.ca, with PEM files: see rsocket-server/docs/tls.md");
+        equivalents.put("quorum.auth.", "use tls.peers; peers authenticate each other with certificates");
+        equivalents.put("authProvider.", "use access.jaas for SASL; digest, ip and x509 are always enabled");
+        equivalents.put("jaas", "use access.jaas");
+        equivalents.put("kerberos.", "use the Fluxkeeper key of the same name");
+        equivalents.put("DigestAuthenticationProvider.superDigest", "use access.super");
+        equivalents.put("reconfigEnabled", "not needed; run `fluxkeeper ensemble` to change the members");
+        equivalents.put("standaloneEnabled", "not needed; run `fluxkeeper ensemble` to change the members");
+        equivalents.put("extendedTypesEnabled", "not needed; TTL znodes are always enabled");
+        equivalents.put("jute.maxbuffer", "use zookeeper.requestBytesMax");
+        equivalents.put("electionAlg", "not needed; the consensus key selects the algorithm");
+        equivalents.put("dataLogDir", "use journal.directory; pass the old dataLogDir as --logs when you import the data");
+        return equivalents;
     }
 
     /** @throws IOException if a file cannot be read */
     ZooCfg(Path file) throws IOException {
         read(file);
-        String dynamic = given.remove("dynamicConfigFile");
+        String dynamic = settings.remove("dynamicConfigFile");
         if (dynamic != null) {
             read(file.resolveSibling(dynamic)); // an absolute path stays as it is
         }
-        if (given.keySet().stream().noneMatch(name -> name.matches("dataDir|clientPort|server\\.\\d+"))) {
+        if (settings.keySet().stream().noneMatch(name -> name.matches("dataDir|clientPort|server\\.\\d+"))) {
             throw new IOException(file + " is not a zoo.cfg: it has no dataDir=, clientPort= or server.1= line");
         }
-        for (Map.Entry<String, String> each : given.entrySet()) {
+        for (Map.Entry<String, String> each : settings.entrySet()) {
             if (NUMERIC.matcher(each.getKey()).matches() && !each.getValue().matches("-1|\\d{1,9}")) {
                 throw new IOException(
                         file + ": " + each.getKey() + " must be a whole number, not \"" + each.getValue() + "\"");
@@ -97,21 +97,21 @@ final class ZooCfg {
         properties
                 .stringPropertyNames()
                 .forEach(name ->
-                        given.put(name.trim(), properties.getProperty(name).trim()));
+                        settings.put(name.trim(), properties.getProperty(name).trim()));
     }
 
     /** Returns the lines of the new configuration file. Its comments list the steps that need manual attention. */
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         List<String> ensemble = ensemble();
-        clientPort = clientPort == null ? given.remove("clientPort") : clientPort;
-        given.remove("clientPort");
+        clientPort = clientPort == null ? settings.remove("clientPort") : clientPort;
+        settings.remove("clientPort");
         if (!ensemble.isEmpty()) {
             lines.add("id: ${FLUXKEEPER_ID}   # the number in the myid file of the old dataDir");
             lines.add("ensemble:");
             lines.addAll(ensemble);
         }
-        String address = given.remove("clientPortAddress");
+        String address = settings.remove("clientPortAddress");
         if (address != null) {
             lines.add("client: \"" + (address.matches("[^\\[]*:.*") ? "[" + address + "]" : address) + ":" + CLIENT_PORT
                     + "\"");
@@ -119,7 +119,7 @@ final class ZooCfg {
             notes.add("ZooKeeper listened on all addresses, but this peer listens only on 127.0.0.1;"
                     + " set `client: 0.0.0.0:" + CLIENT_PORT + "` to accept remote clients");
         }
-        String data = given.remove("dataDir");
+        String data = settings.remove("dataDir");
         lines.add("data: /var/lib/fluxkeeper   # a new, empty directory; `fluxkeeper server import-zookeeper "
                 + (data == null ? "DIR" : data) + "` imports the old data");
         lines.add("zookeeper:");
@@ -128,7 +128,7 @@ final class ZooCfg {
         limits(lines);
         sessions();
         secure(lines);
-        given.forEach((name, value) -> notes.add(name + ": " + noteFor(name)));
+        settings.forEach((name, value) -> notes.add(name + ": " + noteFor(name)));
         notes.forEach(note -> lines.add("# " + note));
         return lines;
     }
@@ -136,15 +136,15 @@ final class ZooCfg {
     private List<String> ensemble() {
         List<String> members = new ArrayList<>();
         TreeMap<Integer, String> servers = new TreeMap<>();
-        for (String name : new TreeSet<>(given.keySet())) {
+        for (String name : new TreeSet<>(settings.keySet())) {
             if (name.matches("server\\.\\d{1,3}")) {
-                servers.put(Integer.parseInt(name.substring("server.".length())), String.valueOf(given.remove(name)));
+                servers.put(Integer.parseInt(name.substring("server.".length())), String.valueOf(settings.remove(name)));
             }
         }
-        servers.forEach((id, place) -> {
-            Matcher server = SERVER.matcher(place);
+        servers.forEach((id, serverSpec) -> {
+            Matcher server = SERVER.matcher(serverSpec);
             if (!server.matches()) {
-                notes.add("server." + id + "=" + place + " cannot be parsed: add the peer by hand");
+                notes.add("server." + id + "=" + serverSpec + " cannot be parsed: add the peer by hand");
                 return;
             }
             if (id < 1 || id > ID_MAX) {
@@ -162,18 +162,18 @@ final class ZooCfg {
     }
 
     private void admin(List<String> lines) {
-        String port = given.remove("admin.serverPort");
-        String address = given.remove("admin.serverAddress");
-        String enabled = given.remove("admin.enableServer");
-        given.remove("admin.commandURL");
+        String port = settings.remove("admin.serverPort");
+        String address = settings.remove("admin.serverAddress");
+        String enabled = settings.remove("admin.enableServer");
+        settings.remove("admin.commandURL");
         if (!"false".equals(enabled) && (port != null || enabled != null)) {
             lines.add("admin: " + (address == null ? "127.0.0.1" : address) + ":" + (port == null ? "8080" : port));
         }
     }
 
     private void limits(List<String> lines) {
-        String perAddress = given.remove("maxClientCnxns");
-        String all = given.remove("maxCnxns");
+        String perAddress = settings.remove("maxClientCnxns");
+        String all = settings.remove("maxCnxns");
         if (perAddress != null || all != null) {
             lines.add("limits:");
         }
@@ -187,9 +187,9 @@ final class ZooCfg {
 
     /** Emits a note, because session timeouts are ensemble settings here and not part of a peer's configuration. */
     private void sessions() {
-        int tick = number(given.remove("tickTime"), TICK_DEFAULT);
-        int least = number(given.remove("minSessionTimeout"), SESSION_TICKS_MIN * tick);
-        int most = number(given.remove("maxSessionTimeout"), SESSION_TICKS_MAX * tick);
+        int tick = number(settings.remove("tickTime"), TICK_DEFAULT);
+        int least = number(settings.remove("minSessionTimeout"), SESSION_TICKS_MIN * tick);
+        int most = number(settings.remove("maxSessionTimeout"), SESSION_TICKS_MAX * tick);
         notes.add("session timeouts were " + least + " to " + most
                 + " ms: once the ensemble is up, run `fluxkeeper settings" + " sessionTimeoutMillisMin=" + least
                 + " sessionTimeoutMillisMax=" + most + "`");
@@ -200,7 +200,7 @@ final class ZooCfg {
     }
 
     private void secure(List<String> lines) {
-        String port = given.remove("secureClientPort");
+        String port = settings.remove("secureClientPort");
         if (port != null) {
             lines.add("tls:");
             lines.add("  clients: both   # plaintext and TLS share the port above; there is no separate TLS port");

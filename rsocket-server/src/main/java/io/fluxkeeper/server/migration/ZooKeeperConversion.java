@@ -161,8 +161,8 @@ final class ZooKeeperConversion {
     private Znode znode(String path, ZooKeeperZnode old) {
         int count = children.getOrDefault(path, 0);
         // Peers regenerate the member list and the quota usage, so the old data is dropped.
-        boolean madeUpHere = path.equals(CONFIG) || QuotaPaths.usedIn(path) != null;
-        byte @Nullable [] data = madeUpHere ? new byte[0] : old.data;
+        boolean regenerated = path.equals(CONFIG) || QuotaPaths.usedIn(path) != null;
+        byte @Nullable [] data = regenerated ? new byte[0] : old.data;
         Stat stat = new Stat(
                 new Zxid(old.czxid),
                 new Zxid(old.mzxid),

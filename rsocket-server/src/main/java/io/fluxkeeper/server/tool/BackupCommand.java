@@ -79,7 +79,7 @@ final class BackupCommand extends Tool {
     /** Blocks until the backup is written, verified and durable. The file has a temporary name until then. */
     @Override
     public void run(TerminalOutput out) throws IOException, InterruptedException {
-        AtomicNewFile.requireNone(file);
+        AtomicNewFile.requireAbsent(file);
         AtomicReference<StateMeta> meta = new AtomicReference<>();
         AtomicNewFile.write(file, unfinished -> {
             fetch(unfinished);
