@@ -33,7 +33,7 @@ record PeerHandshake(int peer, int target, long ensembleId, String consensus, lo
     private static final Pattern FOREIGN =
             Pattern.compile("peer \\d+ belongs to the ensemble \\p{XDigit}+, but peer \\d+ to (\\p{XDigit}{1,16})");
 
-    private static final Pattern SECOND = Pattern.compile("peer \\d+ runs already: .*");
+    private static final Pattern DUPLICATE_PROCESS = Pattern.compile("peer \\d+ runs already: .*");
 
     byte[] toBytes() {
         return new BinaryWriter(64)
@@ -114,7 +114,7 @@ record PeerHandshake(int peer, int target, long ensembleId, String consensus, lo
     }
 
     static boolean isDuplicateProcessRejection(String refusal) {
-        return SECOND.matcher(refusal).matches();
+        return DUPLICATE_PROCESS.matcher(refusal).matches();
     }
 
     /** Parses the rejecting peer's ensemble id from a rejection message. Returns 0 for any other kind of rejection. */

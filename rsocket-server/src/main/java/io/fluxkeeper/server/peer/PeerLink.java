@@ -269,7 +269,7 @@ final class PeerLink implements LiveConnection.Listener {
                 return;
             }
             if (scratch.size() > LaneStream.FRAME_BYTES && before > 0) {
-                cut(before, stream);
+                queuePrefix(before, stream);
             }
         }
         if (scratch.size() > 0) {
@@ -279,7 +279,7 @@ final class PeerLink implements LiveConnection.Listener {
     }
 
     /** Queues the first {@code size} bytes of the scratch buffer and keeps the rest. */
-    private void cut(int size, LaneStream stream) {
+    private void queuePrefix(int size, LaneStream stream) {
         stream.offer(scratch.array(), size);
         scratch.removeFirst(size);
     }

@@ -36,7 +36,7 @@ final class RemotePeers {
     private final PeerMeters meters;
     private final AtomicLong lastLink = new AtomicLong();
     private final Map<PeerId, InetSocketAddress> addresses;
-    private final ConcurrentSkipListMap<PeerId, RemotePeer> partners = new ConcurrentSkipListMap<>();
+    private final ConcurrentSkipListMap<PeerId, RemotePeer> remotePeers = new ConcurrentSkipListMap<>();
 
     /** Guarded by this object, as are the diallers. */
     private boolean started;
@@ -74,13 +74,13 @@ final class RemotePeers {
 
     /** Null if the peer is not in the set. */
     @Nullable PeerSlot slot(PeerId peer) {
-        RemotePeer partner = partners.get(peer);
-        return partner == null ? null : partner.slot;
+        RemotePeer remotePeer = remotePeers.get(peer);
+        return remotePeer == null ? null : remotePeer.slot;
     }
 
     /** The ids of the remote peers, in ascending order. */
     Set<PeerId> peers() {
-        return Collections.unmodifiableSet(partners.keySet());
+        return Collections.unmodifiableSet(remotePeers.keySet());
     }
 
     /** The peer's host in the ensemble's configuration, or null if it is unknown. */
@@ -91,15 +91,15 @@ final class RemotePeers {
 
     synchronized void start() {
         started = true;
-        partners.keySet().forEach(this::dial);
+        remotePeers.keySet().forEach(this::dial);
     }
 
     /** Closes all links permanently. The result completes when they are down. */
     synchronized Mono<Void> stop() {
         stopped = true;
         List<Mono<Void>> ends = new ArrayList<>();
-        for (RemotePeer partner : partners.values()) {
-            ends.add(end(partner, "this peer is stopping"));
+        for (RemotePeer remotePeer : remotePeers.values()) {
+            ends.add(end(remotePeer, "this peer is stopping"));
         }
         return Mono.when(ends);
     }
@@ -118,14 +118,14 @@ final class RemotePeers {
         others.remove(config.self());
         for (Map.Entry<PeerId, String> other : others.entrySet()) {
             updateAddress(other.getKey(), other.getValue());
-            if (!partners.containsKey(other.getKey())) {
+            if (!remotePeers.containsKey(other.getKey())) {
                 add(other.getKey());
                 log.debug("added peer {} to the set of linked peers", other.getKey());
             }
             dial(other.getKey());
         }
-        for (PeerId peer : new TreeSet<>(partners.keySet())) {
-            RemotePeer gone = others.containsKey(peer) ? null : partners.remove(peer);
+        for (PeerId peer : new TreeSet<>(remotePeers.keySet())) {
+            RemotePeer gone = others.containsKey(peer) ? null : remotePeers.remove(peer);
             if (gone != null) {
                 end(gone, "peer " + peer + " does not belong to the ensemble any more")
                         .subscribe();
@@ -157,27 +157,27 @@ final class RemotePeers {
                 new LinkMetrics(own, peer),
                 () -> foreign.linked(peer),
                 shared.snapshotSender()::linkDown);
-        partners.put(peer, new RemotePeer(slot, own));
+        remotePeers.put(peer, new RemotePeer(slot, own));
     }
 
     /** Starts dialling the peer if its id is smaller than ours. Peers with larger ids dial this peer. */
     private void dial(PeerId peer) {
-        RemotePeer partner = partners.get(peer);
+        RemotePeer remotePeer = remotePeers.get(peer);
         if (started
-                && partner != null
-                && partner.dialer == null
+                && remotePeer != null
+                && remotePeer.dialer == null
                 && peer.compareTo(config.self()) < 0
                 && addresses.containsKey(peer)) {
-            PeerDialer dialer = new PeerDialer(config, addresses, foreign, partner.slot, shared, loops, names);
-            partner.dialer = dialer;
+            PeerDialer dialer = new PeerDialer(config, addresses, foreign, remotePeer.slot, shared, loops, names);
+            remotePeer.dialer = dialer;
             dialer.start();
         }
     }
 
-    private static Mono<Void> end(RemotePeer partner, String why) {
-        if (partner.dialer != null) {
-            partner.dialer.stop(why);
+    private static Mono<Void> end(RemotePeer remotePeer, String why) {
+        if (remotePeer.dialer != null) {
+            remotePeer.dialer.stop(why);
         }
-        return partner.slot.stop(why).doFinally(down -> partner.meters.close());
+        return remotePeer.slot.stop(why).doFinally(down -> remotePeer.meters.close());
     }
 }
