@@ -50,7 +50,7 @@ public final class HeapExhausted {
     public static void halt() {
         try {
             STANDARD_ERROR.write(LINE);
-        } catch (IOException | OutOfMemoryError nobodyReadsIt) {
+        } catch (IOException | OutOfMemoryError ignored) {
             // the exit code still reports the failure
         } finally {
             Runtime.getRuntime().halt(Main.FAILED);
