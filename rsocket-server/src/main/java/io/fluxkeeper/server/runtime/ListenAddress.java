@@ -39,7 +39,7 @@ final class ListenAddress {
      */
     InetSocketAddress of(HostPort configured, String who) {
         String host = configured.host();
-        if (!isLoopbackByName(host) || !isForOthers(host)) {
+        if (!isLoopbackByName(host) || !expectsRemoteConnections(host)) {
             return configured.socketAddress();
         }
         LOG.warn(
@@ -53,7 +53,7 @@ final class ListenAddress {
     /** Whether a socket for this configured address accepts connections from other machines. */
     boolean isReachableFromOtherMachines(HostPort configured) {
         String host = configured.host();
-        return !isLoopback(host) || (isLoopbackByName(host) && isForOthers(host));
+        return !isLoopback(host) || (isLoopbackByName(host) && expectsRemoteConnections(host));
     }
 
     /** Whether this is a host name that resolves to loopback. IP literals and localhost do not count. */
@@ -67,9 +67,9 @@ final class ListenAddress {
      * Whether other machines are expected to connect. They are if any peer is remote, or if a single peer's name
      * resolves to 127.0.1.1, a mapping that comes from the OS rather than from the user.
      */
-    private boolean isForOthers(String host) {
+    private boolean expectsRemoteConnections(String host) {
         return config.isAlone()
-                ? isSystemsOwn(host)
+                ? resolvesToDebianLoopback(host)
                 : config.ensemble().values().stream().anyMatch(peer -> !isLoopback(peer.host()));
     }
 
@@ -81,7 +81,7 @@ final class ListenAddress {
         }
     }
 
-    private boolean isSystemsOwn(String host) {
+    private boolean resolvesToDebianLoopback(String host) {
         try {
             return names.find(host).getHostAddress().equals("127.0.1.1");
         } catch (UnknownHostException unknownYet) {

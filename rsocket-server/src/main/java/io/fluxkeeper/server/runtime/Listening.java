@@ -31,8 +31,8 @@ final class Listening {
     static <T> T listen(List<Port> ports, Mono<T> start) {
         try {
             return Objects.requireNonNull(start.block(LISTEN_TIME), "the listener did not start");
-        } catch (RuntimeException cannot) {
-            Throwable cause = cannot;
+        } catch (RuntimeException failure) {
+            Throwable cause = failure;
             Port port = ports.get(0);
             while (cause.getCause() != null && !(cause instanceof BindException)) {
                 if (cause instanceof ChannelBindException notBound) {
@@ -41,7 +41,7 @@ final class Listening {
                 cause = cause.getCause();
             }
             throw new StartException(
-                    "cannot listen for " + port.who() + " at " + port.address() + ": " + reason(cause), cannot);
+                    "cannot listen for " + port.who() + " at " + port.address() + ": " + reason(cause), failure);
         }
     }
 

@@ -395,7 +395,7 @@ public final class PeerAssembly implements PeerComponents {
     @Override
     public Peers peers(Host host) {
         ServerConfig config = host.config();
-        HostPort own = config.peers();
+        HostPort peerAddress = config.peers();
         if (!hasPeerPort(config)) {
             return new Peers(new NoPeers(), null, Mono.empty());
         }
@@ -407,7 +407,7 @@ public final class PeerAssembly implements PeerComponents {
                 new Ensemble(config.id(), config.ensemble().keySet()),
                 host.opened().incarnation(),
                 config.consensus().toString(),
-                Listening.address(config, own, "peers"),
+                Listening.address(config, peerAddress, "peers"),
                 addresses,
                 PeerLinksConfig.Timing.DEFAULT,
                 PeerLinksConfig.Bounds.DEFAULT.withRequests(clientLimits(config)
@@ -431,11 +431,11 @@ public final class PeerAssembly implements PeerComponents {
                 lastChange -> StateMachine.loader(EnsembleSettings.DEFAULT, lastChange),
                 loops,
                 host.meters());
-        InetSocketAddress bound = Listening.listen(List.of(new Listening.Port("peers", own)), links.start());
+        InetSocketAddress bound = Listening.listen(List.of(new Listening.Port("peers", peerAddress)), links.start());
         RepairThread repair = new RepairThread(opened, host.repairs(), responder, links::repairSources, host.failure());
         repair.start();
         Mono<Void> close = Mono.fromFuture(repair::stop).then(links.stop()).doFinally(ended -> tls.close());
-        return new Peers(links, Listening.at(own.host(), bound), close);
+        return new Peers(links, Listening.at(peerAddress.host(), bound), close);
     }
 
     @Override

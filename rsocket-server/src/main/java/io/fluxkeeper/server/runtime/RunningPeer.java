@@ -203,10 +203,10 @@ public final class RunningPeer implements ReplicaListener {
             return replicaThread.stop();
         });
 
-        RequestObservers told = RequestObservers.of(
+        RequestObservers observers = RequestObservers.of(
                 config.audit(), new Delays(loop.slowIterations(), journal.longAppends()), meters, observations);
-        closeLater(crash -> told.stop());
-        requestObservers = told;
+        closeLater(crash -> observers.stop());
+        requestObservers = observers;
         PeerComponents.Host host = new PeerComponents.Host(
                 config,
                 opened,
@@ -215,7 +215,7 @@ public final class RunningPeer implements ReplicaListener {
                 values,
                 journal::ensembleId,
                 meters,
-                told,
+                observers,
                 this::failed,
                 new Repairs(scrubber),
                 this::failed);
@@ -401,15 +401,15 @@ public final class RunningPeer implements ReplicaListener {
     public void statusChanged(Effect.Status changed) {
         String noteBefore = status.note();
         status = status.with(changed);
-        String words = status.describe(noteBefore);
+        String description = status.describe(noteBefore);
         healthState.changed(changed.serving(), status.describe(null));
         if (changed.stalled()) {
             healthState.stalled(status.describe(null));
         }
         if (status.needsOperator() || changed.stalled()) {
-            LOG.warn("peer {}: {}", config.id(), words);
+            LOG.warn("peer {}: {}", config.id(), description);
         } else {
-            LOG.info("peer {}: {}", config.id(), words);
+            LOG.info("peer {}: {}", config.id(), description);
         }
         if (changed.serving()) {
             becomeReady();
