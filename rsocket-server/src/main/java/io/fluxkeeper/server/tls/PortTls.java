@@ -43,7 +43,7 @@ public final class PortTls implements AutoCloseable {
     private static final String OLD_VERSION = "TLSv1.2";
 
     /** Set on a connection that did not use TLS although the port requires it. */
-    private static final AttributeKey<Boolean> MISSES_TLS = AttributeKey.valueOf(PortTls.class, "misses");
+    private static final AttributeKey<Boolean> TLS_MISSING = AttributeKey.valueOf(PortTls.class, "misses");
 
     private final @Nullable ReloadedTls tls;
     private final @Nullable CertificateExpiry expiry;
@@ -116,7 +116,7 @@ public final class PortTls implements AutoCloseable {
      * Whether the connection lacks the TLS that its port requires. It must be rejected as soon as the protocol allows.
      */
     public static boolean isMissing(Channel channel) {
-        return channel.hasAttr(MISSES_TLS);
+        return channel.hasAttr(TLS_MISSING);
     }
 
     /** The subject of the client's certificate, in ZooKeeper's format, or null if the client presented none. */
@@ -186,7 +186,7 @@ public final class PortTls implements AutoCloseable {
             } else if (plainAllowed) {
                 plain.add(context.channel());
             } else {
-                context.channel().attr(MISSES_TLS).set(true);
+                context.channel().attr(TLS_MISSING).set(true);
             }
             context.pipeline().remove(this); // passes the buffered bytes on to the next handler
         }
