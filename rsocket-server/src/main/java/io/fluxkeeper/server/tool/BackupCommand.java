@@ -41,7 +41,7 @@ final class BackupCommand extends Tool {
     static final String NAME = "backup";
 
     private static final int CONNECT_MILLIS_MAX = 10_000;
-    private static final int SILENCE_MILLIS_MAX = 60_000;
+    private static final int READ_TIMEOUT_MILLIS = 60_000;
 
     @Parameters(index = "0", paramLabel = "FILE", description = "The backup file, which must not exist yet.")
     private Path file = Path.of("");
@@ -99,11 +99,11 @@ final class BackupCommand extends Tool {
                     OutputStream written = Files.newOutputStream(to)) {
                 body.transferTo(written);
             }
-        } catch (SocketException | SocketTimeoutException | UnknownHostException notThere) {
+        } catch (SocketException | SocketTimeoutException | UnknownHostException unreachable) {
             throw new NotReachedException(
-                    "no response from " + admin + " (" + notThere.getMessage()
+                    "no response from " + admin + " (" + unreachable.getMessage()
                             + "); is it the admin port, and does it need --ca?",
-                    notThere);
+                    unreachable);
         } finally {
             connection.disconnect();
         }
@@ -118,7 +118,7 @@ final class BackupCommand extends Tool {
         }
         HttpURLConnection connection = (HttpURLConnection) page.toURL().openConnection();
         connection.setConnectTimeout(CONNECT_MILLIS_MAX);
-        connection.setReadTimeout(SILENCE_MILLIS_MAX);
+        connection.setReadTimeout(READ_TIMEOUT_MILLIS);
         connection.setInstanceFollowRedirects(false);
         connection.setRequestProperty("Accept", "*/*");
         if (connection instanceof HttpsURLConnection https

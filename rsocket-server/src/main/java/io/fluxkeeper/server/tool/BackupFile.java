@@ -14,12 +14,12 @@ record BackupFile(Path path) implements Restoration.Source {
     private static final int BUFFER_BYTES = 1 << 20;
 
     @Override
-    public StateMeta read(BackupReader.ChunkConsumer taker) throws IOException {
+    public StateMeta read(BackupReader.ChunkConsumer consumer) throws IOException {
         if (Files.exists(path) && !Files.isRegularFile(path)) {
             throw new IOException(path + " must be a regular file: a backup is read twice, first to check it");
         }
         try (InputStream in = new BufferedInputStream(Files.newInputStream(path), BUFFER_BYTES)) {
-            return new BackupReader(in).read(taker);
+            return new BackupReader(in).read(consumer);
         }
     }
 

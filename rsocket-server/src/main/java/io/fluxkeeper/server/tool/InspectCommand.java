@@ -134,7 +134,7 @@ public final class InspectCommand extends StoppedPeerTool {
             return null;
         }
         return zxid + " " + Instant.ofEpochMilli(transaction.timeMillis()) + " by peer "
-                + transaction.origin().peer() + " " + who(transaction.body().identities()) + " "
+                + transaction.origin().peer() + " " + formatIdentities(transaction.body().identities()) + " "
                 + (operations.isEmpty()
                         ? transaction.body().getClass().getSimpleName()
                         : operations.stream()
@@ -170,7 +170,7 @@ public final class InspectCommand extends StoppedPeerTool {
                 || target.startsWith(wanted.endsWith("/") ? wanted : wanted + "/");
     }
 
-    private static String who(List<Identity> identities) {
+    private static String formatIdentities(List<Identity> identities) {
         return identities.stream()
                 .map(Identity::withoutSecret)
                 .map(identity -> LogSanitizer.sanitize(IdentityFormat.format(identity), TEXT_MAX))

@@ -77,8 +77,8 @@ public final class Tools {
             }
         } catch (ParameterException wrong) {
             throw new FailedException(wrong.getMessage() + " (--help lists all options)", Main.WRONG_CONFIGURATION);
-        } catch (BackupCommand.NotReachedException notThere) {
-            throw new FailedException(String.valueOf(notThere.getMessage()), Main.NOT_REACHED);
+        } catch (BackupCommand.NotReachedException unreachable) {
+            throw new FailedException(String.valueOf(unreachable.getMessage()), Main.NOT_REACHED);
         } catch (IOException | IllegalArgumentException cannot) {
             throw new FailedException(describe(cannot), Main.CANNOT_START);
         } catch (InterruptedException ended) {
