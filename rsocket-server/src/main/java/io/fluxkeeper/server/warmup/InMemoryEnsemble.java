@@ -116,10 +116,10 @@ final class InMemoryEnsemble {
     /** Sends a request and returns its response, advancing time if necessary. */
     ServerReply submit(PeerId peer, ClientRequest request) {
         InMemoryPeer node = peerById(peer);
-        node.ask(request);
+        node.submit(request);
         runUntilIdle();
         for (int tick = 0; tick < ANSWER_TICKS_MAX; tick++) {
-            ServerReply reply = node.takeReply();
+            ServerReply reply = node.pollReply();
             if (reply != null) {
                 return reply;
             }
@@ -133,7 +133,7 @@ final class InMemoryEnsemble {
         InMemoryPeer node = peerById(peer);
         node.watch(request, items);
         runUntilIdle();
-        return node.takeItems();
+        return node.drainItems();
     }
 
     private InMemoryPeer peerById(PeerId id) {
@@ -164,7 +164,7 @@ final class InMemoryEnsemble {
         private final ArrayDeque<ReplicaInput> inputs = new ArrayDeque<>();
         private final List<ReplicaEffect> effects = new ArrayList<>();
         private final List<WatchItem> items = new ArrayList<>();
-        private long asked;
+        private long lastRequestNumber;
         private @Nullable ServerReply reply;
 
         InMemoryPeer(PeerId id, AtomicBroadcast broadcast, TreeSet<PeerId> ids) {
@@ -190,10 +190,10 @@ final class InMemoryEnsemble {
             consensus(new Input.Tick());
         }
 
-        void ask(ClientRequest request) {
+        void submit(ClientRequest request) {
             inputs.add(new ReplicaInput.Requested(
                     id.value(),
-                    new EncodingHandle(++asked),
+                    new EncodingHandle(++lastRequestNumber),
                     throughCodec(request),
                     new byte[ClientRequest.OpenSession.PASSWORD_BYTES],
                     List.of()));
@@ -201,17 +201,17 @@ final class InMemoryEnsemble {
 
         void watch(ClientRequest.Watch request, long demand) {
             inputs.add(new ReplicaInput.Subscribed(
-                    id.value(), ++asked, (ClientRequest.Watch) throughCodec(request), List.of()));
-            inputs.add(new ReplicaInput.Demanded(asked, demand));
+                    id.value(), ++lastRequestNumber, (ClientRequest.Watch) throughCodec(request), List.of()));
+            inputs.add(new ReplicaInput.Demanded(lastRequestNumber, demand));
         }
 
-        @Nullable ServerReply takeReply() {
+        @Nullable ServerReply pollReply() {
             ServerReply taken = reply;
             reply = null;
             return taken;
         }
 
-        List<WatchItem> takeItems() {
+        List<WatchItem> drainItems() {
             List<WatchItem> taken = List.copyOf(items);
             items.clear();
             return taken;
@@ -243,8 +243,8 @@ final class InMemoryEnsemble {
             } else if (effect instanceof ReplicaEffect.Emit emit) {
                 emit.items().forEach(InMemoryEnsemble::encode);
                 items.addAll(emit.items());
-            } else if (effect instanceof ReplicaEffect.FlushRows fold) {
-                consensus(new Input.Checkpointed(fold.delta().applied()));
+            } else if (effect instanceof ReplicaEffect.FlushRows flush) {
+                consensus(new Input.Checkpointed(flush.delta().applied()));
             }
         }
 
