@@ -123,7 +123,7 @@ final class FrameReader extends ByteToMessageDecoder {
             return;
         }
         int length = in.getInt(in.readerIndex());
-        if (!begun && isWord(length)) {
+        if (!begun && isFourLetterWord(length)) {
             out.add(in.readCharSequence(LENGTH_BYTES, StandardCharsets.US_ASCII).toString());
             in.skipBytes(in.readableBytes());
             return;
@@ -144,7 +144,7 @@ final class FrameReader extends ByteToMessageDecoder {
         }
     }
 
-    private static boolean isWord(int length) {
+    private static boolean isFourLetterWord(int length) {
         for (int shift = 24; shift >= 0; shift -= 8) {
             int letter = length >> shift & 0xff;
             if (letter < 'a' || letter > 'z') {

@@ -101,13 +101,13 @@ final class ProvisionalSession {
     }
 
     /** Called when the replica has answered one of the connection's requests. */
-    void answered(PendingZooKeeperRequest asked, ServerReply reply) {
+    void answered(PendingZooKeeperRequest request, ServerReply reply) {
         if (reply instanceof ServerReply.SessionOpened opened) {
             session = opened;
             activeNanos = System.nanoTime();
         }
         opening = false;
-        boolean closed = asked.request() instanceof FifoRequest.Close && !(reply instanceof ServerReply.Refused);
+        boolean closed = request.request() instanceof FifoRequest.Close && !(reply instanceof ServerReply.Refused);
         if (session == null || closed || front.access().admits(connection.identityList())) {
             resolve();
         }

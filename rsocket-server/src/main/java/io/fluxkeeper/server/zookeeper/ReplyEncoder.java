@@ -78,9 +78,9 @@ final class ReplyEncoder {
     }
 
     /** The error response for a client that has not met this peer's authentication requirement. */
-    ByteBuf authenticationRequired(PendingZooKeeperRequest asked, Zxid applied) {
+    ByteBuf authenticationRequired(PendingZooKeeperRequest requested, Zxid applied) {
         ByteBuf out = begin();
-        out.writeInt(asked.xid()).writeLong(applied.value()).writeInt(AUTHENTICATION_REQUIRED);
+        out.writeInt(requested.xid()).writeLong(applied.value()).writeInt(AUTHENTICATION_REQUIRED);
         return end(out);
     }
 
@@ -106,17 +106,17 @@ final class ReplyEncoder {
      *
      * @param applied all watch events up to this zxid have been sent to the client
      */
-    ByteBuf answer(PendingZooKeeperRequest asked, ServerReply reply, Zxid applied) {
+    ByteBuf answer(PendingZooKeeperRequest requested, ServerReply reply, Zxid applied) {
         long size = ResponseSize.counted(reply);
         ByteBuf out = size == 0 ? begin() : begin((int) size);
-        out.writeInt(asked.xid()).writeLong(applied.value());
+        out.writeInt(requested.xid()).writeLong(applied.value());
         boolean absent = reply instanceof ServerReply.Existence existence && existence.stat() == null;
-        if (reply instanceof Refused refused && asked.operation() == OpCode.MULTI) {
+        if (reply instanceof Refused refused && requested.operation() == OpCode.MULTI) {
             out.writeInt(0);
-            writeRefusedMulti(out, asked, refused);
+            writeRefusedMulti(out, requested, refused);
         } else if (reply instanceof Refused refused) {
-            out.writeInt(code(asked.operation(), refused.code()));
-            if (asked.operation() == OpCode.SASL) {
+            out.writeInt(code(requested.operation(), refused.code()));
+            if (requested.operation() == OpCode.SASL) {
                 out.writeInt(0); // clients read a token even after an error
             }
         } else if (reply instanceof ServerReply.WatchesFound found && !found.found()) {
@@ -125,19 +125,19 @@ final class ReplyEncoder {
             out.writeInt(code(ErrorCode.NO_NODE));
         } else {
             out.writeInt(0);
-            writeBody(out, asked, reply);
+            writeBody(out, requested, reply);
         }
         return end(out);
     }
 
-    private static void writeBody(ByteBuf out, PendingZooKeeperRequest asked, ServerReply reply) {
-        if (asked.operation() == OpCode.SYNC) {
-            writeString(out, asked.path());
+    private static void writeBody(ByteBuf out, PendingZooKeeperRequest requested, ServerReply reply) {
+        if (requested.operation() == OpCode.SYNC) {
+            writeString(out, requested.path());
         } else if (reply instanceof ServerReply.MultiDone done) {
-            writeMulti(out, asked.operations(), done.results());
+            writeMulti(out, requested.operations(), done.results());
         } else if (reply instanceof ServerReply.Created created) {
             writeString(out, created.path().value());
-            if (asked.operation() != OpCode.CREATE) {
+            if (requested.operation() != OpCode.CREATE) {
                 writeStat(out, created.stat());
             }
         } else if (reply instanceof ServerReply.DataSet set) {
@@ -145,7 +145,7 @@ final class ReplyEncoder {
         } else if (reply instanceof ServerReply.AclSet set) {
             writeStat(out, set.stat());
         } else if (reply instanceof ServerReply.Access access) {
-            writeAcl(out, asked.path().equals(ConfigZnode.PATH) ? ConfigZnode.ACL : access.acl());
+            writeAcl(out, requested.path().equals(ConfigZnode.PATH) ? ConfigZnode.ACL : access.acl());
             writeStat(out, access.stat());
         } else if (reply instanceof ServerReply.Data data) {
             writeBytes(out, data.data());
@@ -155,28 +155,28 @@ final class ReplyEncoder {
         } else if (reply instanceof ServerReply.ChildNames names) {
             out.writeInt(names.names().size());
             names.names().forEach(name -> writeString(out, name));
-            if (asked.operation() == OpCode.GET_CHILDREN_2) {
+            if (requested.operation() == OpCode.GET_CHILDREN_2) {
                 writeStat(out, names.stat());
             }
         } else if (reply instanceof ServerReply.ForZooKeeper found) {
-            writeFound(out, asked, found);
-        } else if (asked.operation() == OpCode.ADD_WATCH) {
+            writeFound(out, requested, found);
+        } else if (requested.operation() == OpCode.ADD_WATCH) {
             out.writeInt(0);
-        } else if (asked.operation() == OpCode.WHO_AM_I) {
-            writeIdentities(out, asked.connection().identities().known());
-        } else if (asked.operation() == OpCode.SASL) {
-            writeBytes(out, asked.connection().saslAnswer());
+        } else if (requested.operation() == OpCode.WHO_AM_I) {
+            writeIdentities(out, requested.connection().identities().known());
+        } else if (requested.operation() == OpCode.SASL) {
+            writeBytes(out, requested.connection().saslAnswer());
         } // All other responses consist of the header only.
     }
 
-    private static void writeFound(ByteBuf out, PendingZooKeeperRequest asked, ServerReply.ForZooKeeper found) {
+    private static void writeFound(ByteBuf out, PendingZooKeeperRequest requested, ServerReply.ForZooKeeper found) {
         if (found instanceof ServerReply.Counted counted) {
             out.writeInt(counted.count());
         } else if (found instanceof ServerReply.Paths paths) {
             out.writeInt(paths.paths().size());
             paths.paths().forEach(path -> writeString(out, path));
         } else if (found instanceof ServerReply.AllRead all) {
-            writeReads(out, asked.operations(), all.replies());
+            writeReads(out, requested.operations(), all.replies());
         }
     }
 
@@ -224,8 +224,8 @@ final class ReplyEncoder {
 
     private static void writeMulti(ByteBuf out, List<Integer> operations, List<OperationResult> results) {
         for (int i = 0; i < operations.size(); i++) {
-            int asked = operations.get(i);
-            int operation = asked == OpCode.CREATE_CONTAINER || asked == OpCode.CREATE_TTL ? OpCode.CREATE_2 : asked;
+            int requested = operations.get(i);
+            int operation = requested == OpCode.CREATE_CONTAINER || requested == OpCode.CREATE_TTL ? OpCode.CREATE_2 : requested;
             out.writeInt(operation).writeBoolean(false).writeInt(0);
             OperationResult result = results.get(i);
             if (result instanceof OperationResult.Created created) {
@@ -244,10 +244,10 @@ final class ReplyEncoder {
      * Writes one result per operation: 0 before the failed operation, the error code for the failed operation, and
      * NOT_TRIED after it.
      */
-    private static void writeRefusedMulti(ByteBuf out, PendingZooKeeperRequest asked, Refused refused) {
+    private static void writeRefusedMulti(ByteBuf out, PendingZooKeeperRequest requested, Refused refused) {
         Integer reported = refused.failedOperation();
-        int failed = reported == null ? Math.max(0, asked.failedOperation()) : reported;
-        for (int i = 0; i < asked.operations().size(); i++) {
+        int failed = reported == null ? Math.max(0, requested.failedOperation()) : reported;
+        for (int i = 0; i < requested.operations().size(); i++) {
             writeError(out, i < failed ? 0 : i == failed ? code(refused.code()) : NOT_TRIED);
         }
         writeEndOfMulti(out);

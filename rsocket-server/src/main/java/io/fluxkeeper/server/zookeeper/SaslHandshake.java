@@ -63,7 +63,7 @@ final class SaslHandshake {
     }
 
     /** Returns the response to the last token, and allows the next token. */
-    byte @Nullable [] takeAnswer() {
+    byte @Nullable [] pollResponse() {
         byte[] taken = answer;
         answer = null;
         busy = false;

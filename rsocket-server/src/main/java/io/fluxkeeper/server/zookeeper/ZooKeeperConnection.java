@@ -48,12 +48,12 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     static final int REQUESTS_MAX = 1_000;
 
     /** The initial delay before checking again whether there is memory for a request. */
-    private static final long ROOM_RETRY_MILLIS = 5;
+    private static final long CAPACITY_RETRY_MILLIS = 5;
 
     /**
      * The delay doubles up to this limit, so that thousands of waiting connections do not keep the event loops busy.
      */
-    private static final long ROOM_RETRY_MILLIS_MAX = 80;
+    private static final long CAPACITY_RETRY_MILLIS_MAX = 80;
 
     private final long number;
     private final long sinceMillis = System.currentTimeMillis();
@@ -79,9 +79,9 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     private boolean withReadOnly;
     private boolean onEndOfInput;
     private boolean closing;
-    private boolean awaitsRoom;
+    private boolean awaitsCapacity;
     private boolean retryScheduled;
-    private long retryMillis = ROOM_RETRY_MILLIS;
+    private long retryMillis = CAPACITY_RETRY_MILLIS;
     private boolean authenticating;
 
     /** The {@link RequestCost#base} of the frame that is awaiting admission or has just been admitted. */
@@ -213,7 +213,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                 JuteReader in = new JuteReader(frame);
                 PendingZooKeeperRequest pending = decoded == null ? reader.read(in, baseCost) : decoded;
                 decoded = null;
-                byte[] userCredential = reader.takeUserCredential();
+                byte[] userCredential = reader.pollUserCredential();
                 if (!OpCode.isAllowedBeforeAuthentication(pending.operation())
                         && !services.front().access().admits(identities.known())) {
                     rejectUnauthenticated(pending);
@@ -241,7 +241,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         if (message instanceof ByteBuf) {
             close("this port requires TLS");
         } else {
-            refuseWord(message, "this port requires TLS");
+            rejectFourLetterWord(message, "this port requires TLS");
         }
     }
 
@@ -322,7 +322,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     }
 
     byte @Nullable [] saslAnswer() {
-        return sasl == null ? null : sasl.takeAnswer();
+        return sasl == null ? null : sasl.pollResponse();
     }
 
     private void handleFourLetterWord(String word) {
@@ -337,7 +337,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                             this, 0, 0, status, word, List.of(), List.of(), -1, 0, System.nanoTime()),
                     status);
         } else {
-            refuseWord(word, "it is not one of " + answered);
+            rejectFourLetterWord(word, "it is not one of " + answered);
         }
     }
 
@@ -345,16 +345,16 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
      * Sends the response to a four-letter word and closes the connection. The response is built at once and may list
      * all connections, so it is charged to the request budget until the connection closes.
      */
-    private void answerWord(String word, String answer) {
+    private void answerFourLetterWord(String word, String answer) {
         if (budget.tryAcquire(answer.length(), false)) {
             closing = true;
             out.writeAndClose(answer);
         } else {
-            refuseWord(word, "the memory for requests is used up; try again later");
+            rejectFourLetterWord(word, "the memory for requests is used up; try again later");
         }
     }
 
-    private void refuseWord(Object word, String why) {
+    private void rejectFourLetterWord(Object word, String why) {
         closing = true;
         out.writeAndClose(word + " is not executed because " + why + ".\n");
     }
@@ -387,25 +387,25 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                 && (sasl == null || !sasl.isBusy())
                 && connected == connecting
                 && unanswered < REQUESTS_MAX
-                && !awaitsRoom
+                && !awaitsCapacity
                 && !out.isCongested();
     }
 
     @Override
     public boolean admits(ByteBuf in, int offset, int bytes) {
-        boolean admitted = mayRead() && hasAuditRoom() && chargeIdentities() && chargeRequest(in, offset, bytes);
+        boolean admitted = mayRead() && hasAuditCapacity() && chargeIdentities() && chargeRequest(in, offset, bytes);
         if (!admitted) {
             frames.autoRead(false); // leave further input in the socket
         }
         return admitted;
     }
 
-    private boolean hasAuditRoom() {
-        boolean room = trail == null || trail.hasCapacity();
-        if (!room) {
-            awaitRoom();
+    private boolean hasAuditCapacity() {
+        boolean hasCapacity = trail == null || trail.hasCapacity();
+        if (!hasCapacity) {
+            awaitCapacity();
         }
-        return room;
+        return hasCapacity;
     }
 
     private boolean chargeIdentities() {
@@ -430,29 +430,29 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
             cost = request == null ? baseCost : request.cost();
         }
         if (!budget.tryAcquireLowPriority(cost)) {
-            awaitRoom();
+            awaitCapacity();
             return false;
         }
         decoded = request;
         cost = 0;
-        retryMillis = ROOM_RETRY_MILLIS;
+        retryMillis = CAPACITY_RETRY_MILLIS;
         return true;
     }
 
-    private void awaitRoom() {
-        awaitsRoom = true;
+    private void awaitCapacity() {
+        awaitsCapacity = true;
         if (!retryScheduled) {
             retryScheduled = true;
             Future<?> unused = channel.eventLoop()
                     .schedule(
                             () -> {
                                 retryScheduled = false;
-                                awaitsRoom = false;
+                                awaitsCapacity = false;
                                 resumeReading();
                             },
                             retryMillis,
                             TimeUnit.MILLISECONDS);
-            retryMillis = Math.min(ROOM_RETRY_MILLIS_MAX, 2 * retryMillis);
+            retryMillis = Math.min(CAPACITY_RETRY_MILLIS_MAX, 2 * retryMillis);
         }
     }
 
@@ -489,10 +489,10 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     void answered(PendingZooKeeperRequest pending, ServerReply reply, Zxid applied) {
         setUnanswered(unanswered - 1);
         budget.release(pending.cost(), false);
-        awaitsRoom = false; // this response has freed budget
+        awaitsCapacity = false; // this response has freed budget
         if (reply instanceof ServerReply.Overview overview) {
             int port = ((InetSocketAddress) channel.localAddress()).getPort();
-            answerWord(pending.path(), FourLetterWords.answer(pending.path(), overview, services, port));
+            answerFourLetterWord(pending.path(), FourLetterWords.answer(pending.path(), overview, services, port));
             return;
         }
         measure(pending, reply, traffic.answered(pending, applied));

@@ -55,7 +55,7 @@ final class ZooKeeperRequestReader {
      * Returns and clears the user credential of the request just read, or null if the request had none. The caller must
      * verify the credential asynchronously.
      */
-    byte @Nullable [] takeUserCredential() {
+    byte @Nullable [] pollUserCredential() {
         byte[] taken = userCredential;
         userCredential = null;
         return taken;
