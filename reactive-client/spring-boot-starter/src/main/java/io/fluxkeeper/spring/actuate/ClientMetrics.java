@@ -34,8 +34,8 @@ record ClientMetrics(ConnectionMonitor connection, Leadership leadership, Proper
         leadership
                 .offices()
                 .subscribe(
-                        office -> Gauge.builder("fluxkeeper.client.leader", () -> leadership.isLeader(office) ? 1 : 0)
-                                .tag("office", office)
+                        election -> Gauge.builder("fluxkeeper.client.leader", () -> leadership.isLeader(election) ? 1 : 0)
+                                .tag("office", election)
                                 .description("1 while this instance is the leader of the tagged election")
                                 .register(registry));
     }
