@@ -24,7 +24,7 @@ final class CloudRefresh {
     @EventListener
     @Order(Ordered.HIGHEST_PRECEDENCE)
     void onImportChanged(ConfigurationChangedEvent event) {
-        context.publishEvent(new PassedOn(context, event.keys()));
+        context.publishEvent(new ForwardedChangeEvent(context, event.keys()));
         context.getBeanProvider(RefreshScope.class).ifAvailable(RefreshScope::refreshAll);
     }
 
@@ -32,13 +32,13 @@ final class CloudRefresh {
     @EventListener
     @Order(Ordered.HIGHEST_PRECEDENCE)
     void onEnvironmentChanged(EnvironmentChangeEvent event) {
-        if (!(event instanceof PassedOn)) {
+        if (!(event instanceof ForwardedChangeEvent)) {
             follower.environmentReloaded();
         }
     }
 
-    private static final class PassedOn extends EnvironmentChangeEvent {
-        PassedOn(ApplicationContext context, Set<String> keys) {
+    private static final class ForwardedChangeEvent extends EnvironmentChangeEvent {
+        ForwardedChangeEvent(ApplicationContext context, Set<String> keys) {
             super(context, keys);
         }
     }
