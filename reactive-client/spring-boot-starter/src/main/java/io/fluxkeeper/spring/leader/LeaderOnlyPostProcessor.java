@@ -36,14 +36,14 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
      * Election names are resolved once, so that a refresh cannot move a method to an election that no instance has
      * joined.
      */
-    private final Map<String, String> offices = new ConcurrentHashMap<>();
+    private final Map<String, String> electionNames = new ConcurrentHashMap<>();
 
     LeaderOnlyPostProcessor(ObjectProvider<Leadership> provider, Environment environment) {
         this.leadership = SingletonSupplier.of(() -> Optional.ofNullable(provider.getIfAvailable()));
         this.environment = environment;
         advisor = new DefaultPointcutAdvisor(
                 new AnnotationMatchingPointcut(null, LeaderOnly.class, true),
-                new LeaderOnlyInterceptor(method -> leadership.get().flatMap(all -> all.leaderTask(officeOf(method)))));
+                new LeaderOnlyInterceptor(method -> leadership.get().flatMap(all -> all.leaderTask(electionOf(method)))));
         setBeforeExistingAdvisors(true); // a skipped call must not start a transaction
         setProxyTargetClass(true);
     }
@@ -73,12 +73,12 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
                     what + ", because a skipped call would have no return value",
                     "Return void, Mono, Flux or Publisher.");
         }
-        leadership.get().ifPresent(all -> all.standFor(officeOf(method)));
+        leadership.get().ifPresent(all -> all.standFor(electionOf(method)));
     }
 
-    private String officeOf(Method method) {
+    private String electionOf(Method method) {
         LeaderOnly annotation =
                 Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class));
-        return offices.computeIfAbsent(annotation.value(), environment::resolveRequiredPlaceholders);
+        return electionNames.computeIfAbsent(annotation.value(), environment::resolveRequiredPlaceholders);
     }
 }

@@ -51,37 +51,37 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
     }
 
     /** Joins the named election, as {@link LeaderOnly} does. Does nothing if this instance has already joined it. */
-    public synchronized void standFor(String office) {
-        if (!offices.containsKey(office)) {
-            Candidacy added = new Candidacy(client, pathOf(office), leading -> announce(office, leading));
-            offices.put(office, added);
-            names.tryEmitNext(office);
+    public synchronized void standFor(String election) {
+        if (!offices.containsKey(election)) {
+            Candidacy added = new Candidacy(client, pathOf(election), leading -> announce(election, leading));
+            offices.put(election, added);
+            names.tryEmitNext(election);
             if (running) {
                 added.join();
             }
         }
     }
 
-    private ZnodePath pathOf(String office) {
+    private ZnodePath pathOf(String election) {
         if (path == null) {
             throw new SetupException(
                     "Leader election needs an application name or a path, or unrelated applications would share one leader",
                     "Set spring.application.name or fluxkeeper.leader.path.");
         }
         try {
-            Assert.isTrue(!office.isEmpty() && !office.contains("/"), "the name must be a single path segment");
-            return ZnodePath.of(path).child(office);
+            Assert.isTrue(!election.isEmpty() && !election.contains("/"), "the name must be a single path segment");
+            return ZnodePath.of(path).child(election);
         } catch (IllegalArgumentException wrong) {
             throw new SetupException(
-                    "Invalid election name \"" + office + "\" below " + path + ": " + wrong.getMessage(),
+                    "Invalid election name \"" + election + "\" below " + path + ": " + wrong.getMessage(),
                     "Correct the election name or fluxkeeper.leader.path.",
                     wrong);
         }
     }
 
-    private void announce(String office, boolean leading) {
-        LOG.info("This instance {} the election \"{}\"", leading ? "leads" : "no longer leads", office);
-        announcer.schedule(() -> events.publishEvent(new LeadershipChangedEvent(office, leading)));
+    private void announce(String election, boolean leading) {
+        LOG.info("This instance {} the election \"{}\"", leading ? "leads" : "no longer leads", election);
+        announcer.schedule(() -> events.publishEvent(new LeadershipChangedEvent(election, leading)));
     }
 
     /** Whether this instance is the leader of the default election. */
@@ -90,13 +90,13 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
     }
 
     /** Whether this instance is the leader of the named election; false if it has not joined it. */
-    public boolean isLeader(String office) {
-        return leaderTask(office).isPresent();
+    public boolean isLeader(String election) {
+        return leaderTask(election).isPresent();
     }
 
     /** The current term, for fencing writes or resigning; empty unless this instance is the leader. */
-    public Optional<Term> term(String office) {
-        return leaderTask(office).map(LeaderTask::term);
+    public Optional<Term> term(String election) {
+        return leaderTask(election).map(LeaderTask::term);
     }
 
     /** The names of the elections in which this instance is currently the leader. */
@@ -109,8 +109,8 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
         return names.asFlux();
     }
 
-    Optional<LeaderTask> leaderTask(String office) {
-        return Optional.ofNullable(offices.get(office)).flatMap(Candidacy::currentTask);
+    Optional<LeaderTask> leaderTask(String election) {
+        return Optional.ofNullable(offices.get(election)).flatMap(Candidacy::currentTask);
     }
 
     @Override
@@ -125,7 +125,7 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
             running = false;
         }
         Flux.fromIterable(offices.values())
-                .flatMap(office -> office.withdraw(shutdownTimeout))
+                .flatMap(election -> election.withdraw(shutdownTimeout))
                 .blockLast();
     }
 
