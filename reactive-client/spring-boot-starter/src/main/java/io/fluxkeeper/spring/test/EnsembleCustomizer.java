@@ -27,7 +27,7 @@ import reactor.core.publisher.Mono;
 record EnsembleCustomizer(int peers, List<String> znodes, boolean slice) implements ContextCustomizer {
     private static final String NAME = "fluxkeeperEnsemble";
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final Duration LOOK = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     EnsembleCustomizer {
         Assert.isTrue(peers > 0, "an ensemble must have 1 peer or more, not " + peers);
@@ -93,7 +93,7 @@ record EnsembleCustomizer(int peers, List<String> znodes, boolean slice) impleme
                 .filter(setting ->
                         setting.name().equals(SemanticsVersion.SETTING) && setting.value() == SemanticsVersion.known())
                 .next()
-                .repeatWhenEmpty(looks -> looks.delayElements(LOOK));
+                .repeatWhenEmpty(attempts -> attempts.delayElements(POLL_INTERVAL));
     }
 
     private Mono<Void> createZnodes(FluxkeeperClient client) {
