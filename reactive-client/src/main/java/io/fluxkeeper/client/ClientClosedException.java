@@ -19,7 +19,8 @@ public final class ClientClosedException extends FluxkeeperException {
     /** Creates the exception for missing or incompatible libraries on the class path. */
     public static ClientClosedException of(LinkageError linkageError) {
         return new ClientClosedException(
-                "the client is unusable because libraries on the class path are missing or"
-                        + " incompatible: " + linkageError, linkageError);
+                "the client is unusable because libraries on the class path are missing or" + " incompatible: "
+                        + linkageError,
+                linkageError);
     }
 }

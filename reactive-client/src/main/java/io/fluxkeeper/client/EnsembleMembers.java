@@ -102,12 +102,14 @@ public final class EnsembleMembers {
     private static Member known(ServerReply.Member member) {
         String address = member.address();
         if (address == null) {
-            throw new IllegalArgumentException("the address of peer " + member.peer() + " is unknown to the connected peer: add "
-                    + member.peer() + "=HOST:PEERPORT:CLIENTPORT or " + member.peer() + "=none");
+            throw new IllegalArgumentException(
+                    "the address of peer " + member.peer() + " is unknown to the connected peer: add " + member.peer()
+                            + "=HOST:PEERPORT:CLIENTPORT or " + member.peer() + "=none");
         }
         if (isWithoutPeers(address)) {
-            throw new IllegalArgumentException("peer " + member.peer() + " runs standalone, without a peer port: restart it with --ensemble "
-                    + member.peer() + "=HOST:PEERPORT:CLIENTPORT first");
+            throw new IllegalArgumentException(
+                    "peer " + member.peer() + " runs standalone, without a peer port: restart it with --ensemble "
+                            + member.peer() + "=HOST:PEERPORT:CLIENTPORT first");
         }
         return member(member.peer(), address, member.wanted().equals(OBSERVER));
     }

@@ -511,8 +511,8 @@ public final class FluxkeeperClient {
             }
             List<Operation> all = RootPrefixer.operations(root, operations);
             if (all.isEmpty() || all.size() > ClientRequest.MULTI_OPERATIONS_MAX) {
-                throw new IllegalArgumentException("a multi transaction must have 1.." + ClientRequest.MULTI_OPERATIONS_MAX
-                        + " operations, not " + all.size());
+                throw new IllegalArgumentException("a multi transaction must have 1.."
+                        + ClientRequest.MULTI_OPERATIONS_MAX + " operations, not " + all.size());
             }
             return session.write(Routes.ZNODE_MULTI, boundSession, stamp -> new ClientRequest.Multi(all, stamp));
         });

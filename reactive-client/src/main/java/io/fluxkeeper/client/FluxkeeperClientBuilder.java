@@ -297,7 +297,9 @@ public final class FluxkeeperClientBuilder {
         RootPath top = root;
         boolean createsRoot = session && !top.isNone();
         return Mono.defer(() -> ClientSession.open(
-                        options, ClientLoop.next(clock), randomSource == null ? SimulatedHost.newRandom() : randomSource))
+                        options,
+                        ClientLoop.next(clock),
+                        randomSource == null ? SimulatedHost.newRandom() : randomSource))
                 .map(opened -> new FluxkeeperClient(opened, top))
                 .transform(opening -> createsRoot ? opening.flatMap(MissingZnodes::ensureRoot) : opening)
                 .doOnNext(client -> {

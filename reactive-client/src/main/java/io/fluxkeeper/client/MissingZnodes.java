@@ -56,8 +56,8 @@ final class MissingZnodes {
                 .expand(path -> Mono.justOrEmpty(path.parent()))
                 .filter(path -> !path.isRoot())
                 .sort()
-                .flatMap(path ->
-                        client.create(path.value(), null).onErrorComplete(RefusedException.class)) // already exists, or access denied
+                .flatMap(path -> client.create(path.value(), null)
+                        .onErrorComplete(RefusedException.class)) // already exists, or access denied
                 .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, RETRY_DELAY).filter(RetryableException.class::isInstance))
                 .onErrorComplete(FluxkeeperException.class) // the application's own calls report the same error
                 .subscribe();

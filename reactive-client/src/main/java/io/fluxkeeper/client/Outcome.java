@@ -75,8 +75,8 @@ public final class Outcome {
 
     private OperationResult result(int operation) {
         if (operation < 0 || operation >= results.size()) {
-            throw new IllegalArgumentException(
-                    "operation index " + operation + " is out of range: the transaction applied " + results.size() + " operations, numbered from 0");
+            throw new IllegalArgumentException("operation index " + operation
+                    + " is out of range: the transaction applied " + results.size() + " operations, numbered from 0");
         }
         return results.get(operation);
     }

@@ -31,7 +31,8 @@ public record WatchSpec(
         boolean conflated) {
     public WatchSpec {
         if (depth != null && (depth < 0 || scope != WatchScope.SUBTREE)) {
-            throw new IllegalArgumentException("watch depth must be 0 or more and requires a subtree watch, but is " + depth + " with scope " + scope);
+            throw new IllegalArgumentException("watch depth must be 0 or more and requires a subtree watch, but is "
+                    + depth + " with scope " + scope);
         }
         types = types == null ? null : Set.copyOf(types);
         if (types != null && types.isEmpty()) {

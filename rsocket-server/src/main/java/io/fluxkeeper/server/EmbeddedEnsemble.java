@@ -81,7 +81,8 @@ public final class EmbeddedEnsemble {
             try {
                 address = allocateAddress(peer);
             } catch (IOException failure) {
-                return Mono.error(new StartException("no free port for another peer: " + failure.getMessage(), failure));
+                return Mono.error(
+                        new StartException("no free port for another peer: " + failure.getMessage(), failure));
             }
             return start(peer).then(change(peer, address.toString(), true)).thenReturn(peer);
         });
@@ -91,7 +92,8 @@ public final class EmbeddedEnsemble {
     public Mono<Void> remove(PeerId peer) {
         return Mono.defer(() -> members.containsKey(peer)
                         ? change(peer, EnsembleMembers.NONE, false)
-                        : Mono.error(new IllegalArgumentException("unknown peer " + peer + "; the ensemble has peers " + peers())))
+                        : Mono.error(new IllegalArgumentException(
+                                "unknown peer " + peer + "; the ensemble has peers " + peers())))
                 .then(stop(peer))
                 .then(Mono.fromRunnable(() -> members.remove(peer)));
     }
@@ -177,7 +179,8 @@ public final class EmbeddedEnsemble {
         return Mono.defer(() -> {
             PeerAddress address = members.get(peer);
             if (address == null) {
-                return Mono.error(new IllegalArgumentException("unknown peer " + peer + "; the ensemble has peers " + members.keySet()));
+                return Mono.error(new IllegalArgumentException(
+                        "unknown peer " + peer + "; the ensemble has peers " + members.keySet()));
             }
             if (running.containsKey(peer)) {
                 return Mono.error(new IllegalStateException("peer " + peer + " is already running"));

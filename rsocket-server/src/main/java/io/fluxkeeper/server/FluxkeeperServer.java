@@ -232,14 +232,16 @@ public final class FluxkeeperServer {
             MeterRegistry metersNow = meters;
             ObservationRegistry observationsNow = observations;
             Runnable onHeapExhaustedNow = onHeapExhausted;
-            return () -> new RunningPeer(resolvedConfig, partsNow.get(), metersNow, observationsNow, onHeapExhaustedNow);
+            return () ->
+                    new RunningPeer(resolvedConfig, partsNow.get(), metersNow, observationsNow, onHeapExhaustedNow);
         }
 
         /**
          * Wraps the error, because Reactor rethrows a LinkageError instead of signalling it, and the caller would hang.
          */
         private static StartException classPathMismatch(LinkageError linkageError) {
-            return new StartException("the class path has incompatible library versions: " + linkageError, linkageError);
+            return new StartException(
+                    "the class path has incompatible library versions: " + linkageError, linkageError);
         }
 
         private ConfigText withDefaults(@Nullable TemporaryDirectory temporary) {

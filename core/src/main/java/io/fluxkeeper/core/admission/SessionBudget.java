@@ -50,7 +50,9 @@ final class SessionBudget {
         String limit = " of " + capacity + " sessions are open (limited by "
                 + (capacity < sessionsMax ? "this peer's heap" : "sessionsMax") + ")";
         if (used >= capacity) {
-            return capacity == sessionsMax ? null : capacity + limit + ". Close unused sessions, or give every peer a larger heap";
+            return capacity == sessionsMax
+                    ? null
+                    : capacity + limit + ". Close unused sessions, or give every peer a larger heap";
         }
         long held = (long) attachedOn.apply(writer.connection()).size()
                 + openingByConnection.getOrDefault(writer.connection(), 0);
@@ -59,7 +61,8 @@ final class SessionBudget {
         }
         boolean greedyAddress = countByAddress.getOrDefault(writer.address(), 0) >= capacity / 2;
         return greedyAddress && used >= capacity - capacity / ADDRESS_RESERVE_DIVISOR
-                ? used + limit + ", and the remaining slots are reserved for client addresses other than " + writer.address()
+                ? used + limit + ", and the remaining slots are reserved for client addresses other than "
+                        + writer.address()
                 : null;
     }
 

@@ -39,7 +39,9 @@ public final class WriteAdmission {
     private static final Cost ONE_SET = new Cost(BlobRef.LENGTH_MIN, 0, 0, 0, 0, false);
 
     private static final Rejection RETRY = new Rejection(
-            ErrorCode.TOO_BUSY, "", "Write rejected: writes still in flight may use up the tree size limit or a quota. Try again");
+            ErrorCode.TOO_BUSY,
+            "",
+            "Write rejected: writes still in flight may use up the tree size limit or a quota. Try again");
 
     private final Peer peer;
     private final PendingCosts pending = new PendingCosts();

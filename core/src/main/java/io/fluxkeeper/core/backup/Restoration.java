@@ -142,7 +142,8 @@ public final class Restoration {
     }
 
     /** Writes the journal of a peer that has the restored state and belongs to no ensemble yet. */
-    private void writeInitialJournal(PeerRecovery.Recovered peer, StateReceiver receiver, StateMeta backup, StateMachine state)
+    private void writeInitialJournal(
+            PeerRecovery.Recovered peer, StateReceiver receiver, StateMeta backup, StateMachine state)
             throws IOException {
         long epoch = EpochLeap.after(backup.applied().epoch(), options.nowMillis - state.lastTimeMillis());
         List<byte[]> first = firstTransactions(state);
@@ -202,7 +203,8 @@ public final class Restoration {
     private static List<byte[]> firstTransactions(StateMachine state) {
         Operation clearConfig = new Operation.SetData(ZnodePath.of(WriteAuthorizer.CONFIG), new byte[0], -1);
         List<byte[]> transactions = new ArrayList<>();
-        transactions.add(encode(state, new Transaction.Write(null, 0, true, List.of(clearConfig), List.of(Identity.SUPER))));
+        transactions.add(
+                encode(state, new Transaction.Write(null, 0, true, List.of(clearConfig), List.of(Identity.SUPER))));
         for (StateMachine.SessionView session : state.sessions()) {
             transactions.add(encode(state, new Transaction.ExpireSession(session.id(), session.generation())));
         }

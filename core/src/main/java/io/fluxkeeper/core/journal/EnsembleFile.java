@@ -113,7 +113,8 @@ public final class EnsembleFile {
         text.append(STARTS).append(' ').append(starts.newest()).append(' ').append(starts.votesSince());
         starts.nonces().forEach(nonces -> text.append(' ').append(HexFormat.of().toHexDigits(nonces)));
         text.append('\n');
-        membership.met()
+        membership
+                .met()
                 .forEach((peer, start) -> text.append(MET)
                         .append(' ')
                         .append(peer)

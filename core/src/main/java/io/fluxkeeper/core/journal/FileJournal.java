@@ -100,9 +100,9 @@ public final class FileJournal implements Journal {
         for (JournalBatch batch : batches) {
             Invariant.check(
                     batch.number() == lastNumber + 1,
-                            "journal batch numbers must be consecutive, but batch %s follows batch %s",
-                            batch.number(),
-                            lastNumber);
+                    "journal batch numbers must be consecutive, but batch %s follows batch %s",
+                    batch.number(),
+                    lastNumber);
             add(batch.journalRecordsOnly());
         }
         forceBatches();

@@ -496,7 +496,8 @@ public final class JournalRecovery {
         }
         state = known.withCommitted(highest);
         restartAt(checkpoint.file(), highest, checkpoint.chain());
-        note(damage + ": skipping the unreadable batches, because the state file contains all the affected transactions.");
+        note(damage
+                + ": skipping the unreadable batches, because the state file contains all the affected transactions.");
         return true;
     }
 

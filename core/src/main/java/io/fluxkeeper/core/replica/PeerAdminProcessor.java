@@ -83,7 +83,9 @@ final class PeerAdminProcessor {
         PeerId leader = context.status.leader();
         String rejection = context.isLeading()
                 ? context.broadcast.whyNoLeaderTransfer(to)
-                : leader == null ? "cannot transfer leadership: the ensemble has no leader" : "this peer is not the leader; send the request to peer " + leader;
+                : leader == null
+                        ? "cannot transfer leadership: the ensemble has no leader"
+                        : "this peer is not the leader; send the request to peer " + leader;
         if (rejection != null) {
             context.output.reply(
                     handle, ServerReply.Refused.of(context.state.applied(), ErrorCode.BAD_ARGUMENTS, rejection));

@@ -86,7 +86,8 @@ public final class DirectoryCheck {
                 blobRefs.accept(table, key, row);
             });
             StateMachine state = loader.finish(store.meta());
-            results.add(checkJournalCoverage(name + ", " + state.znodeCount() + " znodes at " + applied, store, journal));
+            results.add(
+                    checkJournalCoverage(name + ", " + state.znodeCount() + " znodes at " + applied, store, journal));
             values(blobRefs, state.tree());
         } catch (DamagedStateException damaged) {
             results.add(new Result("state", false, String.valueOf(damaged.getMessage())));
@@ -100,7 +101,8 @@ public final class DirectoryCheck {
     private static Result checkJournalCoverage(String detail, StateStore store, JournalRecovery journal) {
         journal.extendBackTo(store.meta().applied(), store.meta().chain());
         boolean gap = journal.base().isAfter(store.meta().applied());
-        return new Result("state", !gap, gap ? detail + ", but the journal starts later, at zxid " + journal.base() : detail);
+        return new Result(
+                "state", !gap, gap ? detail + ", but the journal starts later, at zxid " + journal.base() : detail);
     }
 
     private void values(BlobRefCollector blobRefs, ZnodeTree tree) throws IOException {

@@ -193,10 +193,9 @@ public final class Scrubber {
             if (check != null && !check.isDone()) {
                 long bytes = check.step();
                 if (check.hasFoundDamage()) {
-                    findings.accept(
-                            "The journal segment " + name
-                                    + " is damaged. Writes continue in a new segment; the damaged one is removed after a"
-                                    + " checkpoint. Check the disk");
+                    findings.accept("The journal segment " + name
+                            + " is damaged. Writes continue in a new segment; the damaged one is removed after a"
+                            + " checkpoint. Check the disk");
                 }
                 return bytes;
             }

@@ -134,7 +134,8 @@ public record EnsembleSettings(
         TreeSet<String> names = new TreeSet<>();
         SettingDefinition.of(version).forEach(setting -> names.add(setting.name()));
         if (!names.equals(rows.keySet())) {
-            throw new IllegalArgumentException("expected the ensemble settings " + names + ", but found " + new TreeSet<>(rows.keySet()));
+            throw new IllegalArgumentException(
+                    "expected the ensemble settings " + names + ", but found " + new TreeSet<>(rows.keySet()));
         }
         return settings;
     }

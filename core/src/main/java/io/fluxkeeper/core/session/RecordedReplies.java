@@ -107,7 +107,9 @@ public final class RecordedReplies {
         Inflater inflater = new Inflater();
         try {
             inflater.setInput(reply, DEFLATED_AT, reply.length - DEFLATED_AT);
-            Invariant.check(inflater.inflate(unpacked) == unpacked.length, "a compressed write reply is shorter than its declared length");
+            Invariant.check(
+                    inflater.inflate(unpacked) == unpacked.length,
+                    "a compressed write reply is shorter than its declared length");
         } catch (DataFormatException e) {
             throw new IllegalStateException("a compressed write reply in the reply table is corrupt", e);
         } finally {

@@ -94,7 +94,8 @@ final class ReplyTable {
     }
 
     void add(long cxid, byte[] reply, long hash) {
-        Invariant.check(cxid == last + 1, "cannot record the reply to cxid %d: the last recorded cxid is %d", cxid, last);
+        Invariant.check(
+                cxid == last + 1, "cannot record the reply to cxid %d: the last recorded cxid is %d", cxid, last);
         int size = (int) (last - first + 1);
         if (size == ring.length) {
             resize(Math.multiplyExact(ring.length, 2));

@@ -242,7 +242,9 @@ public final class SessionTable {
         replies.add(stamp.cxid(), encoded, sink.replyAdded(id, stamp.cxid(), encoded));
         replyBytes += replies.charge();
         Invariant.check(
-                replies.count() <= session.session().windowMax(), "session %s has more unacknowledged replies than windowWritesMax allows", id);
+                replies.count() <= session.session().windowMax(),
+                "session %s has more unacknowledged replies than windowWritesMax allows",
+                id);
     }
 
     /**
@@ -296,7 +298,11 @@ public final class SessionTable {
                         .mapToLong(each -> each.replies.charge())
                         .sum()
                 + ended.values().stream().mapToLong(EndedSession::charge).sum();
-        Invariant.check(charged == replyBytes, "the reply tables hold %s bytes, but their size counter says %s", charged, replyBytes);
+        Invariant.check(
+                charged == replyBytes,
+                "the reply tables hold %s bytes, but their size counter says %s",
+                charged,
+                replyBytes);
         for (LiveSession each : live.values()) {
             Session session = each.session();
             long generation = session.generation();
@@ -412,7 +418,10 @@ public final class SessionTable {
 
     /** Also used for a wrong password, so that guessing does not reveal whether the session exists. */
     private static Refused sessionExpired(Zxid zxid, SessionId id) {
-        return Refused.of(zxid, ErrorCode.SESSION_EXPIRED, "session " + id + " has expired or was closed, or the session password is wrong");
+        return Refused.of(
+                zxid,
+                ErrorCode.SESSION_EXPIRED,
+                "session " + id + " has expired or was closed, or the session password is wrong");
     }
 
     private static Refused moved(Zxid zxid, Session session) {

@@ -33,8 +33,8 @@ record DamagedHistory(PartialState.Written state, List<ReplicatedEntry> entries)
      *     in an earlier run as part of an ensemble
      * @return null if nothing can be salvaged
      */
-    static @Nullable DamagedHistory salvage(FileSystemPort files, StateDirectory stores, String abandonedFile, PeerId self)
-            throws IOException {
+    static @Nullable DamagedHistory salvage(
+            FileSystemPort files, StateDirectory stores, String abandonedFile, PeerId self) throws IOException {
         DamagedJournal copy = new DamagedJournal(files);
         if (abandonedFile.isEmpty() && copy.membership() == null) {
             return null;

@@ -281,7 +281,9 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
     @Override
     public Outcome onCloseSession(CloseSession close) {
         WriteReply earlyReply = sessions.checkWrite(zxid, close.stamp(), close.generation());
-        return earlyReply != null ? Outcome.answer(earlyReply) : ended(close.stamp().session(), close.stamp());
+        return earlyReply != null
+                ? Outcome.answer(earlyReply)
+                : ended(close.stamp().session(), close.stamp());
     }
 
     @Override
@@ -331,8 +333,8 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
         String conflictingPath =
                 ReservedPaths.findConflict(tree, sessions.settings().semanticsVersion(), next.semanticsVersion());
         if (conflictingPath != null) {
-            return Outcome.answer(
-                    Refused.at(zxid, ErrorCode.BAD_ARGUMENTS, conflictingPath, ReservedPaths.conflictMessage(conflictingPath)));
+            return Outcome.answer(Refused.at(
+                    zxid, ErrorCode.BAD_ARGUMENTS, conflictingPath, ReservedPaths.conflictMessage(conflictingPath)));
         }
         return new Outcome(new ServerReply.SettingsChanged(zxid), null, null, null, null, next, null);
     }

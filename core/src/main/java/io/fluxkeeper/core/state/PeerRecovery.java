@@ -210,7 +210,8 @@ public final class PeerRecovery {
                     "--accept-loss was already used and applies to one start only. To use it again, first start the"
                             + " peer once without it.");
         }
-        membership = membership.with(membership.boots().next(options.startBits()))
+        membership = membership
+                .with(membership.boots().next(options.startBits()))
                 .withLossAccepted(membership.lossAccepted() && options.acceptLoss());
         EnsembleFile.write(files, membership);
         return membership;

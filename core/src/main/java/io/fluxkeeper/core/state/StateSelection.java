@@ -172,8 +172,9 @@ final class StateSelection {
         journal.extendBackTo(meta.applied(), meta.chain());
         if (journal.base().isAfter(meta.applied())) {
             return resetHistory(
-                    "The journal begins at " + journal.base() + ", but the state file is older, at zxid " + meta.applied(),
-                            true);
+                    "The journal begins at " + journal.base() + ", but the state file is older, at zxid "
+                            + meta.applied(),
+                    true);
         }
         Long chain = journal.chainAt(meta.applied());
         if (chain == null || chain != meta.chain()) {

@@ -43,14 +43,14 @@ final class TreeAudit {
                 emptyContainers.size());
         Invariant.check(
                 expiring == expiries.size(),
-                        "%s znodes can expire, but the TTL index lists %s",
-                        expiring,
-                        expiries.size());
+                "%s znodes can expire, but the TTL index lists %s",
+                expiring,
+                expiries.size());
         Invariant.check(
                 heapBytes == heapBytesKept,
-                        "the tree uses %s bytes of heap, but its size counter records %s",
-                        heapBytes,
-                        heapBytesKept);
+                "the tree uses %s bytes of heap, but its size counter records %s",
+                heapBytes,
+                heapBytesKept);
     }
 
     private void checkEntry(String path, ZnodeTree.Entry entry) {

@@ -196,7 +196,9 @@ public final class TreePlan {
         Znode znode = get(path.value());
         if (znode == null || !znode.isEmptiedContainer() || !znode.pzxid().equals(pzxid)) {
             return refused(
-                    ErrorCode.NO_NODE, path.value(), "container " + path + " changed after it was selected for deletion");
+                    ErrorCode.NO_NODE,
+                    path.value(),
+                    "container " + path + " changed after it was selected for deletion");
         }
         delete(path, znode);
         return null;

@@ -78,8 +78,7 @@ public final class Znode {
             int numChildren,
             long ephemeralOwner) {
         this.data = data;
-        this.dataLength =
-                data instanceof byte[] bytes ? bytes.length : data instanceof BlobRef ref ? ref.length() : 0;
+        this.dataLength = data instanceof byte[] bytes ? bytes.length : data instanceof BlobRef ref ? ref.length() : 0;
         this.acl = PackedAcl.forStorage(acl);
         this.czxid = czxid;
         this.mzxid = mzxid;

@@ -64,8 +64,8 @@ final class BlobStateReceiver implements StateStores.StateReceiver {
     @Override
     public String finish(StateMeta meta) throws IOException {
         if (expected().hasNext()) {
-            throw new DamagedStateException(
-                    "the received snapshot is missing a large value: " + expected().next());
+            throw new DamagedStateException("the received snapshot is missing a large value: "
+                    + expected().next());
         }
         writer.publish();
         writer.close();

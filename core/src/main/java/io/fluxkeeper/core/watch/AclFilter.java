@@ -38,7 +38,9 @@ final class AclFilter {
      */
     static AclFilter of(List<Identity> identities, ZnodePath path, boolean enforced, ZnodeTree tree) {
         boolean mayIncludeUsers = path.contains(USERS) || Users.isWithin(path.value());
-        return (enforced || mayIncludeUsers) && !AccessRules.isSuper(identities) ? new AclFilter(identities, enforced, tree) : ALLOW_ALL;
+        return (enforced || mayIncludeUsers) && !AccessRules.isSuper(identities)
+                ? new AclFilter(identities, enforced, tree)
+                : ALLOW_ALL;
     }
 
     /** Whether the two filters differ in whether they enforce ACLs. */

@@ -128,9 +128,8 @@ final class BlockReader {
             in.skip(HISTORY_BYTES);
         }
         if (count == 0 || count > in.remaining()) {
-            throw new MalformedBytesException(
-                    "a change log transaction has an invalid change count of " + count + " (" + in.remaining()
-                            + " bytes remain)");
+            throw new MalformedBytesException("a change log transaction has an invalid change count of " + count + " ("
+                    + in.remaining() + " bytes remain)");
         }
         return count;
     }

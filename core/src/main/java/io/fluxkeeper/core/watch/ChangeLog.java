@@ -228,9 +228,8 @@ public final class ChangeLog {
         BinaryReader in = new BinaryReader(value);
         Zxid previous = new Zxid(in.readLong());
         if (!blocks.isEmpty() && !previous.equals(last)) {
-            throw new MalformedBytesException(
-                    "gap in the change log: a block starts after zxid " + previous + ", but the previous block ends at "
-                            + last);
+            throw new MalformedBytesException("gap in the change log: a block starts after zxid " + previous
+                    + ", but the previous block ends at " + last);
         }
         ChangeBlock block = null;
         while (in.remaining() > 0) {
@@ -275,7 +274,8 @@ public final class ChangeLog {
                 }
             }
         } catch (IllegalArgumentException invalid) {
-            throw new MalformedBytesException("a change log record has an invalid path or ACL: " + invalid.getMessage());
+            throw new MalformedBytesException(
+                    "a change log record has an invalid path or ACL: " + invalid.getMessage());
         }
     }
 

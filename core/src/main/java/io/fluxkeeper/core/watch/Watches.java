@@ -209,7 +209,8 @@ public final class Watches {
     }
 
     private void refreshAclFilters(Subscription subscription) {
-        subscription.aclFilter = AclFilter.of(subscription.identities, subscription.interest.path(), aclsEnforced, tree);
+        subscription.aclFilter =
+                AclFilter.of(subscription.identities, subscription.interest.path(), aclsEnforced, tree);
         subscription.dryRunFilter = dryRunFilterOf(subscription);
     }
 

@@ -613,8 +613,10 @@ public abstract class AtomicBroadcastContract {
 
     private static boolean wasOutrun(BroadcastHost leader) {
         return leader.traced(Effect.Disconnect.class).stream()
-                .anyMatch(closed ->
-                        closed.reason().equals("snapshot transfer aborted: the log written during the transfer grew too large to retain"));
+                .anyMatch(
+                        closed -> closed.reason()
+                                .equals(
+                                        "snapshot transfer aborted: the log written during the transfer grew too large to retain"));
     }
 
     /** A follower is partitioned while ten writes are committed, and needs a snapshot when it returns. */
@@ -1025,7 +1027,8 @@ public abstract class AtomicBroadcastContract {
         cluster.founders = Set.of(new PeerId(2));
 
         assertThatThrownBy(() -> cluster.host(2).start())
-                .hasMessageContaining("the bootstrapping peers [2] (--found) must be a quorum of the ensemble [1, 2, 3]");
+                .hasMessageContaining(
+                        "the bootstrapping peers [2] (--found) must be a quorum of the ensemble [1, 2, 3]");
     }
 
     private static List<Membership> marks(BroadcastHost host) {

@@ -38,7 +38,8 @@ class EveryMeetingTest {
 
     @ParameterizedTest
     @CsvSource({"3, 0, 2, 1", "3, 1, 1, 1"})
-    void atMostOneForcedConfigGenerationCanCommitOnceAllPeersReconnect(int voters, int observers, int aloneMax, int electionsMax) {
+    void atMostOneForcedConfigGenerationCanCommitOnceAllPeersReconnect(
+            int voters, int observers, int aloneMax, int electionsMax) {
         meet(ForcedConfigModel.first(voters, observers), null, "");
         while (!open.isEmpty()) {
             ForcedConfigModel state = open.remove();

@@ -164,9 +164,8 @@ class ChangeSettingsTest {
                 .isInstanceOfSatisfying(
                         ServerReply.Refused.class,
                         refused -> assertThat(refused.message())
-                                .isEqualTo(
-                                        "the leader, peer 2, runs a release that cannot change settings:"
-                                                + " upgrade that peer"));
+                                .isEqualTo("the leader, peer 2, runs a release that cannot change settings:"
+                                        + " upgrade that peer"));
     }
 
     @Test

@@ -144,7 +144,8 @@ class ReplicaTest {
         assertRefused(
                 ticks(WAIT_TICKS),
                 ErrorCode.READ_TIMEOUT,
-                "the read timed out waiting for this peer to catch up (last applied zxid " + Zxid.ZERO + "); try another peer");
+                "the read timed out waiting for this peer to catch up (last applied zxid " + Zxid.ZERO
+                        + "); try another peer");
     }
 
     @Test
@@ -395,14 +396,13 @@ class ReplicaTest {
         input(new ReplicaInput.Subscribed(HERE, 2, watch(), List.of(Identity.ANYONE)));
 
         assertThat(effects)
-                .contains(
-                        new ReplicaEffect.EndSubscription(
-                                2,
-                                Refused.of(
-                                        Zxid.ZERO,
-                                        ErrorCode.LIMIT_REACHED,
-                                        "Too many watches: this peer has 1, at or near its limit of 1 (replica.subscriptionsMax)."
-                                                + " Cancel some watches, raise the limit, or try another peer")));
+                .contains(new ReplicaEffect.EndSubscription(
+                        2,
+                        Refused.of(
+                                Zxid.ZERO,
+                                ErrorCode.LIMIT_REACHED,
+                                "Too many watches: this peer has 1, at or near its limit of 1 (replica.subscriptionsMax)."
+                                        + " Cancel some watches, raise the limit, or try another peer")));
     }
 
     @Test

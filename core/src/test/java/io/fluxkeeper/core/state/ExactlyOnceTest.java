@@ -27,7 +27,8 @@ class ExactlyOnceTest {
         Refused refused = refused(harness.write(new SessionId(77), 1, 0, create("/a")));
 
         assertThat(refused.code()).isEqualTo(ErrorCode.SESSION_EXPIRED);
-        assertThat(refused.message()).isEqualTo("session s0:77 has expired or was closed, or the session password is wrong");
+        assertThat(refused.message())
+                .isEqualTo("session s0:77 has expired or was closed, or the session password is wrong");
         assertThat(refused.zxid()).isEqualTo(harness.zxid);
         assertThat(harness.stat("/a")).isNull();
     }
@@ -84,7 +85,8 @@ class ExactlyOnceTest {
         Refused refused = refused(harness.write(session, 3, 0, create("/c")));
 
         assertThat(refused.code()).isEqualTo(ErrorCode.GAP);
-        assertThat(refused.message()).isEqualTo("out-of-order write in session " + session + ": expected cxid 2, got 3");
+        assertThat(refused.message())
+                .isEqualTo("out-of-order write in session " + session + ": expected cxid 2, got 3");
         assertThat(refused.expected()).isEqualTo(2);
         assertThat(refused.actual()).isEqualTo(3);
         assertThat(lastCxid()).isEqualTo(1);

@@ -98,7 +98,8 @@ class SessionLifecycleTest {
 
         Refused refused = (Refused) wrong.reply();
         assertThat(refused.code()).isEqualTo(ErrorCode.SESSION_EXPIRED);
-        assertThat(refused.message()).isEqualTo("session " + session + " has expired or was closed, or the session password is wrong");
+        assertThat(refused.message())
+                .isEqualTo("session " + session + " has expired or was closed, or the session password is wrong");
         assertThat(wrong.attached()).isNull();
         harness.apply(new Transaction.ExpireSession(session, session.value()));
         Applied over = harness.apply(new Transaction.AttachSession(session, PASSWORD_HASH));

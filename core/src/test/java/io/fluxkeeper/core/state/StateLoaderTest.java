@@ -170,7 +170,10 @@ class StateLoaderTest {
                 StateTable.REPLIES,
                 id + StateRows.hex(2),
                 "the stored reply to cxid 3 of session " + session + " is out of order: the previous cxid was 1");
-        assertDamaged(StateTable.SESSIONS, id, "a stored write reply belongs to session " + session + ", which does not exist");
+        assertDamaged(
+                StateTable.SESSIONS,
+                id,
+                "a stored write reply belongs to session " + session + ", which does not exist");
         assertDamaged(StateTable.SETTINGS, "lastTimeMillis", "setting lastTimeMillis is missing");
         harness.table(StateTable.REPLIES).clear();
         assertDamaged(StateTable.SESSIONS, id, "session " + session + " owns ephemeral znodes but does not exist");
@@ -195,7 +198,8 @@ class StateLoaderTest {
 
         assertThatThrownBy(() -> harness.load(new StateMeta(harness.zxid, 0, digestOfRows())))
                 .isInstanceOf(UnsupportedStateVersionException.class)
-                .hasMessage("has semantics version 9, but this release supports only up to " + SemanticsVersion.known());
+                .hasMessage(
+                        "has semantics version 9, but this release supports only up to " + SemanticsVersion.known());
     }
 
     @Test

@@ -128,7 +128,9 @@ class ChangeLogTest {
         assertRefused("wanted 8 bytes, 7 are left", first, Arrays.copyOf(value, 7));
         assertRefused("a change log block has no transactions", first, Arrays.copyOf(value, 8));
         assertRefused(
-                "invalid element count 101: it is negative or too large for the 100 bytes left in the input", first, Arrays.copyOf(value, value.length - 1));
+                "invalid element count 101: it is negative or too large for the 100 bytes left in the input",
+                first,
+                Arrays.copyOf(value, value.length - 1));
         byte[] tooMany = Arrays.copyOf(value, value.length + rows.get(second).length);
         System.arraycopy(rows.get(second), 8, tooMany, value.length, rows.get(second).length - 8);
         assertRefused("a change log block has transactions beyond its size limit", first, tooMany);

@@ -243,7 +243,8 @@ class WatchesTest {
         }
         assertThat(scene.watches.size()).isEqualTo(WatchFixture.SUBSCRIPTIONS_MAX);
         assertThat(scene.ended.get(200L).code()).isEqualTo(ErrorCode.LIMIT_REACHED);
-        assertThat(scene.ended.get(200L).message()).contains("100, at or near its limit of 100 (replica.subscriptionsMax)");
+        assertThat(scene.ended.get(200L).message())
+                .contains("100, at or near its limit of 100 (replica.subscriptionsMax)");
         scene.watches.subscribe(201, 201, watchOf(ZnodePath.ROOT, WatchScope.ZNODE), List.of(Identity.SUPER), false);
         assertThat(scene.ended).doesNotContainKey(201L);
     }

@@ -174,7 +174,8 @@ public final class LiveConnection extends ForwardingConnection {
             return false;
         }
         if (!dialled && size >= SETUP_BYTES_MIN && is(FrameType.SETUP, frame)) {
-            requested = new KeepAlive(readAndClearMillis(frame, SETUP_INTERVAL_AT), readAndClearMillis(frame, SETUP_LIFETIME_AT));
+            requested = new KeepAlive(
+                    readAndClearMillis(frame, SETUP_INTERVAL_AT), readAndClearMillis(frame, SETUP_LIFETIME_AT));
             beginTicks();
         }
         return true;

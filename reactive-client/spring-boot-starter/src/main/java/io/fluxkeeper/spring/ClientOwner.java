@@ -30,8 +30,8 @@ final class ClientOwner implements DisposableBean {
 
     @Override
     public void destroy() {
-        Mono<Void> unconfirmed = Mono.fromRunnable(
-                () -> LOG.warn("Fluxkeeper did not confirm the session close; the session will expire after its timeout"));
+        Mono<Void> unconfirmed = Mono.fromRunnable(() ->
+                LOG.warn("Fluxkeeper did not confirm the session close; the session will expire after its timeout"));
         client.close().timeout(shutdownTimeout, unconfirmed).block();
     }
 }

@@ -296,8 +296,10 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
             if (!whole
                     || !dispatch(
                             entries.readInt(), entries.readInt(), bytes, entries.readerIndex() - first, dataLength)) {
-                end(new IllegalStateException("protocol violation: the peer sent a malformed response or a response"
-                        + " to an unknown request"), true);
+                end(
+                        new IllegalStateException("protocol violation: the peer sent a malformed response or a response"
+                                + " to an unknown request"),
+                        true);
                 return;
             }
             entries.skipBytes(dataLength);
@@ -335,7 +337,10 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
     /** A protocol violation: a Fluxkeeper peer never completes the pipeline. */
     @Override
     public void onComplete() {
-        end(new IllegalStateException("the peer unexpectedly closed the request channel " + PipelineFormat.COMPACT_ROUTE), true);
+        end(
+                new IllegalStateException(
+                        "the peer unexpectedly closed the request channel " + PipelineFormat.COMPACT_ROUTE),
+                true);
     }
 
     /** Fails the in-flight requests and closes the connection, which is useless without its pipeline. */

@@ -126,7 +126,8 @@ public final class LockQueueView {
     public List<Participant> leases(LockQueueView waiterQueue) {
         List<LockZnode> leases = first.sorted();
         List<LockZnode> waiters = waiterQueue.first.sorted();
-        SessionId next = waiters.isEmpty() ? SessionId.NONE : waiters.get(0).stat.ephemeralOwner();
+        SessionId next =
+                waiters.isEmpty() ? SessionId.NONE : waiters.get(0).stat.ephemeralOwner();
         Zxid since = waiters.isEmpty() ? Zxid.ZERO : waiters.get(0).stat.czxid();
         List<Participant> participants = new ArrayList<>();
         boolean isShown = false;

@@ -71,8 +71,8 @@ final class PeerDiscovery implements ReplyHandler<ServerReply.Members> {
             String memberAddress = member.address();
             if (written && memberAddress != null && !member.wanted().equals("none")) {
                 int last = memberAddress.lastIndexOf(':');
-                discovered.add(
-                        Address.parse(memberAddress.substring(0, memberAddress.lastIndexOf(':', last - 1)) + memberAddress.substring(last)));
+                discovered.add(Address.parse(memberAddress.substring(0, memberAddress.lastIndexOf(':', last - 1))
+                        + memberAddress.substring(last)));
             }
         }
         addresses.setDiscovered(discovered);

@@ -202,7 +202,8 @@ final class WritePipeline {
         if (write.cxid == 0) {
             CallList.remove(write);
             write.releaseSlot();
-            write.fail(new OutcomeUnknownException(0, "the client ran out of memory while sending the write", outOfMemory));
+            write.fail(new OutcomeUnknownException(
+                    0, "the client ran out of memory while sending the write", outOfMemory));
         } else {
             write.lastFailure = outOfMemory;
             resendLater(write.cxid);
@@ -275,8 +276,11 @@ final class WritePipeline {
         Write<?> first = numbered.peekFirst();
         long from = expected == null || first == null ? write.cxid : Math.max(expected, first.cxid);
         if (expected != null && from > expected) {
-            LOG.warn("session {}: the peer expects cxid {}, but that write was already acknowledged;"
-                    + " resending after a delay", host.session(), expected);
+            LOG.warn(
+                    "session {}: the peer expects cxid {}, but that write was already acknowledged;"
+                            + " resending after a delay",
+                    host.session(),
+                    expected);
             resendLater(from);
         } else if (resendFrom != NONE || from <= gapFilled) {
             resendLater(from);

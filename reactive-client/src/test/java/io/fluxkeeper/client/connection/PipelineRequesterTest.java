@@ -268,9 +268,13 @@ class PipelineRequesterTest {
             onLoop(() -> left.request(Routes.ZNODE_SYNC, new ClientRequest.Sync(ReadStamp.NONE), 3, new Ear("a")));
             onLoop(() -> other.answer(wrong));
             onLoop(() -> {});
-            assertThat(heard).containsExactly("a: lost: protocol violation: the peer sent a malformed response or a response to an unknown request");
+            assertThat(heard)
+                    .containsExactly(
+                            "a: lost: protocol violation: the peer sent a malformed response or a response to an unknown request");
             assertThat(other.closed).isTrue();
-            assertThat(left.violation()).hasMessage("protocol violation: the peer sent a malformed response or a response to an unknown request");
+            assertThat(left.violation())
+                    .hasMessage(
+                            "protocol violation: the peer sent a malformed response or a response to an unknown request");
         }
     }
 

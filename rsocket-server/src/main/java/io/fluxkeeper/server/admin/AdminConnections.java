@@ -84,7 +84,8 @@ final class AdminConnections {
         candidates.forEach(client -> counts.merge(client.address, 1, Integer::sum));
         candidates.stream()
                 .min(Comparator.comparingInt(client -> -counts.getOrDefault(client.address, 0)))
-                .ifPresent(client -> client.close("the admin port has reached its limit of " + CONNECTIONS_MAX + " connections"));
+                .ifPresent(client ->
+                        client.close("the admin port has reached its limit of " + CONNECTIONS_MAX + " connections"));
     }
 
     /**

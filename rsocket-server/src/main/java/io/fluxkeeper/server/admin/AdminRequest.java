@@ -56,7 +56,9 @@ public final class AdminRequest {
         for (String name : parameters.keySet()) {
             if (!names.contains(name)) {
                 throw new AdminEndpoint.AdminRequestException("unknown parameter " + name + "; "
-                        + (names.isEmpty() ? "this endpoint has no parameters" : "the allowed parameters are " + names));
+                        + (names.isEmpty()
+                                ? "this endpoint has no parameters"
+                                : "the allowed parameters are " + names));
             }
         }
     }

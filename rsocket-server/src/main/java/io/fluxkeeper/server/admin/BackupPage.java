@@ -160,7 +160,8 @@ public final class BackupPage implements AdminEndpoint {
             StateStore.Pin from = pin;
             Iterator<StateChunk> left = chunks;
             if (released || from == null || left == null || of != currentStore) {
-                sink.error(new UncheckedIOException(new IOException("the backup was aborted: it was cancelled, or the peer replaced its state file")));
+                sink.error(new UncheckedIOException(new IOException(
+                        "the backup was aborted: it was cancelled, or the peer replaced its state file")));
             } else if (left.hasNext()) {
                 sink.next(writer.chunk(left.next()));
             } else {
@@ -177,7 +178,11 @@ public final class BackupPage implements AdminEndpoint {
                 }
                 released = true;
                 if (pin != null) {
-                    LOG.info("backup at zxid {} ended after {} chunks: {}", pin.meta().applied(), writer.chunks(), how);
+                    LOG.info(
+                            "backup at zxid {} ended after {} chunks: {}",
+                            pin.meta().applied(),
+                            writer.chunks(),
+                            how);
                 }
                 if (pin != null && of == inUse) {
                     pin.close();

@@ -31,7 +31,8 @@ public record HoldersPage(AdminQuery adminQuery) implements AdminEndpoint {
         query.allowOnly(Set.of("path"));
         ZnodePath path = query.znode("path");
         return readQueue(path)
-                .flatMap(queue -> queue.size() > 0 ? Mono.just(json(queue.participants(), queue.size())) : leases(path));
+                .flatMap(
+                        queue -> queue.size() > 0 ? Mono.just(json(queue.participants(), queue.size())) : leases(path));
     }
 
     /** Reads the path as a Curator semaphore, which keeps its znodes one level deeper than a lock. */
@@ -40,7 +41,8 @@ public record HoldersPage(AdminQuery adminQuery) implements AdminEndpoint {
                 readQueueIfExists(path.child(LockQueueView.LEASES)),
                 readQueueIfExists(path.child(LockQueueView.LOCKS)),
                 (granted, waiting) -> {
-                    List<LockQueueView.Participant> participants = granted.size() == 0 ? List.of() : granted.leases(waiting);
+                    List<LockQueueView.Participant> participants =
+                            granted.size() == 0 ? List.of() : granted.leases(waiting);
                     return json(participants, Math.max(participants.size(), granted.size()));
                 });
     }

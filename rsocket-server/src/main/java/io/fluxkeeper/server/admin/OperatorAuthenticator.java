@@ -97,7 +97,8 @@ final class OperatorAuthenticator {
         return answer.doOnNext(response -> recordResult.accept(result(response)))
                 .delayUntil(response ->
                         front.requestObservers().audit().hasBacklog() ? Mono.delay(BACKLOG_PAUSE) : Mono.empty())
-                .doOnCancel(() -> recordResult.accept(ErrorCode.OUTCOME_UNKNOWN.name())); // a write may still be applied
+                .doOnCancel(
+                        () -> recordResult.accept(ErrorCode.OUTCOME_UNKNOWN.name())); // a write may still be applied
     }
 
     /** Describes the request for the audit log. Writes are prefixed with their HTTP method. */

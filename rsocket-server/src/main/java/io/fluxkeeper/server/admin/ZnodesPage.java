@@ -41,7 +41,10 @@ public record ZnodesPage(AdminQuery adminQuery) implements AdminEndpoint {
     private static Map<String, Object> item(ListedChild child) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("name", child.name());
-        json.put("stat", PeerJson.stat(Objects.requireNonNull(child.stat(), "a child listed for an operator must include its stat")));
+        json.put(
+                "stat",
+                PeerJson.stat(
+                        Objects.requireNonNull(child.stat(), "a child listed for an operator must include its stat")));
         return json;
     }
 }

@@ -98,7 +98,8 @@ public final class AuditTrail {
         write(operation, target, null, result, null, false);
     }
 
-    private void done(String operation, String target, @Nullable SessionId session, String result, @Nullable Zxid zxid) {
+    private void done(
+            String operation, String target, @Nullable SessionId session, String result, @Nullable Zxid zxid) {
         write(operation, target, session, result, zxid, true);
     }
 

@@ -15,8 +15,8 @@ import java.util.List;
  * @param <R> the protocol's pending request, which is compared by identity
  */
 public abstract class ConnectionAudit<R> {
-    private static final ServerReply UNKNOWN =
-            ServerReply.Refused.of(Zxid.ZERO, ErrorCode.OUTCOME_UNKNOWN, "the connection closed before the response was sent");
+    private static final ServerReply UNKNOWN = ServerReply.Refused.of(
+            Zxid.ZERO, ErrorCode.OUTCOME_UNKNOWN, "the connection closed before the response was sent");
 
     protected final AuditTrail trail;
 

@@ -74,8 +74,8 @@ public final class AllowedOrigins {
      */
     Publisher<Void> refuse(HttpServerRequest request, HttpServerResponse response) {
         String origin = request.requestHeaders().get(HttpHeaderNames.ORIGIN);
-        String advice =
-                "start the peer with --websocket-origins=" + origin + " (or the key webSocketOrigins) to allow this origin";
+        String advice = "start the peer with --websocket-origins=" + origin
+                + " (or the key webSocketOrigins) to allow this origin";
         if (logged.size() < LOGGED_MAX && logged.add(origin)) {
             LOG.warn("refused a WebSocket connection from a web page at {}: {}", origin, advice);
         }

@@ -171,7 +171,9 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
 
     private void onTimeout() {
         if (handshaking) {
-            LOG.debug("closing the connection of {}: the client sent no RSocket SETUP frame in time", channel.remoteAddress());
+            LOG.debug(
+                    "closing the connection of {}: the client sent no RSocket SETUP frame in time",
+                    channel.remoteAddress());
             closeBeforeSetup(channel, services);
         }
     }

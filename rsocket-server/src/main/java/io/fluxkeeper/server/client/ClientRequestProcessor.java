@@ -134,10 +134,13 @@ final class ClientRequestProcessor {
             return RequestRejectedException.reply(
                     ErrorCode.TOO_BUSY,
                     "this connection has reached its limit of "
-                            + listener.limits().requestsMax() + " unanswered requests; wait for responses before sending more");
+                            + listener.limits().requestsMax()
+                            + " unanswered requests; wait for responses before sending more");
         }
         if (connection.unsent.isFull() && !(pending.request instanceof ClientRequest.Heartbeat)) {
-            return RequestRejectedException.reply(ErrorCode.TOO_BUSY, "this connection has too many unread responses; read them before sending more requests");
+            return RequestRejectedException.reply(
+                    ErrorCode.TOO_BUSY,
+                    "this connection has too many unread responses; read them before sending more requests");
         }
         String noMemory = connection.ticket.chargeIdentities(connection.identities.known());
         if (noMemory != null) {

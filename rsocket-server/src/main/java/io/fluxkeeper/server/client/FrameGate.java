@@ -143,7 +143,10 @@ final class FrameGate extends ForwardingConnection {
     private boolean admitsFirstDemand(ByteBuf frame, int streamId) {
         int requestN = frame.getInt(frame.readerIndex() + HEADER_BYTES);
         return requestN > 0
-                || refuse(streamId, ErrorCode.MALFORMED, "the initial request n (the demand of a request-stream) must be positive, not " + requestN);
+                || refuse(
+                        streamId,
+                        ErrorCode.MALFORMED,
+                        "the initial request n (the demand of a request-stream) must be positive, not " + requestN);
     }
 
     private boolean admitsChannel(ByteBuf frame, int streamId, int flags) {
@@ -159,7 +162,10 @@ final class FrameGate extends ForwardingConnection {
                             + Integer.MAX_VALUE + ", not " + requestN);
         }
         if (channel != 0) {
-            return refuse(streamId, ErrorCode.LIMIT_REACHED, "this connection already has a request-channel; only one may be open at a time");
+            return refuse(
+                    streamId,
+                    ErrorCode.LIMIT_REACHED,
+                    "this connection already has a request-channel; only one may be open at a time");
         }
         admittedChannel = streamId;
         requestsEnded = (flags & FrameHeaderCodec.FLAGS_C) != 0;

@@ -57,7 +57,9 @@ final class RSocketRequestReader {
 
     private static ByteBuf metadata(Payload payload) throws MalformedRequestException {
         if (!payload.hasMetadata()) {
-            throw new MalformedRequestException(ErrorCode.MALFORMED, "the request has no metadata; it must have routing metadata that names the route");
+            throw new MalformedRequestException(
+                    ErrorCode.MALFORMED,
+                    "the request has no metadata; it must have routing metadata that names the route");
         }
         return payload.sliceMetadata();
     }

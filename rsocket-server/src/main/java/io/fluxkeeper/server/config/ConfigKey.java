@@ -44,23 +44,17 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
             "",
             "ID=HOST:PEERPORT:CLIENTPORT for each peer, with unique ids from 1 to 255 and ports from 0 to 65535",
             ConfigValues::ensemble);
-    public static final ConfigKey<HostPort> CLIENT =
-            key("client", "", ADDRESS, ConfigValues::hostPort);
-    public static final ConfigKey<HostPort> PEER =
-            key("peer", "", ADDRESS, ConfigValues::hostPort);
-    public static final ConfigKey<Integer> WEBSOCKET_PORT = key(
-            "webSocketPort",
-            "off",
-            PORT_OR_OFF,
-            text -> text.equalsIgnoreCase("off") ? -1 : port(text));
-    public static final ConfigKey<Integer> ZOOKEEPER_PORT = key(
-            "zookeeper.clientPort",
-            "off",
-            PORT_OR_OFF,
-            text -> text.equalsIgnoreCase("off") ? -1 : port(text));
-    public static final ConfigKey<Advertised> ZOOKEEPER_ADVERTISED =
-            key("zookeeper.advertised", "auto", "HOST:PORT with a port from 1 to 65535, auto for this peer's address,"
-                    + " or off to advertise no address", Advertised::parse);
+    public static final ConfigKey<HostPort> CLIENT = key("client", "", ADDRESS, ConfigValues::hostPort);
+    public static final ConfigKey<HostPort> PEER = key("peer", "", ADDRESS, ConfigValues::hostPort);
+    public static final ConfigKey<Integer> WEBSOCKET_PORT =
+            key("webSocketPort", "off", PORT_OR_OFF, text -> text.equalsIgnoreCase("off") ? -1 : port(text));
+    public static final ConfigKey<Integer> ZOOKEEPER_PORT =
+            key("zookeeper.clientPort", "off", PORT_OR_OFF, text -> text.equalsIgnoreCase("off") ? -1 : port(text));
+    public static final ConfigKey<Advertised> ZOOKEEPER_ADVERTISED = key(
+            "zookeeper.advertised",
+            "auto",
+            "HOST:PORT with a port from 1 to 65535, auto for this peer's address," + " or off to advertise no address",
+            Advertised::parse);
     /** ZooKeeper's {@code jute.maxbuffer}, with its default. */
     public static final ConfigKey<Integer> ZOOKEEPER_REQUEST_BYTES_MAX =
             key("zookeeper.requestBytesMax", "1048575", "a size from 1KiB to 64MiB", text ->
@@ -69,7 +63,8 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     public static final ConfigKey<List<String>> ZOOKEEPER_WORDS = key(
             "zookeeper.words",
             String.join(",", ConfigValues.WORDS),
-            "off to disable the four-letter commands, or a comma-separated list of: " + String.join(", ", ConfigValues.WORDS),
+            "off to disable the four-letter commands, or a comma-separated list of: "
+                    + String.join(", ", ConfigValues.WORDS),
             ConfigValues::words);
 
     public static final ConfigKey<Optional<HostPort>> ADMIN = key(
@@ -88,9 +83,13 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
             "a list or comma-separated string of SCHEME:ID identities, such as"
                     + " sasl:admin,digest:admin:xQJmxLMiHGwaqBvst5y6rkB6HQs=",
             ConfigValues::identities);
-    public static final ConfigKey<Boolean> PLAIN = key("access.plain", "false", "true or false", ConfigValues::parseBoolean);
-    public static final ConfigKey<Set<String>> REQUIRED =
-            key("access.required", "", "a comma-separated list of the authentication schemes user, sasl and x509", ConfigValues::requiredSchemes);
+    public static final ConfigKey<Boolean> PLAIN =
+            key("access.plain", "false", "true or false", ConfigValues::parseBoolean);
+    public static final ConfigKey<Set<String>> REQUIRED = key(
+            "access.required",
+            "",
+            "a comma-separated list of the authentication schemes user, sasl and x509",
+            ConfigValues::requiredSchemes);
     public static final ConfigKey<Path> JAAS =
             key("access.jaas", "", "the path of a JAAS file that has a Server section", ConfigValues::path);
     /** This key and {@link #REMOVE_REALM} have the same names as in ZooKeeper. */
@@ -99,19 +98,26 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
 
     public static final ConfigKey<Boolean> REMOVE_REALM =
             key("kerberos.removeRealmFromPrincipal", "false", "true or false", ConfigValues::parseBoolean);
-    public static final ConfigKey<Path> TLS_CERTIFICATE = key("tls.certificate", "", "the path of a PEM file with this peer's certificate chain", ConfigValues::path);
+    public static final ConfigKey<Path> TLS_CERTIFICATE =
+            key("tls.certificate", "", "the path of a PEM file with this peer's certificate chain", ConfigValues::path);
 
-    public static final ConfigKey<Path> TLS_KEY = key("tls.key", "", "the path of a PEM file with this peer's private key", ConfigValues::path);
+    public static final ConfigKey<Path> TLS_KEY =
+            key("tls.key", "", "the path of a PEM file with this peer's private key", ConfigValues::path);
 
-    public static final ConfigKey<Path> TLS_CA = key("tls.ca", "", "the path of a PEM file with the trusted CA certificates", ConfigValues::path);
+    public static final ConfigKey<Path> TLS_CA =
+            key("tls.ca", "", "the path of a PEM file with the trusted CA certificates", ConfigValues::path);
 
     public static final ConfigKey<TlsUse> TLS_CLIENTS = key("tls.clients", "off", TLS_MODES, TlsUse::of);
 
     public static final ConfigKey<TlsUse> TLS_PEERS = key("tls.peers", "off", TLS_MODES, TlsUse::of);
 
-    public static final ConfigKey<Boolean> TLS_CLIENT_CERTIFICATES =
-            key("tls.clientCertificates", "optional", "optional (TLS clients may present a certificate) or required (they must present one)", ConfigKey::required);
-    public static final ConfigKey<Path> DATA = key("data", "fluxkeeper-data", "the path of a directory", ConfigValues::path);
+    public static final ConfigKey<Boolean> TLS_CLIENT_CERTIFICATES = key(
+            "tls.clientCertificates",
+            "optional",
+            "optional (TLS clients may present a certificate) or required (they must present one)",
+            ConfigKey::required);
+    public static final ConfigKey<Path> DATA =
+            key("data", "fluxkeeper-data", "the path of a directory", ConfigValues::path);
     public static final ConfigKey<Algorithm> CONSENSUS = key(
             "consensus",
             "zab",
@@ -132,9 +138,12 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
 
     public static final ConfigKey<Duration> SLOW_AFTER = key("log.slowAfter", "1s", TIME, ConfigValues::duration);
 
-    public static final ConfigKey<AuditTarget> AUDIT =
-            key("audit", "off", "off (no audit log), on (audit.log in the data directory), or a file"
-                    + " path that includes a directory and contains no %", AuditTarget::of);
+    public static final ConfigKey<AuditTarget> AUDIT = key(
+            "audit",
+            "off",
+            "off (no audit log), on (audit.log in the data directory), or a file"
+                    + " path that includes a directory and contains no %",
+            AuditTarget::of);
 
     public static final ConfigKey<Duration> SHUTDOWN_TIMEOUT =
             key("shutdownTimeout", "10s", TIME, ConfigValues::duration);
@@ -151,8 +160,11 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     public static final ConfigKey<Integer> DRAIN_INPUTS_MAX = count("mailbox.drainInputsMax", "4096");
     public static final ConfigKey<Integer> LANE_QUOTA = count("mailbox.laneQuota", "256");
 
-    public static final ConfigKey<ReplicaThreading> REPLICA_THREAD =
-            key("replica.thread", "auto", "own (a dedicated thread), shared (a network thread) or auto (chosen by the number of CPUs)", ReplicaThreading::of);
+    public static final ConfigKey<ReplicaThreading> REPLICA_THREAD = key(
+            "replica.thread",
+            "auto",
+            "own (a dedicated thread), shared (a network thread) or auto (chosen by the number of CPUs)",
+            ReplicaThreading::of);
     public static final ConfigKey<Integer> PENDING_WRITES_MAX = count("replica.pendingWritesMax", "20000");
     public static final ConfigKey<Integer> WAITING_READS_MAX = count("replica.waitingReadsMax", "10000");
     public static final ConfigKey<Duration> READ_WAIT = key("replica.readWait", "5s", TIME, ConfigValues::duration);

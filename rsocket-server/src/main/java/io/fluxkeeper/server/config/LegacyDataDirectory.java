@@ -30,7 +30,9 @@ final class LegacyDataDirectory {
      * @param legacyName the directory name as older releases read it
      */
     static Path orElse(Path configured, String legacyName) {
-        if (Files.exists(configured) || !exists(legacyName) || Path.of(legacyName).equals(configured)) {
+        if (Files.exists(configured)
+                || !exists(legacyName)
+                || Path.of(legacyName).equals(configured)) {
             return configured;
         }
         LOG.warn(

@@ -96,7 +96,8 @@ final class LiteralYaml {
 
     private Node string(int line) throws IOException {
         if (parser.isCurrentAlias()) {
-            throw syntaxError("uses a YAML alias (*" + parser.getText() + "), which is not supported; write the value itself");
+            throw syntaxError(
+                    "uses a YAML alias (*" + parser.getText() + "), which is not supported; write the value itself");
         }
         String text = parser.getText();
         return new Scalar(line, text == null ? "" : text, text == null ? "" : text);

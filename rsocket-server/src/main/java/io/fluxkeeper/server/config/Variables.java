@@ -41,8 +41,8 @@ final class Variables {
         String bare = reference.group("bare");
         String name = bare == null ? reference.group("braced") : bare;
         if (name == null) {
-            throw new IllegalArgumentException(
-                    reference.group() + " is not a valid environment variable reference; write ${NAME} or ${NAME:default}");
+            throw new IllegalArgumentException(reference.group()
+                    + " is not a valid environment variable reference; write ${NAME} or ${NAME:default}");
         }
         String value = environment.get(name);
         @Nullable String defaultValue = reference.group("otherwise");

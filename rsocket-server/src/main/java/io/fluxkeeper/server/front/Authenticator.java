@@ -109,7 +109,8 @@ public final class Authenticator {
         int colon = text.indexOf(':');
         InetAddress address = ((InetSocketAddress) connection.channel().remoteAddress()).getAddress();
         if (colon < 0 || Users.validateName(text.substring(0, colon)) != null) {
-            then.accept(AuthErrors.noAuth("a credential for the authentication scheme 'user' must be NAME:PASSWORD or NAME:TOKEN"));
+            then.accept(AuthErrors.noAuth(
+                    "a credential for the authentication scheme 'user' must be NAME:PASSWORD or NAME:TOKEN"));
         } else if (!plain && !address.isLoopbackAddress() && !isEncrypted(connection.channel())) {
             then.accept(
                     AuthErrors.noAuth("this connection is not encrypted, so users can authenticate from the peer's own"
@@ -230,7 +231,9 @@ public final class Authenticator {
             if (accounts.isRevoked(credential)) { // revoked since the account was read
                 reject();
             } else if (!connection.identities().add(credential)) {
-                then.accept(AuthErrors.noAuth("this connection has reached its limit of identities; use a new connection to authenticate again"));
+                then.accept(
+                        AuthErrors.noAuth(
+                                "this connection has reached its limit of identities; use a new connection to authenticate again"));
             } else {
                 LOG.info(
                         "the client at {} authenticated as user:{}",

@@ -49,7 +49,8 @@ public final class ScrubSchedule {
         this.store = store;
         this.settings = settings;
         this.scrubber = new Scrubber(values, finding -> LOG.error("{}", finding));
-        this.steps = meters.timer("fluxkeeper.scrub.step", "Duration of one step of the scrubber, which verifies files on disk");
+        this.steps = meters.timer(
+                "fluxkeeper.scrub.step", "Duration of one step of the scrubber, which verifies files on disk");
         meters.counter("fluxkeeper.scrub.bytes", "Bytes that the scrubber has verified", bytes::sum);
         meters.counter("fluxkeeper.scrub.passes", "Complete passes of the scrubber", passes::sum);
         meters.gauge(
@@ -102,7 +103,8 @@ public final class ScrubSchedule {
         long end = System.nanoTime();
         steps.record(end - start, TimeUnit.NANOSECONDS);
         bytes.add(read);
-        long rest = Math.max(PAUSE_PER_STEP_FACTOR * (end - start), TimeUnit.SECONDS.toNanos(read) / settings.bytesPerSecond());
+        long rest = Math.max(
+                PAUSE_PER_STEP_FACTOR * (end - start), TimeUnit.SECONDS.toNanos(read) / settings.bytesPerSecond());
         if (!scrubber.isInPass()) {
             passes.increment();
             rest = Math.max(rest, settings.interval().toNanos());

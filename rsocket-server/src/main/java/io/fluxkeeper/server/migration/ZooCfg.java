@@ -47,12 +47,15 @@ final class ZooCfg {
         equivalents.put("initLimit", "not converted; the equivalent is timing.initTicks, which has a suitable default");
         equivalents.put("syncLimit", "not converted; the equivalent is timing.syncTicks, which has a suitable default");
         equivalents.put("globalOutstandingLimit", "use mailbox.clientInputsMax");
-        equivalents.put("4lw.commands.whitelist", "use zookeeper.words; by default, all supported four-letter commands are enabled");
+        equivalents.put(
+                "4lw.commands.whitelist",
+                "use zookeeper.words; by default, all supported four-letter commands are enabled");
         equivalents.put("metricsProvider.", "not needed; the admin port serves Prometheus metrics at /metrics");
         equivalents.put("ssl.quorum.", "use tls.peers, with certificates in PEM files");
         equivalents.put("sslQuorum", "use tls.peers");
         equivalents.put("portUnification", "use `tls.clients: both` to accept plaintext and TLS on one port");
-        equivalents.put("ssl.", "use tls.certificate, tls.key and tls.ca, with PEM files: see rsocket-server/docs/tls.md");
+        equivalents.put(
+                "ssl.", "use tls.certificate, tls.key and tls.ca, with PEM files: see rsocket-server/docs/tls.md");
         equivalents.put("quorum.auth.", "use tls.peers; peers authenticate each other with certificates");
         equivalents.put("authProvider.", "use access.jaas for SASL; digest, ip and x509 are always enabled");
         equivalents.put("jaas", "use access.jaas");
@@ -63,7 +66,8 @@ final class ZooCfg {
         equivalents.put("extendedTypesEnabled", "not needed; TTL znodes are always enabled");
         equivalents.put("jute.maxbuffer", "use zookeeper.requestBytesMax");
         equivalents.put("electionAlg", "not needed; the consensus key selects the algorithm");
-        equivalents.put("dataLogDir", "use journal.directory; pass the old dataLogDir as --logs when you import the data");
+        equivalents.put(
+                "dataLogDir", "use journal.directory; pass the old dataLogDir as --logs when you import the data");
         return equivalents;
     }
 
@@ -138,7 +142,8 @@ final class ZooCfg {
         TreeMap<Integer, String> servers = new TreeMap<>();
         for (String name : new TreeSet<>(settings.keySet())) {
             if (name.matches("server\\.\\d{1,3}")) {
-                servers.put(Integer.parseInt(name.substring("server.".length())), String.valueOf(settings.remove(name)));
+                servers.put(
+                        Integer.parseInt(name.substring("server.".length())), String.valueOf(settings.remove(name)));
             }
         }
         servers.forEach((id, serverSpec) -> {

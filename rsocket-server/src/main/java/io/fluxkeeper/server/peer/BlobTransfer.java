@@ -164,7 +164,10 @@ final class BlobTransfer {
         /** Finishes the fetch. Blobs that have arrived are kept even if the stream failed. */
         void end(@Nullable Throwable failure) {
             if (failure != null) {
-                LOG.warn("Could not fetch copies of damaged values from peer {}: {}", wanted.from(), PeerLink.reasonOf(failure));
+                LOG.warn(
+                        "Could not fetch copies of damaged values from peer {}: {}",
+                        wanted.from(),
+                        PeerLink.reasonOf(failure));
             }
             try (writer) {
                 if (writeFailure != null) {

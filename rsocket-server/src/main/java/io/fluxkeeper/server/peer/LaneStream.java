@@ -234,7 +234,8 @@ final class LaneStream implements CoreSubscriber<Payload> {
         public void cancel() {
             // RSocket cancels the sending half before it reports the cause to the receiving half. Delay the close, so
             // that the link is closed with that cause and not with this generic reason.
-            link.onLoopLater(() -> link.onLoopLater(() -> link.close("the other peer cancelled a message stream of the link")));
+            link.onLoopLater(
+                    () -> link.onLoopLater(() -> link.close("the other peer cancelled a message stream of the link")));
         }
 
         private void flush() {

@@ -36,7 +36,12 @@ final class LinkMetrics {
 
     private static Counter exchanged(PeerMeters meters, String what, String id, String direction) {
         return meters.counter(
-                "fluxkeeper.peer." + what, "Number of " + what + " exchanged with the remote peer", REMOTE, id, "direction", direction);
+                "fluxkeeper.peer." + what,
+                "Number of " + what + " exchanged with the remote peer",
+                REMOTE,
+                id,
+                "direction",
+                direction);
     }
 
     void linkUp() {

@@ -55,8 +55,8 @@ final class LongMessages {
         int size = frame.readInt();
         int length = frame.remaining();
         if (size > BYTES_MAX || size < filled + length || whole != null && whole.length != size) {
-            throw new MalformedBytesException(
-                    "invalid multi-frame peer message: a part of " + length + " bytes does not fit a message of " + size + " bytes");
+            throw new MalformedBytesException("invalid multi-frame peer message: a part of " + length
+                    + " bytes does not fit a message of " + size + " bytes");
         }
         byte[] into = whole == null ? new byte[size] : whole;
         System.arraycopy(frame.readRaw(length), 0, into, filled, length);

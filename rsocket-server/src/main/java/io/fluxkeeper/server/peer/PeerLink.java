@@ -209,7 +209,8 @@ final class PeerLink implements LiveConnection.Listener {
             return;
         }
         if (inboxFrames.incrementAndGet() > shared.bounds.unencodedFramesMax()) {
-            close("more than " + shared.bounds.unencodedFramesMax() + " frames are waiting to be encoded for the other peer");
+            close("more than " + shared.bounds.unencodedFramesMax()
+                    + " frames are waiting to be encoded for the other peer");
             return;
         }
         inbox.add(frame);
@@ -265,7 +266,8 @@ final class PeerLink implements LiveConnection.Listener {
                 return;
             }
             if (scratch.size() - before > LongMessages.BYTES_MAX) {
-                close("a message of " + (scratch.size() - before) + " bytes exceeds the maximum message size of " + LongMessages.BYTES_MAX + " bytes between peers");
+                close("a message of " + (scratch.size() - before) + " bytes exceeds the maximum message size of "
+                        + LongMessages.BYTES_MAX + " bytes between peers");
                 return;
             }
             if (scratch.size() > LaneStream.FRAME_BYTES && before > 0) {
@@ -291,7 +293,8 @@ final class PeerLink implements LiveConnection.Listener {
         if (log.holdsMoreThan(shared.bounds.logQueueBytesMax())) {
             close(logBytes + " bytes of log replication messages are queued; the peer is not reading them");
         } else if (live.holdsMoreThan(shared.bounds.liveQueueBytesMax())) {
-            close(liveBytes + " bytes of control messages and forwarded requests are queued; the peer is not reading them");
+            close(liveBytes
+                    + " bytes of control messages and forwarded requests are queued; the peer is not reading them");
         }
     }
 
@@ -308,7 +311,8 @@ final class PeerLink implements LiveConnection.Listener {
         List<ReplicaInput> inputs = new ArrayList<>();
         for (PeerMessage message : shared.codec.read(in)) {
             if (message.lane() != stream.lane()) {
-                close("peer protocol violation: a message for the " + message.lane() + " stream arrived on the " + stream.lane() + " stream");
+                close("peer protocol violation: a message for the " + message.lane() + " stream arrived on the "
+                        + stream.lane() + " stream");
                 return;
             }
             inputs.add(new ReplicaInput.Consensus(new Input.Received(slot.peer(), number, message)));
@@ -373,8 +377,8 @@ final class PeerLink implements LiveConnection.Listener {
             @Override
             public Flux<Payload> requestChannel(Publisher<Payload> payloads) {
                 if (dialled) {
-                    return Flux.error(
-                            new IllegalStateException("only the peer that opened the connection may open message streams on it"));
+                    return Flux.error(new IllegalStateException(
+                            "only the peer that opened the connection may open message streams on it"));
                 }
                 return Flux.from(new LaneStream(PeerLink.this, null, payloads).outgoing());
             }

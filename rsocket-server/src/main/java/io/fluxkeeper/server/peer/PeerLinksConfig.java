@@ -40,7 +40,8 @@ public record PeerLinksConfig(
         addresses = new TreeMap<>(addresses);
         for (PeerId smaller : ensemble.peers().headSet(ensemble.self())) {
             if (!addresses.containsKey(smaller)) {
-                throw new IllegalArgumentException("peer " + smaller + " has no address; this peer needs the address of every peer with a smaller id");
+                throw new IllegalArgumentException("peer " + smaller
+                        + " has no address; this peer needs the address of every peer with a smaller id");
             }
         }
     }

@@ -133,7 +133,8 @@ final class PeerListener {
                     refusal = handshake.foreignEnsembleRejection(foreign.ensembleId());
                 }
                 return reject(
-                        handshake.peer(), refusal == null ? "peer " + handshake.peer() + " has been removed from the ensemble" : refusal);
+                        handshake.peer(),
+                        refusal == null ? "peer " + handshake.peer() + " has been removed from the ensemble" : refusal);
             }
             refusal = rejectionReason(setup, handshake, slot);
             if (refusal == null) {
@@ -224,7 +225,8 @@ final class PeerListener {
                 .schedule(
                         () -> {
                             if (!link.isOpen()) {
-                                link.close("the other peer did not complete the link handshake within " + millis + " ms");
+                                link.close(
+                                        "the other peer did not complete the link handshake within " + millis + " ms");
                             }
                         },
                         millis,

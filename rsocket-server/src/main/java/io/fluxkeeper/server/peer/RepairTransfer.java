@@ -43,7 +43,8 @@ final class RepairTransfer {
         return Flux.using(
                 responses::incrementAndGet,
                 open -> open > RESPONSES_MAX
-                        ? Flux.<Payload>error(new TransferException("too busy serving repair requests from other peers; try again later"))
+                        ? Flux.<Payload>error(new TransferException(
+                                "too busy serving repair requests from other peers; try again later"))
                         : responder
                                 .apply(request.readRaw(request.remaining()))
                                 .flatMapMany(RepairTransfer::parts)
@@ -86,7 +87,8 @@ final class RepairTransfer {
     private static void append(BinaryWriter response, BinaryReader part) {
         int length = part.remaining();
         if (length > ChunkParts.CHUNK_BYTES_MAX - response.size()) {
-            throw new MalformedBytesException("a repair response is larger than " + ChunkParts.CHUNK_BYTES_MAX + " bytes");
+            throw new MalformedBytesException(
+                    "a repair response is larger than " + ChunkParts.CHUNK_BYTES_MAX + " bytes");
         }
         response.writeRaw(part.readRaw(length), 0, length);
     }

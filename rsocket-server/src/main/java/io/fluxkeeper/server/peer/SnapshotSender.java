@@ -140,8 +140,8 @@ final class SnapshotSender {
         }
         StateMeta meta = offer.pin.meta();
         if (!meta.applied().equals(fetch.zxid()) || meta.digest() != fetch.digest()) {
-            throw new TransferException(
-                    "transfer " + fetch.transfer() + " is a snapshot at " + meta.applied() + ", not " + fetch.zxid() + " as requested");
+            throw new TransferException("transfer " + fetch.transfer() + " is a snapshot at " + meta.applied()
+                    + ", not " + fetch.zxid() + " as requested");
         }
         if (offer.chunks != null) {
             throw new TransferException("snapshot transfer " + fetch.transfer() + " has already been fetched");

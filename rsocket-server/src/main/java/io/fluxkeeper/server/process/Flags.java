@@ -44,9 +44,8 @@ public final class Flags {
     @Option(
             names = "--client",
             paramLabel = "HOST:PORT",
-            description =
-                    "Listen address for clients; defaults to this peer's entry in"
-                            + " --ensemble. Port 0 picks a free port.")
+            description = "Listen address for clients; defaults to this peer's entry in"
+                    + " --ensemble. Port 0 picks a free port.")
     @Nullable String client;
 
     @Option(names = "--websocket-port", paramLabel = "PORT", description = "Port for WebSocket clients; default off.")

@@ -160,7 +160,8 @@ public final class RunningPeer implements ReplicaListener {
             LOG.warn("peer {}: {}", config.id(), opened.note());
         }
 
-        DistributionSummary drains = meters.summary("fluxkeeper.replica.drain", "Inputs that the replica handled in one batch");
+        DistributionSummary drains =
+                meters.summary("fluxkeeper.replica.drain", "Inputs that the replica handled in one batch");
         ReplicaExecutor replicaThread = parts.replicaExecutor(config, this::failed);
         ReplicaLoop loop = new ReplicaLoop(
                 opened.replica(),
@@ -281,7 +282,11 @@ public final class RunningPeer implements ReplicaListener {
         for (ReplicaMailbox.LaneName lane : ReplicaMailbox.LaneName.values()) {
             String name = lane.name().toLowerCase(Locale.ROOT);
             meters.gauge(
-                    "fluxkeeper.mailbox.waiting", "Inputs waiting in one of the replica's input queues", () -> inputs.waiting(lane), "lane", name);
+                    "fluxkeeper.mailbox.waiting",
+                    "Inputs waiting in one of the replica's input queues",
+                    () -> inputs.waiting(lane),
+                    "lane",
+                    name);
             meters.counter(
                     "fluxkeeper.mailbox.refused",
                     "Inputs rejected because one of the replica's input queues was full",

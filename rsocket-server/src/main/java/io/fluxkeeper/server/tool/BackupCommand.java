@@ -56,9 +56,8 @@ final class BackupCommand extends Tool {
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description =
-                    "The token file: operator.token in the peer's data directory, or a file"
-                            + " with an operator's NAME:TOKEN.")
+            description = "The token file: operator.token in the peer's data directory, or a file"
+                    + " with an operator's NAME:TOKEN.")
     private @Nullable Path tokenFile;
 
     @Option(names = "--ca", paramLabel = "FILE", description = "Connect by TLS, trusting these CA certificates (PEM).")

@@ -47,10 +47,16 @@ public final class InspectCommand extends StoppedPeerTool {
     private static final int TEXT_MAX = 200;
     private static final int CHANGES_MAX = 10;
 
-    @Option(names = "--last", paramLabel = "N", description = "Number of most recent transactions to print. Default: ${DEFAULT-VALUE}")
+    @Option(
+            names = "--last",
+            paramLabel = "N",
+            description = "Number of most recent transactions to print. Default: ${DEFAULT-VALUE}")
     private int last = 100;
 
-    @Option(names = "--path", paramLabel = "PATH", description = "Print only transactions that write at or below this path.")
+    @Option(
+            names = "--path",
+            paramLabel = "PATH",
+            description = "Print only transactions that write at or below this path.")
     private @Nullable String path;
 
     @Override
@@ -134,7 +140,8 @@ public final class InspectCommand extends StoppedPeerTool {
             return null;
         }
         return zxid + " " + Instant.ofEpochMilli(transaction.timeMillis()) + " by peer "
-                + transaction.origin().peer() + " " + formatIdentities(transaction.body().identities()) + " "
+                + transaction.origin().peer() + " "
+                + formatIdentities(transaction.body().identities()) + " "
                 + (operations.isEmpty()
                         ? transaction.body().getClass().getSimpleName()
                         : operations.stream()

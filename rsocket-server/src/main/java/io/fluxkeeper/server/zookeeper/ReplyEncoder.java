@@ -225,7 +225,9 @@ final class ReplyEncoder {
     private static void writeMulti(ByteBuf out, List<Integer> operations, List<OperationResult> results) {
         for (int i = 0; i < operations.size(); i++) {
             int requested = operations.get(i);
-            int operation = requested == OpCode.CREATE_CONTAINER || requested == OpCode.CREATE_TTL ? OpCode.CREATE_2 : requested;
+            int operation = requested == OpCode.CREATE_CONTAINER || requested == OpCode.CREATE_TTL
+                    ? OpCode.CREATE_2
+                    : requested;
             out.writeInt(operation).writeBoolean(false).writeInt(0);
             OperationResult result = results.get(i);
             if (result instanceof OperationResult.Created created) {

@@ -505,7 +505,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         if (pending.request() instanceof FifoRequest.Connect) {
             connected(reply);
         } else if (pending.equals(unauthenticatedRequest)) {
-            services.warn("rejected a ZooKeeper client that has not authenticated with a scheme listed in access.required");
+            services.warn(
+                    "rejected a ZooKeeper client that has not authenticated with a scheme listed in access.required");
             out.answer(writer.authenticationRequired(pending, applied), reply);
             closing = true;
             out.close();

@@ -173,7 +173,8 @@ class ServerConfigTest {
         assertThat(of("zookeeper:\n  words: off").zooKeeperWords()).isEmpty();
         assertThatThrownBy(() -> of("zookeeper:\n  words: ruok,kill"))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("use off to disable the four-letter commands, or a comma-separated list of: ruok, srvr");
+                .hasMessageContaining(
+                        "use off to disable the four-letter commands, or a comma-separated list of: ruok, srvr");
     }
 
     /** The manual has one row per key, with its default, in declaration order. */

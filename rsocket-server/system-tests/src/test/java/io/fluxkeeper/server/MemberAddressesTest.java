@@ -72,7 +72,8 @@ class MemberAddressesTest {
 
             machines.empty(1);
             machines.start(1, 1);
-            machines.awaitRefusal(1, "so this peer does not start a new one. To rejoin, restart this peer with all members");
+            machines.awaitRefusal(
+                    1, "so this peer does not start a new one. To rejoin, restart this peer with all members");
             machines.start(1, 1, 2, 3);
             machines.awaitServing(1);
             assertThat(machines.names(1)).containsExactly("a");

@@ -136,9 +136,8 @@ public final class BinaryReader {
     public int readCount(int bytesEach) {
         int count = readInt();
         if (count < 0 || (long) count * bytesEach > remaining()) {
-            throw new MalformedBytesException(
-                    "invalid element count " + count + ": it is negative or too large for the " + remaining()
-                            + " bytes left in the input");
+            throw new MalformedBytesException("invalid element count " + count
+                    + ": it is negative or too large for the " + remaining() + " bytes left in the input");
         }
         return count;
     }

@@ -322,9 +322,8 @@ public sealed interface ClientRequest {
 
         private static void requireFew(List<?> list, String field) {
             if (list.size() > MULTI_OPERATIONS_MAX) {
-                throw new IllegalArgumentException(
-                        "field '" + field + "' must have at most " + MULTI_OPERATIONS_MAX + " entries, not "
-                                + list.size());
+                throw new IllegalArgumentException("field '" + field + "' must have at most " + MULTI_OPERATIONS_MAX
+                        + " entries, not " + list.size());
             }
         }
 

@@ -198,7 +198,8 @@ public final class CompactCodec implements MessageCodec {
             return type.cast(reply);
         } catch (MalformedBytesException | ClassCastException undecodable) {
             throw new IllegalArgumentException(
-                    "cannot decode the reply as " + type.getSimpleName() + ": " + undecodable.getMessage(), undecodable);
+                    "cannot decode the reply as " + type.getSimpleName() + ": " + undecodable.getMessage(),
+                    undecodable);
         }
     }
 

@@ -161,8 +161,9 @@ final class CompactReads {
                         case EXISTS -> new ReadOperation.Exists(path);
                         case CHILDREN -> new ReadOperation.Children(path);
                         case GET_ACL -> new ReadOperation.GetAcl(path);
-                        default -> throw new UnknownFormatException(
-                                "unknown operation type " + kind + " in a multi-read request");
+                        default ->
+                            throw new UnknownFormatException(
+                                    "unknown operation type " + kind + " in a multi-read request");
                     });
         }
         return reads;

@@ -71,8 +71,9 @@ public final class ConditionCodec {
                         case VERSION -> new Condition.Version(path, in.readInt());
                         case CZXID -> new Condition.Czxid(path, new Zxid(in.readLong()));
                         case DATA -> new Condition.Data(path, in.readNullableBytes());
-                        default -> throw new UnknownFormatException(
-                                "unknown condition type " + kind + " in a conditional transaction");
+                        default ->
+                            throw new UnknownFormatException(
+                                    "unknown condition type " + kind + " in a conditional transaction");
                     });
         }
         return conditions;

@@ -41,8 +41,8 @@ final class JacksonErrorMessages {
                 || notReadable.getCause() instanceof StreamConstraintsException) {
             return malformed(
                     "the data exceeds a parser limit: nesting depth " + ApiCodec.NESTING_DEPTH_MAX + ", field names of "
-                    + ApiCodec.NAME_LENGTH_MAX + " characters, numbers of " + ApiCodec.NUMBER_LENGTH_MAX
-                    + " digits, " + ApiCodec.MESSAGE_BYTES_MAX + " bytes in total");
+                            + ApiCodec.NAME_LENGTH_MAX + " characters, numbers of " + ApiCodec.NUMBER_LENGTH_MAX
+                            + " digits, " + ApiCodec.MESSAGE_BYTES_MAX + " bytes in total");
         }
         if (notReadable instanceof JsonMappingException mapping) {
             return mapping(mapping, format);

@@ -183,8 +183,9 @@ public final class WriteReplyCodec {
                         case ACL_SET -> new OperationResult.AclSet(StatCodec.read(in));
                         case SUBTREE_DELETED -> new OperationResult.SubtreeDeleted(in.readInt(), in.readBoolean());
                         case CHECKED -> new OperationResult.Checked();
-                        default -> throw new MalformedBytesException(
-                                "unknown operation result type " + kind + " in an encoded write reply");
+                        default ->
+                            throw new MalformedBytesException(
+                                    "unknown operation result type " + kind + " in an encoded write reply");
                     });
         }
         return results;

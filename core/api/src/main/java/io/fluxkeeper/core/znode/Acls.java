@@ -44,7 +44,8 @@ public final class Acls {
                         : "the scheme ip has an address or a network such as 10.0.0.0/8, not " + id;
             case Users.SCHEME -> Users.validateName(id);
             case "sasl", "x509" -> id.isEmpty() ? "the scheme " + identity.scheme() + " needs an id" : null;
-            case AUTH -> authenticated(identities).isEmpty() ? "the scheme 'auth' requires an authenticated client" : null;
+            case AUTH ->
+                authenticated(identities).isEmpty() ? "the scheme 'auth' requires an authenticated client" : null;
             default ->
                 "unknown scheme " + identity.scheme() + "; valid schemes: world, auth, digest, ip, sasl, user, x509";
         };
@@ -57,7 +58,8 @@ public final class Acls {
     public static List<Acl> resolved(List<Acl> acl, List<Identity> identities) {
         Set<Acl> resolved = new LinkedHashSet<>();
         for (Acl entry : acl) {
-            List<Identity> authenticatedIds = entry.identity().scheme().equals(AUTH) ? authenticated(identities) : List.of();
+            List<Identity> authenticatedIds =
+                    entry.identity().scheme().equals(AUTH) ? authenticated(identities) : List.of();
             if (authenticatedIds.isEmpty()) {
                 resolved.add(entry);
             }

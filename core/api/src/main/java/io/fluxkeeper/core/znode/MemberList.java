@@ -66,9 +66,8 @@ public record MemberList(SortedMap<PeerId, Member> peers) {
         for (Entry<PeerId, Member> peer : peers.entrySet()) {
             PeerId other = peersByAddress.put(peer.getValue().forPeers(), peer.getKey());
             if (other != null) {
-                throw new IllegalArgumentException(
-                        "peers " + other + " and " + peer.getKey() + " cannot both have the address "
-                        + peer.getValue().forPeers());
+                throw new IllegalArgumentException("peers " + other + " and " + peer.getKey()
+                        + " cannot both have the address " + peer.getValue().forPeers());
             }
         }
     }

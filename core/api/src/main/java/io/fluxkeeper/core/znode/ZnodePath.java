@@ -114,8 +114,9 @@ public record ZnodePath(@JsonValue String value) implements Comparable<ZnodePath
                     : "a path must not have an empty segment (//): found at index " + start + " in " + quoted(path);
         }
         boolean dots = path.charAt(start) == '.' && (length == 1 || length == 2 && path.charAt(start + 1) == '.');
-        return dots ? "a path must not have a relative segment (. or ..): found at index " + start + " in "
-                + quoted(path) : null;
+        return dots
+                ? "a path must not have a relative segment (. or ..): found at index " + start + " in " + quoted(path)
+                : null;
     }
 
     private static boolean isForbidden(char c) {

@@ -518,7 +518,8 @@ class ApiCodecTest {
             Watch       | {"path":"/a","from":{}}                      | BAD_ARGUMENTS | from: required field 'zxid' is missing
             Watch       | {"path":"/a","from":{"zxid":1,"ordinal":-1}} | BAD_ARGUMENTS | from: change position field 'ordinal' must be at least 0, but is -1
             """)
-    void invalidRequestOnOtherRoutesIsRejectedWithAClearMessage(String request, String json, ErrorCode code, String sentence) {
+    void invalidRequestOnOtherRoutesIsRejectedWithAClearMessage(
+            String request, String json, ErrorCode code, String sentence) {
         Class<? extends ClientRequest> type = Routes.ALL.stream()
                 .<Class<? extends ClientRequest>>map(Routes.Route::request)
                 .filter(each -> each.getSimpleName().equals(request))
@@ -527,8 +528,9 @@ class ApiCodecTest {
         assertRefusal(type, json, code, sentence);
     }
 
-    private static final String LIMITS = "the data exceeds a parser limit: nesting depth 16, field names of 100 characters, numbers"
-            + " of 20 digits, 15728640 bytes in total";
+    private static final String LIMITS =
+            "the data exceeds a parser limit: nesting depth 16, field names of 100 characters, numbers"
+                    + " of 20 digits, 15728640 bytes in total";
 
     private static void assertRefusal(
             Class<? extends ClientRequest> type, String json, ErrorCode code, String sentence) {

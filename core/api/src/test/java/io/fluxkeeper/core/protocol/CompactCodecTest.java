@@ -360,7 +360,8 @@ class CompactCodecTest {
     void operationMustMatchTheRoute() throws Exception {
         byte[] bytes = COMPACT.write(new ClientRequest.Delete(ZnodePath.of("/a"), -1, null));
         assertThatThrownBy(() -> COMPACT.readRequest(ClientRequest.SetData.class, bytes, 0, bytes.length))
-                .hasMessage("the data is not in the compact format: the operation type in the request does not match the request's route");
+                .hasMessage(
+                        "the data is not in the compact format: the operation type in the request does not match the request's route");
     }
 
     @Test

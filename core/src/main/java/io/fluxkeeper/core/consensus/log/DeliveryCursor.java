@@ -55,8 +55,10 @@ public final class DeliveryCursor {
 
     public void deliver(ReplicatedEntry entry, Effects effects) {
         Invariant.check(
-                entry.isChainedTo(position,
-                chain), "log entry %s does not follow the last delivered entry %s", entry, position);
+                entry.isChainedTo(position, chain),
+                "log entry %s does not follow the last delivered entry %s",
+                entry,
+                position);
         batchEntries++;
         batchBytes += entry.size();
         position = entry.zxid();

@@ -104,7 +104,8 @@ public record MembershipState(
         boolean serves = in.readBoolean();
         LogPosition position = new LogPosition(in.readLong(), new Zxid(in.readNonNegative("a zxid")));
         BootHistory boots = new BootHistory(newest, votesSince, nonces);
-        return new MembershipState(boots, votes, receiverBoot, members, wanted, promised, serves, position, in.readBoolean());
+        return new MembershipState(
+                boots, votes, receiverBoot, members, wanted, promised, serves, position, in.readBoolean());
     }
 
     private static JointConfig readMembers(BinaryReader in) {

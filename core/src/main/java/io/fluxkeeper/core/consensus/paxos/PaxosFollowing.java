@@ -181,9 +181,8 @@ final class PaxosFollowing implements PaxosRole {
         }
         progressAt = peer.now();
         if (!accept.after().equals(peer.log.runEnd())) {
-            abandonLeader(
-                    "gap in the log: the leader sent the slots after " + accept.after()
-                            + ", but this peer's last accepted slot is " + peer.log.runEnd());
+            abandonLeader("gap in the log: the leader sent the slots after " + accept.after()
+                    + ", but this peer's last accepted slot is " + peer.log.runEnd());
             return;
         }
         for (byte[] payload : accept.payloads()) {
@@ -229,9 +228,8 @@ final class PaxosFollowing implements PaxosRole {
         } else if (++peer.olderSnapshots > OLDER_SNAPSHOTS_MAX) {
             stopAsDiverged(snap.zxid());
         } else {
-            backOff(
-                    "the snapshot offered by leader " + leader + " (zxid " + snap.zxid()
-                            + ") is no newer than this peer's state");
+            backOff("the snapshot offered by leader " + leader + " (zxid " + snap.zxid()
+                    + ") is no newer than this peer's state");
         }
     }
 

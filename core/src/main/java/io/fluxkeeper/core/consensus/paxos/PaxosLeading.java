@@ -61,8 +61,9 @@ final class PaxosLeading extends LeaderRole<PaxosFollower> implements PaxosRole 
     public Zxid propose(byte[] payload) {
         Zxid slot = AcceptedTail.next(peer.log.runEnd());
         Invariant.check(
-                acceptor.accept(ballot,
-                slot, payload), "leader %s rejected a proposal under its own ballot", peer.self());
+                acceptor.accept(ballot, slot, payload),
+                "leader %s rejected a proposal under its own ballot",
+                peer.self());
         return slot;
     }
 
@@ -142,9 +143,8 @@ final class PaxosLeading extends LeaderRole<PaxosFollower> implements PaxosRole 
     public void onNack(PeerId from, PaxosMessage.Nack nack) {
         peer.saw(nack.promised());
         if (nack.refused().equals(ballot)) {
-            peer.startElection(
-                    "peer " + from + " has promised ballot " + nack.promised()
-                            + ", which is higher than this leader's ballot " + ballot);
+            peer.startElection("peer " + from + " has promised ballot " + nack.promised()
+                    + ", which is higher than this leader's ballot " + ballot);
         }
     }
 

@@ -309,7 +309,8 @@ final class PaxosLog implements BroadcastLog {
         Invariant.check(
                 openBatch() == batch,
                 "a snapshot installation must be atomic, but was split over journal batches %d and %d",
-                batch, openBatch());
+                batch,
+                openBatch());
     }
 
     /** The decided or accepted values after {@code position}, up to {@link #runEnd}; null if they have been trimmed. */
@@ -325,9 +326,8 @@ final class PaxosLog implements BroadcastLog {
         List<Value> values = new ArrayList<>();
         long bytes = 0;
         for (Zxid slot = AcceptedTail.next(position); !slot.isAfter(runEnd); slot = AcceptedTail.next(slot)) {
-            DurableRecord.Accepted vote =
-                    Invariant.present(tail.at(slot),
-                    "slot %s has no value, although all slots up to %s were accepted", slot, runEnd);
+            DurableRecord.Accepted vote = Invariant.present(
+                    tail.at(slot), "slot %s has no value, although all slots up to %s were accepted", slot, runEnd);
             bytes += vote.size();
             if (bytes > bytesMax && !values.isEmpty()) {
                 break;

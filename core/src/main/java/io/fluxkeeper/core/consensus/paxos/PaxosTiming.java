@@ -31,7 +31,9 @@ public record PaxosTiming(
         Require.that(electionTicks >= 1, "electionTicks (%d) must be at least 1", electionTicks);
         Require.that(
                 syncTicks > 2 * pingTicks,
-                "syncTicks (%d) must be more than twice pingTicks (%d)", syncTicks, pingTicks);
+                "syncTicks (%d) must be more than twice pingTicks (%d)",
+                syncTicks,
+                pingTicks);
         Require.that(initTicks >= syncTicks, "initTicks (%d) must be at least syncTicks (%d)", initTicks, syncTicks);
         Require.that(diskStallTicks >= 1, "diskStallTicks (%d) must be at least 1", diskStallTicks);
         Require.that(

@@ -215,9 +215,8 @@ final class Proposer implements PaxosRole {
             if (snap.zxid().isAfter(peer.log.decided())) {
                 learner.fetch(sender, snap);
             } else {
-                abandonCandidacy(
-                        "the snapshot offered by peer " + sender + " (zxid " + snap.zxid()
-                                + ") is no newer than this peer's state");
+                abandonCandidacy("the snapshot offered by peer " + sender + " (zxid " + snap.zxid()
+                        + ") is no newer than this peer's state");
             }
         }
     }
@@ -280,8 +279,9 @@ final class Proposer implements PaxosRole {
         for (Zxid slot = AcceptedTail.next(decided); !slot.isAfter(end); slot = AcceptedTail.next(slot)) {
             byte[] value = SlotAcceptor.valueToPropose(found.getOrDefault(slot, List.of()), NO_OP);
             Invariant.check(
-                    acceptor.accept(ballot,
-                    slot, value), "candidate %s rejected a proposal under its own ballot", peer.self());
+                    acceptor.accept(ballot, slot, value),
+                    "candidate %s rejected a proposal under its own ballot",
+                    peer.self());
         }
         peer.lead(ballot);
     }

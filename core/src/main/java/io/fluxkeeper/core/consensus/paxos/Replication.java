@@ -44,11 +44,13 @@ final class Replication {
                 return true;
             }
             Zxid after = follower.sent();
-            List<PaxosLog.Value> values = peer.log.valuesAfter(after, Math.min(windowLeft, peer.limits.messageBytesMax()));
+            List<PaxosLog.Value> values =
+                    peer.log.valuesAfter(after, Math.min(windowLeft, peer.limits.messageBytesMax()));
             if (values == null) {
                 leading.drop(
-                        follower, "follower " + follower.id()
-                                + " fell behind: the leader no longer retains the log after zxid " + after);
+                        follower,
+                        "follower " + follower.id() + " fell behind: the leader no longer retains the log after zxid "
+                                + after);
                 return false;
             }
             // A value may exceed the window only if nothing else is in flight.

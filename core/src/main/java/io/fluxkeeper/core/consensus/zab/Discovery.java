@@ -39,9 +39,8 @@ final class Discovery {
             proposeEpochWhenQuorum();
         } else if (follower.acceptedEpoch > epoch) {
             // This follower could never join the epoch. Restart the election to pick a higher one.
-            peer.startElection(
-                    "peer " + follower.id() + " has promised epoch " + follower.acceptedEpoch
-                            + ", which is higher than this leader's epoch " + epoch);
+            peer.startElection("peer " + follower.id() + " has promised epoch " + follower.acceptedEpoch
+                    + ", which is higher than this leader's epoch " + epoch);
         } else {
             sendLeaderInfo(follower);
             restartIfStuck();
@@ -98,7 +97,7 @@ final class Discovery {
             peer.startElection(
                     "follower " + follower.id() + " is ahead of the leader: its last zxid is " + follower.last
                             + " and its current epoch is "
-                    + follower.currentEpoch);
+                            + follower.currentEpoch);
             return;
         }
         decideWhenQuorum();

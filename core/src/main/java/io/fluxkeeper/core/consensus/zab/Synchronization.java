@@ -209,8 +209,9 @@ final class Synchronization {
         }
         if (history().base().isAfter(follower.sent())) {
             leading.drop(
-                    follower, "follower " + follower.id()
-                            + " fell behind: the leader no longer retains the log after zxid " + follower.sent());
+                    follower,
+                    "follower " + follower.id() + " fell behind: the leader no longer retains the log after zxid "
+                            + follower.sent());
             return;
         }
         sendEntries(follower);
@@ -237,7 +238,8 @@ final class Synchronization {
             }
             Invariant.check(
                     entries.get(0).previous().equals(follower.sent()),
-                    "gap in the log after zxid %s, the last entry sent to a follower", follower.sent());
+                    "gap in the log after zxid %s, the last entry sent to a follower",
+                    follower.sent());
             peer.sendNow(follower.id(), new ZabMessage.Proposals(leading.sessionOf(follower), entries));
             entries.forEach(follower::sent);
         }

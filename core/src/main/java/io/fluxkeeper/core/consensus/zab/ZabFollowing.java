@@ -207,9 +207,8 @@ final class ZabFollowing implements ZabRole {
         if (++peer.olderSnapshots > OLDER_SNAPSHOTS_MAX) {
             stopAsDiverged(offered);
         } else {
-            backOff(
-                    "the snapshot offered by leader " + leader + " (zxid " + offered
-                            + ") is older than this peer's state");
+            backOff("the snapshot offered by leader " + leader + " (zxid " + offered
+                    + ") is older than this peer's state");
         }
     }
 
@@ -374,9 +373,8 @@ final class ZabFollowing implements ZabRole {
         }
         // A COMMIT cannot overtake its entries, because both use the same ordered channel.
         if (commit.last().isAfter(peer.log.last())) {
-            abandonLeader(
-                    "gap in the log: received a COMMIT for zxid " + commit.last() + ", but this peer's log ends at "
-                            + peer.log.last());
+            abandonLeader("gap in the log: received a COMMIT for zxid " + commit.last()
+                    + ", but this peer's log ends at " + peer.log.last());
             return;
         }
         commit(commit.last());

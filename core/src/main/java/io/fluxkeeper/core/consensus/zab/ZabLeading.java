@@ -241,8 +241,9 @@ final class ZabLeading extends LeaderRole<ZabFollower> implements ZabRole {
                     ? "heartbeat timeout: lost contact with a quorum of followers"
                     : null;
         }
-        return peer.now() - progressAt > establishingTicks() ? "timed out waiting for a quorum of followers for epoch "
-                + epoch() : null;
+        return peer.now() - progressAt > establishingTicks()
+                ? "timed out waiting for a quorum of followers for epoch " + epoch()
+                : null;
     }
 
     private int establishingTicks() {

@@ -210,7 +210,8 @@ final class ZabLog implements BroadcastLog {
         Invariant.check(
                 openBatch() == batch,
                 "synchronization with the leader must be atomic, but was split over journal batches %d and %d",
-                batch, openBatch());
+                batch,
+                openBatch());
     }
 
     private void installSnapshot(long batch, Input.SnapshotFetched state) {

@@ -126,7 +126,8 @@ final class ZabPeer extends LinkedPeer {
         long next = Math.max(epochSeen, log.acceptedEpoch()) + 1;
         Invariant.check(
                 next <= Zxid.EPOCH_MAX,
-                "cannot start a new epoch: the maximum epoch, %d, has been reached", Zxid.EPOCH_MAX);
+                "cannot start a new epoch: the maximum epoch, %d, has been reached",
+                Zxid.EPOCH_MAX);
         InitialState initial = InitialState.ofEnsemble(bootstrap.ensembleId());
         if (hasBegunEpoch || next == (initial == null ? 0 : initial.epoch()) + 1) {
             return next;

@@ -35,7 +35,9 @@ public record ZabTiming(
         Require.that(finalizeTicks >= 1, "finalizeTicks (%d) must be at least 1", finalizeTicks);
         Require.that(
                 syncTicks > 2 * pingTicks,
-                "syncTicks (%d) must be more than twice pingTicks (%d)", syncTicks, pingTicks);
+                "syncTicks (%d) must be more than twice pingTicks (%d)",
+                syncTicks,
+                pingTicks);
         Require.that(initTicks >= syncTicks, "initTicks (%d) must be at least syncTicks (%d)", initTicks, syncTicks);
         Require.that(initTicks > resendTicks, "initTicks (%d) must exceed resendTicks (%d)", initTicks, resendTicks);
         Require.that(

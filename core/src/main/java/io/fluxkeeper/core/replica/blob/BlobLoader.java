@@ -32,7 +32,8 @@ public final class BlobLoader implements ReplicaProcessor {
     /** A pseudo-connection for replies that need no ordering. No real connection has this number. */
     private static final long UNORDERED = -1;
 
-    private static final String READ_FAILED = "A znode's data is corrupt on this peer's disk, and no reachable peer has a copy; try again";
+    private static final String READ_FAILED =
+            "A znode's data is corrupt on this peer's disk, and no reachable peer has a copy; try again";
 
     private final ReplicaContext context;
     private final Consumer<ReplicaEffect> out;

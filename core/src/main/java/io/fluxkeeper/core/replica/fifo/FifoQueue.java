@@ -107,7 +107,10 @@ public final class FifoQueue {
         }
         if (head.cxid != 0) {
             Invariant.check(
-                    head.cxid == acked + 1, "the reply to cxid %s is out of order: the previous reply was to cxid %s", head.cxid, acked);
+                    head.cxid == acked + 1,
+                    "the reply to cxid %s is out of order: the previous reply was to cxid %s",
+                    head.cxid,
+                    acked);
             acked = head.cxid;
         }
         closed |= answer instanceof ServerReply.SessionClosed;

@@ -152,8 +152,7 @@ public final class FeatureVersionGate {
         Linked of = leader == null ? null : linked.get(leader);
         return !encoded.isNew() || of != null && of.supportedVersion >= SemanticsVersion.CHANGEABLE_SETTINGS
                 ? null
-                : "the leader, peer " + leader
-                        + ", runs a release that cannot change settings: upgrade that peer";
+                : "the leader, peer " + leader + ", runs a release that cannot change settings: upgrade that peer";
     }
 
     /** On the leader: returns why the transaction must not be proposed; null if it may be. */

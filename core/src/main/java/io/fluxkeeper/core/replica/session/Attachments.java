@@ -114,7 +114,9 @@ public final class Attachments {
 
     private void forget(Attachment attachment) {
         Set<SessionId> sessionsOnConnection = byConnection.get(attachment.connection);
-        if (sessionsOnConnection != null && sessionsOnConnection.remove(attachment.session) && sessionsOnConnection.isEmpty()) {
+        if (sessionsOnConnection != null
+                && sessionsOnConnection.remove(attachment.session)
+                && sessionsOnConnection.isEmpty()) {
             byConnection.remove(attachment.connection);
         }
     }

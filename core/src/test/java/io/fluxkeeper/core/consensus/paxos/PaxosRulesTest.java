@@ -401,7 +401,8 @@ class PaxosRulesTest {
         assertThat(peer.host.applied()).isEmpty();
         assertThat(peer.host.traced(Effect.Disconnect.class))
                 .extracting(Effect.Disconnect::reason)
-                .containsExactly("gap in the log: the leader decided slots up to 0:1, but this peer has accepted only up to 0:0");
+                .containsExactly(
+                        "gap in the log: the leader decided slots up to 0:1, but this peer has accepted only up to 0:0");
     }
 
     @Test
@@ -425,7 +426,8 @@ class PaxosRulesTest {
 
         assertThatThrownBy(() -> log.decide(slot(1), B2))
                 .isInstanceOf(Invariant.Broken.class)
-                .hasMessageContaining("slot 0:1 was decided in ballot 2.2, but this peer accepted a proposal of another ballot: 0:1@257");
+                .hasMessageContaining(
+                        "slot 0:1 was decided in ballot 2.2, but this peer accepted a proposal of another ballot: 0:1@257");
     }
 
     @Test

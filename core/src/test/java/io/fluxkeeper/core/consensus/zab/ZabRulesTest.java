@@ -218,7 +218,8 @@ class ZabRulesTest {
 
         assertThat(follower.host.traced(Effect.Disconnect.class))
                 .singleElement()
-                .satisfies(effect -> assertThat(effect.reason()).isEqualTo("gap in the log: received entry 1:4 does not follow the last entry 1:2"));
+                .satisfies(effect -> assertThat(effect.reason())
+                        .isEqualTo("gap in the log: received entry 1:4 does not follow the last entry 1:2"));
         assertThat(follower.host.role()).isEqualTo(Role.LOOKING);
     }
 
@@ -252,7 +253,8 @@ class ZabRulesTest {
 
         assertThat(follower.host.traced(Effect.Disconnect.class))
                 .singleElement()
-                .satisfies(effect -> assertThat(effect.reason()).isEqualTo("gap in the log: received a COMMIT for zxid 2:1, but this peer's log ends at 1:2"));
+                .satisfies(effect -> assertThat(effect.reason())
+                        .isEqualTo("gap in the log: received a COMMIT for zxid 2:1, but this peer's log ends at 1:2"));
     }
 
     @Test

@@ -349,7 +349,8 @@ class ZabSynchronizationTest {
                 .filteredOn(send -> send.to().equals(slow.id()) && send.message() instanceof ZabMessage.Proposals)
                 .hasSizeLessThanOrEqualTo(300 / 50);
         assertThat(leader.traced(Effect.Disconnect.class))
-                .anySatisfy(effect -> assertThat(effect.reason()).contains("fell behind: the leader no longer retains the log"));
+                .anySatisfy(effect ->
+                        assertThat(effect.reason()).contains("fell behind: the leader no longer retains the log"));
 
         slow.diskHeld = false;
         cluster.runUntil("all serve", () -> cluster.allServe() && cluster.allDelivered());

@@ -139,7 +139,9 @@ class MembershipProcessorTest {
                                         "the member list cannot be deleted, because peers would revert to their startup configuration"));
         assertThat(ask(ANYBODY, change("1=a:1:2:observer")))
                 .isInstanceOfSatisfying(
-                        Refused.class, refused -> assertThat(refused.message()).isEqualTo("the ensemble must keep at least one voting member"));
+                        Refused.class,
+                        refused -> assertThat(refused.message())
+                                .isEqualTo("the ensemble must keep at least one voting member"));
     }
 
     @Test

@@ -215,9 +215,8 @@ class WriteProcessorTest {
         assertThat(peer.reply("a")).isInstanceOfSatisfying(ServerReply.Refused.class, refused -> {
             assertThat(refused.code()).isEqualTo(ErrorCode.TOO_BUSY);
             assertThat(refused.message())
-                    .isEqualTo(
-                            "the leader is overloaded or low on disk space, and an earlier attempt may have been"
-                                    + " applied; retry the request (a write must keep its cxid)");
+                    .isEqualTo("the leader is overloaded or low on disk space, and an earlier attempt may have been"
+                            + " applied; retry the request (a write must keep its cxid)");
         });
         assertThat(peer.replica.view().pendingWrites()).isZero();
     }

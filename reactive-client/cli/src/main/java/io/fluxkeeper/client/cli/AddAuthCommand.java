@@ -12,11 +12,17 @@ import picocli.CommandLine.Parameters;
             ""
         })
 final class AddAuthCommand extends ServiceCommand {
-    @Parameters(index = "0", paramLabel = "SCHEME", description = "The authentication scheme: user (an ensemble"
-            + " user), digest (ACL name and password) or super (operator).")
+    @Parameters(
+            index = "0",
+            paramLabel = "SCHEME",
+            description = "The authentication scheme: user (an ensemble"
+                    + " user), digest (ACL name and password) or super (operator).")
     private String scheme = "";
 
-    @Parameters(index = "1", paramLabel = "PROOF", description = "The credential: NAME:PASSWORD, or the operator token if SCHEME is super.")
+    @Parameters(
+            index = "1",
+            paramLabel = "PROOF",
+            description = "The credential: NAME:PASSWORD, or the operator token if SCHEME is super.")
     private String proof = "";
 
     @Override

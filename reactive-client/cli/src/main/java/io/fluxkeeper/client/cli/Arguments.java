@@ -72,7 +72,8 @@ final class Arguments {
         }
 
         private static TypeConversionException wrong(String text) {
-            return new TypeConversionException("a duration must be a number with a unit, such as 500ms, 10s or 2m, not '" + text + "'");
+            return new TypeConversionException(
+                    "a duration must be a number with a unit, such as 500ms, 10s or 2m, not '" + text + "'");
         }
 
         /** Formats a duration so that {@link #convert} can parse it. */
@@ -150,8 +151,9 @@ final class Arguments {
 
         private static Integer history(String digits) {
             if (!HISTORY.matcher(digits).matches()) {
-                throw new TypeConversionException("the history id after @ in a watch position must be 8 hexadecimal digits, not '"
-                        + digits + "'; copy the whole position as watch printed it");
+                throw new TypeConversionException(
+                        "the history id after @ in a watch position must be 8 hexadecimal digits, not '" + digits
+                                + "'; copy the whole position as watch printed it");
             }
             return HexFormat.fromHexDigits(digits);
         }
@@ -234,7 +236,8 @@ final class Arguments {
             } catch (NumberFormatException notANumber) {
                 // reported below
             }
-            throw new TypeConversionException("a quota limit must be 0 or more, or none for no limit, not '" + text + "'");
+            throw new TypeConversionException(
+                    "a quota limit must be 0 or more, or none for no limit, not '" + text + "'");
         }
     }
 

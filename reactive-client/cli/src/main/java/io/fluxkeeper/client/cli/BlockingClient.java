@@ -251,7 +251,9 @@ final class BlockingClient implements AutoCloseable {
     }
 
     private boolean isStarting() {
-        return timeout.compareTo(SHORT_TIMEOUT) < 0 && sinceStart() < STARTUP_MAX.toNanos() && whileConnecting.isStarting();
+        return timeout.compareTo(SHORT_TIMEOUT) < 0
+                && sinceStart() < STARTUP_MAX.toNanos()
+                && whileConnecting.isStarting();
     }
 
     /** The client gives each request the full timeout, so the time spent connecting is deducted here. */

@@ -80,7 +80,8 @@ final class ContextCommand implements Callable<Integer> {
                 case "use" -> file.use(name);
                 case "delete" -> file.delete(requireName(name, action));
                 default ->
-                    throw new ContextException("the context action must be show, set, use or delete, not '" + action + "'");
+                    throw new ContextException(
+                            "the context action must be show, set, use or delete, not '" + action + "'");
             }
             if (!List.of("list", "show").contains(action)) {
                 file.save();

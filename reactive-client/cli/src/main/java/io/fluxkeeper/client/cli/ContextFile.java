@@ -107,7 +107,8 @@ final class ContextFile {
             } else if (header.matches()) {
                 section = unquoted(header.group(1));
                 if (!NAME.matcher(section).matches()) {
-                    throw error("a context name must have at most 64 letters, digits, '.', '_' and '-', not '" + section + "'");
+                    throw error("a context name must have at most 64 letters, digits, '.', '_' and '-', not '" + section
+                            + "'");
                 }
                 if (names().contains(section)) {
                     throw error("context " + section + " is defined twice");
@@ -228,7 +229,8 @@ final class ContextFile {
         }
         int end = 0;
         for (int i = 0; i < lines.size(); i++) {
-            boolean isSettingOrHeader = lines.get(i).key != null || !lines.get(i).value.isEmpty();
+            boolean isSettingOrHeader =
+                    lines.get(i).key != null || !lines.get(i).value.isEmpty();
             end = name.equals(lines.get(i).section) && isSettingOrHeader ? i + 1 : end;
         }
         // Keep the comments after the last setting: they may belong to the next context.

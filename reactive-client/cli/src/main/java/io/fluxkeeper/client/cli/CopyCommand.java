@@ -48,10 +48,16 @@ final class CopyCommand extends ServiceCommand {
             description = "Also copy all descendants of the source znode.")
     private boolean recursive;
 
-    @Option(names = "--replace", order = 2, description = "If the destination exists, delete it and its descendants first.")
+    @Option(
+            names = "--replace",
+            order = 2,
+            description = "If the destination exists, delete it and its descendants first.")
     private boolean replace;
 
-    @Option(names = "--acl", order = 3, description = "Also copy the ACLs. By default, the copied znodes have the open ACL.")
+    @Option(
+            names = "--acl",
+            order = 3,
+            description = "Also copy the ACLs. By default, the copied znodes have the open ACL.")
     private boolean acls;
 
     @ArgGroup
@@ -143,7 +149,8 @@ final class CopyCommand extends ServiceCommand {
             if (copy.isIncomplete()) {
                 environment()
                         .console()
-                        .printError("the copy at " + to + " is incomplete (marked by " + plan.marker() + "); retry with --replace");
+                        .printError("the copy at " + to + " is incomplete (marked by " + plan.marker()
+                                + "); retry with --replace");
             }
         }
         print(copy, snapshotZxid);

@@ -52,7 +52,10 @@ final class CreateCommand extends ServiceCommand {
             description = "Create a container znode, which is deleted automatically after its last child is deleted.")
     private boolean container;
 
-    @Option(names = "--or-get", order = 7, description = "If the znode already exists, leave it unchanged and print its path.")
+    @Option(
+            names = "--or-get",
+            order = 7,
+            description = "If the znode already exists, leave it unchanged and print its path.")
     private boolean orGet;
 
     @Option(

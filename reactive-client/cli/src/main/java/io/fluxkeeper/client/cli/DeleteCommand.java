@@ -40,10 +40,16 @@ final class DeleteCommand extends ServiceCommand {
     @ArgGroup
     private DeleteMode extent = new DeleteMode();
 
-    @Option(names = "--previous", order = 3, description = "Print the data of the deleted znode. Fails if the data exceeds 511 bytes.")
+    @Option(
+            names = "--previous",
+            order = 3,
+            description = "Print the data of the deleted znode. Fails if the data exceeds 511 bytes.")
     private boolean previous;
 
-    @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The path of the znode to delete.")
+    @Parameters(
+            paramLabel = "PATH",
+            converter = Arguments.PathConverter.class,
+            description = "The path of the znode to delete.")
     private ZnodePath path = ZnodePath.ROOT;
 
     @Spec
@@ -96,7 +102,9 @@ final class DeleteCommand extends ServiceCommand {
             }
         }
         if (!gone) {
-            environment().console().printError("NOT_EMPTY: cannot delete " + path + ": other clients keep creating znodes below it");
+            environment()
+                    .console()
+                    .printError("NOT_EMPTY: cannot delete " + path + ": other clients keep creating znodes below it");
             return Cli.REFUSED;
         }
         print(

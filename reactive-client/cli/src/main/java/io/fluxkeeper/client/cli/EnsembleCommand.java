@@ -46,7 +46,9 @@ final class EnsembleCommand extends ServiceCommand {
     @Option(names = "--all", description = "Remove all members that are not listed.")
     private boolean all;
 
-    @Option(names = "--no-wait", description = "Exit once the membership change is recorded, without waiting for it to complete.")
+    @Option(
+            names = "--no-wait",
+            description = "Exit once the membership change is recorded, without waiting for it to complete.")
     private boolean noWait;
 
     @Spec

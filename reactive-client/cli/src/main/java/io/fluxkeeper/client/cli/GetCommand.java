@@ -29,7 +29,10 @@ final class GetCommand extends ServiceCommand {
     @ArgGroup
     private @Nullable FreshnessOptions freshness;
 
-    @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The path of the znode to read.")
+    @Parameters(
+            paramLabel = "PATH",
+            converter = Arguments.PathConverter.class,
+            description = "The path of the znode to read.")
     private ZnodePath path = ZnodePath.ROOT;
 
     @Spec

@@ -194,9 +194,8 @@ final class ImportCommand extends ServiceCommand {
     private ImportedLine parse(JsonNode json) {
         JsonNode path = json.path("path");
         if (!path.isTextual()) {
-            throw new IllegalArgumentException(
-                    "an imported line must be a JSON object with a 'path', such as"
-                            + " {\"path\":\"/a\",\"data\":\"text\"}");
+            throw new IllegalArgumentException("an imported line must be a JSON object with a 'path', such as"
+                    + " {\"path\":\"/a\",\"data\":\"text\"}");
         }
         requireKnownFields(json);
         JsonNode text = json.path("data");

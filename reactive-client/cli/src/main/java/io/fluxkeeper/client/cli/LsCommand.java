@@ -42,7 +42,10 @@ final class LsCommand extends ServiceCommand {
     @ArgGroup
     private @Nullable FreshnessOptions freshness;
 
-    @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The path of the parent znode.")
+    @Parameters(
+            paramLabel = "PATH",
+            converter = Arguments.PathConverter.class,
+            description = "The path of the parent znode.")
     private ZnodePath path = ZnodePath.ROOT;
 
     @Override

@@ -28,7 +28,11 @@ final class SetAclCommand extends ServiceCommand {
             description = "Replace the ACL only if it has this version (the aversion field of the znode's stat).")
     private int version = Operation.ANY_VERSION;
 
-    @Parameters(index = "0", paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The path of the znode.")
+    @Parameters(
+            index = "0",
+            paramLabel = "PATH",
+            converter = Arguments.PathConverter.class,
+            description = "The path of the znode.")
     private ZnodePath path = ZnodePath.ROOT;
 
     @Parameters(

@@ -35,7 +35,11 @@ final class SetCommand extends ServiceCommand {
             description = "Print the previous data instead of the new version. Fails if that data exceeds 511 bytes.")
     private boolean previous;
 
-    @Parameters(index = "0", paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The path of the znode to update.")
+    @Parameters(
+            index = "0",
+            paramLabel = "PATH",
+            converter = Arguments.PathConverter.class,
+            description = "The path of the znode to update.")
     private ZnodePath path = ZnodePath.ROOT;
 
     @Mixin

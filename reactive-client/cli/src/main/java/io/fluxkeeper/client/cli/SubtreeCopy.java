@@ -140,7 +140,8 @@ final class SubtreeCopy {
             throw refused(
                     ErrorCode.TOO_BUSY,
                     plan.from,
-                    "the copy was abandoned because reading the source subtree restarted " + STARTS_MAX + " times; try again later");
+                    "the copy was abandoned because reading the source subtree restarted " + STARTS_MAX
+                            + " times; try again later");
         }
         batch.clear();
         sources.clear();
@@ -279,7 +280,10 @@ final class SubtreeCopy {
     private void removeOld() throws InterruptedException {
         try {
             if (!new RecursiveDelete(target, targetService, plan.to).run()) {
-                throw refused(ErrorCode.NOT_EMPTY, plan.to, "cannot delete " + plan.to + ": other clients keep creating znodes below it");
+                throw refused(
+                        ErrorCode.NOT_EMPTY,
+                        plan.to,
+                        "cannot delete " + plan.to + ": other clients keep creating znodes below it");
             }
         } catch (NoNodeException gone) {
             // the destination does not exist, so there is nothing to delete

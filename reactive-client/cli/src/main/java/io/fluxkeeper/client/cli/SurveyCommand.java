@@ -19,7 +19,10 @@ abstract class SurveyCommand extends ServiceCommand implements SubtreeWalker.Vis
             description = "The maximum number of entries to show. Default: ${DEFAULT-VALUE}")
     int top = 20;
 
-    @Parameters(paramLabel = "PATH", converter = Arguments.PathConverter.class, description = "The root of the subtree.")
+    @Parameters(
+            paramLabel = "PATH",
+            converter = Arguments.PathConverter.class,
+            description = "The root of the subtree.")
     ZnodePath path = ZnodePath.ROOT;
 
     private long hidden;

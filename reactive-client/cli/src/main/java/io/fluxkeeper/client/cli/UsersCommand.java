@@ -15,8 +15,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "users",
         sortOptions = false,
-        description = {"Lists, adds, changes or removes the ensemble's users. Requires operator access"
-                + " (--token-file).", ""},
+        description = {
+            "Lists, adds, changes or removes the ensemble's users. Requires operator access" + " (--token-file).",
+            ""
+        },
         footer = {
             "",
             "users                     list all users and the names of their tokens",
@@ -31,11 +33,17 @@ import picocli.CommandLine.Spec;
 final class UsersCommand extends ServiceCommand {
     private static final List<String> HEADER = List.of("NAME", "PASSWORD", "TOKENS");
 
-    @Option(names = "--no-password", order = 1, description = "Create the user without a password, so that only"
-            + " tokens can authenticate. Only for 'users add'.")
+    @Option(
+            names = "--no-password",
+            order = 1,
+            description = "Create the user without a password, so that only"
+                    + " tokens can authenticate. Only for 'users add'.")
     private boolean noPassword;
 
-    @Option(names = "--remove", order = 2, description = "Revoke the token instead of creating it. Only for 'users token'.")
+    @Option(
+            names = "--remove",
+            order = 2,
+            description = "Revoke the token instead of creating it. Only for 'users token'.")
     private boolean remove;
 
     @Parameters(
@@ -61,7 +69,10 @@ final class UsersCommand extends ServiceCommand {
             throw usageError("usage: users " + action + (action.equals("token") ? " NAME PROGRAM" : " NAME"));
         }
         if (noPassword && !action.equals("add") || remove && !action.equals("token")) {
-            throw usageError(noPassword ? "--no-password is allowed only with 'users add'" : "--remove is allowed only with 'users token'");
+            throw usageError(
+                    noPassword
+                            ? "--no-password is allowed only with 'users add'"
+                            : "--remove is allowed only with 'users token'");
         }
         if (action.isEmpty()) {
             list(service);

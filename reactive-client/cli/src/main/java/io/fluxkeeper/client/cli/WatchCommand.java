@@ -35,7 +35,10 @@ import picocli.CommandLine.Parameters;
 final class WatchCommand extends StreamCommand {
     /** Which znodes to watch. */
     private static final class Scope {
-        @Option(names = "--children", order = 1, description = "Watch the znode's children instead of the znode itself.")
+        @Option(
+                names = "--children",
+                order = 1,
+                description = "Watch the znode's children instead of the znode itself.")
         private boolean children;
 
         @Option(names = "--subtree", order = 2, description = "Watch the znode and everything below it.")

@@ -160,7 +160,9 @@ class CommandsIT {
 
         assertThat(run("create", "/a/b/c", "x"))
                 .isEqualTo(new CliResult(
-                        1, "", "fluxkeeper: NO_NODE: /a/b/c cannot be created; use --parents to create missing parents\n"));
+                        1,
+                        "",
+                        "fluxkeeper: NO_NODE: /a/b/c cannot be created; use --parents to create missing parents\n"));
         assertThat(run("create", "--parents", "/a/b/c", "x")).isEqualTo(new CliResult(0, "/a/b/c\n", ""));
         assertThat(there).containsExactly("/", "/a", "/a/b", "/a/b/c");
     }
@@ -861,10 +863,11 @@ class CommandsIT {
                         : ServerReply.Refused.of(AT, ErrorCode.SESSION_EXPIRED, "over"));
 
         assertThat(run("create", "-e", "/me"))
-                .isEqualTo(new CliResult(
-                        1,
-                        "/me\n",
-                        "fluxkeeper: SESSION_EXPIRED: the session has ended (EXPIRED), so the ephemeral znode is deleted\n"));
+                .isEqualTo(
+                        new CliResult(
+                                1,
+                                "/me\n",
+                                "fluxkeeper: SESSION_EXPIRED: the session has ended (EXPIRED), so the ephemeral znode is deleted\n"));
     }
 
     @Test

@@ -33,10 +33,10 @@ record ClientMetrics(ConnectionMonitor connection, Leadership leadership, Proper
                 .register(registry);
         leadership
                 .offices()
-                .subscribe(
-                        election -> Gauge.builder("fluxkeeper.client.leader", () -> leadership.isLeader(election) ? 1 : 0)
-                                .tag("office", election)
-                                .description("1 while this instance is the leader of the tagged election")
-                                .register(registry));
+                .subscribe(election -> Gauge.builder(
+                                "fluxkeeper.client.leader", () -> leadership.isLeader(election) ? 1 : 0)
+                        .tag("office", election)
+                        .description("1 while this instance is the leader of the tagged election")
+                        .register(registry));
     }
 }

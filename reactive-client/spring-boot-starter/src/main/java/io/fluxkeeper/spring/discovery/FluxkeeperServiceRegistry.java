@@ -60,7 +60,9 @@ public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registra
                 .flatMap(Entry::leave)
                 .timeout(
                         shutdownTimeout,
-                        Mono.fromRunnable(() -> LOG.warn("Deregistration timed out; service instance {} may stay registered until its session ends", path)));
+                        Mono.fromRunnable(() -> LOG.warn(
+                                "Deregistration timed out; service instance {} may stay registered until its session ends",
+                                path)));
     }
 
     /**
@@ -106,7 +108,8 @@ public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registra
             joining = groups.join(Objects.requireNonNull(path.parent()).value(), path.name(), json())
                     .subscribe(
                             this::onJoined,
-                            failed -> LOG.error("Service instance {} cannot be registered: {}", path, failed.getMessage()));
+                            failed -> LOG.error(
+                                    "Service instance {} cannot be registered: {}", path, failed.getMessage()));
         }
 
         private void onJoined(Membership membership) {

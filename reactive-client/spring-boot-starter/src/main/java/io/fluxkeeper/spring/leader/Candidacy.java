@@ -38,7 +38,12 @@ final class Candidacy {
         joined = true;
         candidacy = Elections.of(client)
                 .lead(path.value(), term -> Mono.using(() -> begin(term), leaderTask -> Mono.never(), this::end))
-                .subscribe(null, failed -> LOG.error("This instance cannot take part in the leader election {}: {}", path, failed.getMessage()));
+                .subscribe(
+                        null,
+                        failed -> LOG.error(
+                                "This instance cannot take part in the leader election {}: {}",
+                                path,
+                                failed.getMessage()));
     }
 
     private LeaderTask begin(Term term) {

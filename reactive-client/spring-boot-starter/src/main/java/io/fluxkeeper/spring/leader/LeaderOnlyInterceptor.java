@@ -47,8 +47,8 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
 
     private static Flux<Object> proceed(ProxyMethodInvocation call) {
         try {
-            return Flux.from((Publisher<?>)
-                    Objects.requireNonNull(call.invocableClone().proceed(), "a reactive @LeaderOnly method must not return null"));
+            return Flux.from((Publisher<?>) Objects.requireNonNull(
+                    call.invocableClone().proceed(), "a reactive @LeaderOnly method must not return null"));
         } catch (Throwable failed) {
             return Flux.error(failed);
         }

@@ -43,7 +43,8 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
         this.environment = environment;
         advisor = new DefaultPointcutAdvisor(
                 new AnnotationMatchingPointcut(null, LeaderOnly.class, true),
-                new LeaderOnlyInterceptor(method -> leadership.get().flatMap(all -> all.leaderTask(electionOf(method)))));
+                new LeaderOnlyInterceptor(
+                        method -> leadership.get().flatMap(all -> all.leaderTask(electionOf(method)))));
         setBeforeExistingAdvisors(true); // a skipped call must not start a transaction
         setProxyTargetClass(true);
     }

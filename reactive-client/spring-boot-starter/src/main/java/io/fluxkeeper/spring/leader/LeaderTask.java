@@ -80,7 +80,9 @@ final class LeaderTask {
                 .takeUntilOther(ended.asMono())
                 .concatWith(Mono.defer(() -> done.get()
                         ? Mono.empty()
-                        : Mono.error(new CancellationException("@LeaderOnly method cancelled: this instance lost leadership (" + term.fence() + ")"))));
+                        : Mono.error(new CancellationException(
+                                "@LeaderOnly method cancelled: this instance lost leadership (" + term.fence()
+                                        + ")"))));
     }
 
     void end() {

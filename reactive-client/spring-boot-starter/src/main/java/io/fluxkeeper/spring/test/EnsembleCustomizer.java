@@ -54,7 +54,8 @@ record EnsembleCustomizer(int peers, List<String> znodes, boolean slice) impleme
             throw failed;
         }
         beans.registerSingleton(NAME, ensemble);
-        beans.registerDisposableBean(NAME, () -> ensemble.close().block(TIMEOUT)); // registered first, so destroyed last
+        beans.registerDisposableBean(
+                NAME, () -> ensemble.close().block(TIMEOUT)); // registered first, so destroyed last
     }
 
     private static void pointAt(EmbeddedEnsemble ensemble, ConfigurableEnvironment environment) {

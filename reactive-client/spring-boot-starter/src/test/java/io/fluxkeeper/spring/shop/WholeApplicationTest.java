@@ -48,8 +48,8 @@ class WholeApplicationTest {
     }
 
     @Test
-    void applicationIsDiscoverableAndReportsAnOutage(@Autowired EmbeddedEnsemble ensemble, @Autowired DiscoveryClient discovery)
-            throws Exception {
+    void applicationIsDiscoverableAndReportsAnOutage(
+            @Autowired EmbeddedEnsemble ensemble, @Autowired DiscoveryClient discovery) throws Exception {
         eventually(() -> assertThat(discovery.getInstances("shop")).hasSize(1));
         eventually(() -> assertThat(meters.get("fluxkeeper.client.leader")
                         .tag("office", "default")

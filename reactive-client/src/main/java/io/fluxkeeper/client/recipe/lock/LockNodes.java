@@ -50,8 +50,7 @@ record LockNodes(FluxkeeperClient session, List<LockNode> all, byte[] data, Zxid
      * client keeps resending the delete for as long as the session lives.
      */
     Mono<Void> delete() {
-        List<Operation> deletions = Stream.concat(
-                        paths().stream(), all.stream().flatMap(node -> node.twins().stream()))
+        List<Operation> deletions = Stream.concat(paths().stream(), all.stream().flatMap(node -> node.twins().stream()))
                 .map(LockNodes::deletion)
                 .toList();
         return session.multi(deletions)

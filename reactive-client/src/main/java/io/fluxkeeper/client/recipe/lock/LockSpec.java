@@ -90,7 +90,8 @@ public final class LockSpec {
         Set<ZnodePath> paths = new HashSet<>();
         for (Part part : both) {
             if (!paths.add(part.path())) {
-                throw new IllegalArgumentException("a multi-lock must not contain the same path twice: " + part.path().value());
+                throw new IllegalArgumentException("a multi-lock must not contain the same path twice: "
+                        + part.path().value());
             }
         }
         int nodeCount = both.stream().mapToInt(Part::permits).sum();

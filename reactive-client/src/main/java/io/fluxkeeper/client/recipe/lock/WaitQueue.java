@@ -159,7 +159,8 @@ final class WaitQueue {
         return client.existence(before, Freshness.local()).map(there -> {
             Stat stat = there.stat();
             if (stat == null) {
-                return WatchSpec.znode(before).after(scanZxid); // deleted since the listing, so this watch fires at once
+                return WatchSpec.znode(before)
+                        .after(scanZxid); // deleted since the listing, so this watch fires at once
             }
             return stat.version() > 0
                     ? WatchSpec.children(path).only(EventType.DELETED).after(scanZxid)

@@ -151,18 +151,21 @@ public final class Membership {
     private Mono<Zxid> create(FluxkeeperClient sessionClient, SessionId id) {
         return Mono.defer(() -> {
                     byte[] sentData = data;
-                    return sessionClient.create(path.value(), sentData, CreateMode.EPHEMERAL)
+                    return sessionClient
+                            .create(path.value(), sentData, CreateMode.EPHEMERAL)
                             .map(ServerReply.Created::zxid)
                             .flatMap(created -> {
                                 lastAccepted = new AcceptedData(sentData);
                                 owningSession = sessionClient;
-                                return (sentData == data ? Mono.<Void>empty() : publish(sessionClient, data)).thenReturn(created);
+                                return (sentData == data ? Mono.<Void>empty() : publish(sessionClient, data))
+                                        .thenReturn(created);
                             });
                 })
                 .doOnNext(created -> joined.tryEmitValue(this))
                 .onErrorResume(NodeExistsException.class, there -> replace(sessionClient, id))
                 .onErrorResume(
-                        BadRequestException.class, wrong -> revertData(wrong) ? create(sessionClient, id) : Mono.error(wrong));
+                        BadRequestException.class,
+                        wrong -> revertData(wrong) ? create(sessionClient, id) : Mono.error(wrong));
     }
 
     /**
@@ -175,7 +178,10 @@ public final class Membership {
         if (before == null || before.data() == data) {
             return false;
         }
-        LOG.warn("group member {} keeps its previous data because the update was rejected: {}", path, wrong.getMessage());
+        LOG.warn(
+                "group member {} keeps its previous data because the update was rejected: {}",
+                path,
+                wrong.getMessage());
         data = before.data();
         return true;
     }
@@ -185,14 +191,16 @@ public final class Membership {
      * session owns it, the response to an earlier create was lost, so the znode is deleted and recreated.
      */
     private Mono<Zxid> replace(FluxkeeperClient sessionClient, SessionId id) {
-        return sessionClient.existence(path.value(), Freshness.local())
+        return sessionClient
+                .existence(path.value(), Freshness.local())
                 .flatMap(there -> {
                     Stat stat = there.stat();
                     if (stat == null) {
                         return Mono.empty();
                     }
                     return stat.ephemeralOwner().equals(id)
-                            ? sessionClient.delete(path.value())
+                            ? sessionClient
+                                    .delete(path.value())
                                     .onErrorComplete(NoNodeException.class)
                                     .then()
                             : awaitDeletion(sessionClient, there.zxid());
@@ -202,14 +210,16 @@ public final class Membership {
 
     /** Completes when the znode was deleted, or may have been. */
     private Mono<Void> awaitDeletion(FluxkeeperClient sessionClient, Zxid after) {
-        return sessionClient.watch(WatchSpec.znode(path.value()).only(EventType.DELETED).after(after))
+        return sessionClient
+                .watch(WatchSpec.znode(path.value()).only(EventType.DELETED).after(after))
                 .filter(event -> event instanceof TreeEvent.Changed || event instanceof TreeEvent.Exact)
                 .next()
                 .then();
     }
 
     private Mono<Void> publish(FluxkeeperClient sessionClient, byte @Nullable [] newData) {
-        return sessionClient.set(path.value(), newData)
+        return sessionClient
+                .set(path.value(), newData)
                 .doOnNext(set -> lastAccepted = new AcceptedData(newData))
                 .doOnError(BadRequestException.class, this::revertData)
                 .then()
@@ -226,7 +236,8 @@ public final class Membership {
             return Mono.empty();
         }
         FluxkeeperClient sessionClient = client.inSession(last);
-        return sessionClient.multi(List.of(new Operation.Check(ZnodePath.ROOT, Operation.ANY_VERSION)))
+        return sessionClient
+                .multi(List.of(new Operation.Check(ZnodePath.ROOT, Operation.ANY_VERSION)))
                 .onErrorComplete(NoNodeException.class) // the client's root may have been deleted
                 .then(sessionClient.exists(path.value()))
                 .filter(stat -> stat.ephemeralOwner().equals(last))

@@ -64,9 +64,11 @@ final class Balance {
                 remainders.put(worker.getKey(), product % weights);
             }
         }
-        Comparator<String> currentHoldersFirst = Comparator.comparing(id -> !hasMoreThan(id, quotas.getOrDefault(id, 0)));
+        Comparator<String> currentHoldersFirst =
+                Comparator.comparing(id -> !hasMoreThan(id, quotas.getOrDefault(id, 0)));
         remainders.keySet().stream()
-                .sorted(currentHoldersFirst.thenComparing(id -> -remainders.getOrDefault(id, 0L))
+                .sorted(currentHoldersFirst
+                        .thenComparing(id -> -remainders.getOrDefault(id, 0L))
                         .thenComparing(Comparator.naturalOrder()))
                 .limit(spare)
                 .toList()

@@ -128,8 +128,7 @@ public final class Partitions {
         }
         Mono<Void> directory = prepare(client);
         return directory.retryWhen(RetryPolicy.of(this)).thenMany(Flux.create(sink -> {
-            PartitionWorkerRunner runner =
-                    new PartitionWorkerRunner(client, workers, directory, count, worker, sink);
+            PartitionWorkerRunner runner = new PartitionWorkerRunner(client, workers, directory, count, worker, sink);
             Disposable candidacy = candidacy(client, worker).subscribe();
             sink.onDispose(candidacy);
             sink.onCancel(runner::cancel);
@@ -202,7 +201,8 @@ public final class Partitions {
         }
         return there == count
                 ? Mono.empty()
-                : Mono.error(new IllegalArgumentException(path + " has " + there + " partitions, not " + count + "; all workers must use the same partition count"));
+                : Mono.error(new IllegalArgumentException(path + " has " + there + " partitions, not " + count
+                        + "; all workers must use the same partition count"));
     }
 
     @Override

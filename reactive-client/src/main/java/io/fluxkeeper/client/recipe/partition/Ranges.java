@@ -29,7 +29,8 @@ final class Ranges {
             int from = Integer.parseInt(dash < 0 ? range : range.substring(0, dash));
             int last = dash < 0 ? from : Integer.parseInt(range.substring(dash + 1));
             if (from < 0 || last < from || last >= count) {
-                throw new IllegalArgumentException("invalid partition range for a partition count of " + count + ": " + range);
+                throw new IllegalArgumentException(
+                        "invalid partition range for a partition count of " + count + ": " + range);
             }
             set.set(from, last + 1);
         }

@@ -89,11 +89,15 @@ record Claim(
     private Mono<Void> deadLetter(String next, Throwable why) {
         ZnodePath targetPath = layout.failed().child(next);
         String reason = why.toString();
-        String truncatedReason = reason.length() <= REASON_CHARACTERS_MAX ? reason : reason.substring(0, REASON_CHARACTERS_MAX);
+        String truncatedReason =
+                reason.length() <= REASON_CHARACTERS_MAX ? reason : reason.substring(0, REASON_CHARACTERS_MAX);
         return Directories.ensure(session, layout.failed())
                 .then(Mono.defer(() -> deleteClaimAndElement()
                         .create(targetPath.value(), data, CreateMode.PERSISTENT)
-                        .create(QueueLayout.reason(targetPath).value(), truncatedReason.getBytes(UTF_8), CreateMode.PERSISTENT)
+                        .create(
+                                QueueLayout.reason(targetPath).value(),
+                                truncatedReason.getBytes(UTF_8),
+                                CreateMode.PERSISTENT)
                         .commit()))
                 .then();
     }

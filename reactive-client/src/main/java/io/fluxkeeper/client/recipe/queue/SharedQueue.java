@@ -78,7 +78,8 @@ public final class SharedQueue<T> {
      */
     public SharedQueue<T> attempts(int most) {
         if (most < 1) {
-            throw new IllegalArgumentException("the number of attempts per queue element must be 1 or more, not " + most);
+            throw new IllegalArgumentException(
+                    "the number of attempts per queue element must be 1 or more, not " + most);
         }
         return new SharedQueue<>(layout, elements, capacity, most);
     }
@@ -96,8 +97,8 @@ public final class SharedQueue<T> {
      */
     public Mono<Void> put(FluxkeeperClient client, T value, int priority, Duration delay) {
         if (priority < 0 || priority > PRIORITY_MAX) {
-            return Mono.error(
-                    new IllegalArgumentException("queue element priority must be 0.." + PRIORITY_MAX + ", not " + priority));
+            return Mono.error(new IllegalArgumentException(
+                    "queue element priority must be 0.." + PRIORITY_MAX + ", not " + priority));
         }
         return Mono.defer(() -> {
             byte[] data = elements.write(value);
@@ -177,7 +178,8 @@ public final class SharedQueue<T> {
     public <R> Flux<R> consume(
             FluxkeeperClient client, int concurrency, Function<? super T, ? extends Publisher<? extends R>> work) {
         if (concurrency < 1) {
-            return Flux.error(new IllegalArgumentException("queue consumer concurrency must be 1 or more, not " + concurrency));
+            return Flux.error(
+                    new IllegalArgumentException("queue consumer concurrency must be 1 or more, not " + concurrency));
         }
         if (client.sessionTimeout().isZero()) {
             return Flux.error(new IllegalArgumentException("a queue consumer needs a session; this client has none"));

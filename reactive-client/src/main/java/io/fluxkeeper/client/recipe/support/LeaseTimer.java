@@ -39,8 +39,9 @@ public record LeaseTimer(FluxkeeperClient client, SessionId session, Duration ma
         Duration notice = wanted == null ? timeout.dividedBy(NOTICE_SHARE) : wanted;
         Duration longest = timeout.dividedBy(NOTICE_SHARE_MAX);
         if (notice.compareTo(longest) > 0) {
-            throw new IllegalArgumentException("lock option 'notice' (the safety margin) must be at most half of the session timeout ("
-                    + timeout.toMillis() + " ms), but is " + notice.toMillis() + " ms");
+            throw new IllegalArgumentException(
+                    "lock option 'notice' (the safety margin) must be at most half of the session timeout ("
+                            + timeout.toMillis() + " ms), but is " + notice.toMillis() + " ms");
         }
         return new LeaseTimer(client, session, notice);
     }

@@ -60,8 +60,8 @@ public final class SaslExchange {
             return reject(
                     finished
                             ? "the client sent a token after the SASL exchange had already finished"
-                            : "the client sent more than " + TOKENS_MAX + " SASL tokens, or a token of more than " + TOKEN_BYTES_MAX
-                                    + " bytes");
+                            : "the client sent more than " + TOKENS_MAX + " SASL tokens, or a token of more than "
+                                    + TOKEN_BYTES_MAX + " bytes");
         }
         try {
             SaslServer saslServer = server == null ? mechanism.begin(this::handleCallbacks) : server;

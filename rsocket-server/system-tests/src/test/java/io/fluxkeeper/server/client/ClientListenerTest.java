@@ -166,9 +166,15 @@ class ClientListenerTest {
                 ErrorCode.MALFORMED,
                 "the request's composite metadata is truncated in the middle of an entry");
         assertRefused(
-                client, withMetadata(0xfe, 0), ErrorCode.MALFORMED, "the request's composite metadata is truncated in the middle of an entry");
+                client,
+                withMetadata(0xfe, 0),
+                ErrorCode.MALFORMED,
+                "the request's composite metadata is truncated in the middle of an entry");
         assertRefused(
-                client, withMetadata(0x7f, 'a'), ErrorCode.MALFORMED, "the request's composite metadata is truncated in the middle of an entry");
+                client,
+                withMetadata(0x7f, 'a'),
+                ErrorCode.MALFORMED,
+                "the request's composite metadata is truncated in the middle of an entry");
         assertRefused(
                 client,
                 withMetadata(0xfe, 0, 0, 2, 5, 'a'),

@@ -158,7 +158,8 @@ class HostileClientTest {
             await().until(() ->
                     !server.mailbox.told(ReplicaInput.Subscribed.class).isEmpty());
             assertThat(client.keepAlive(300).readToTheEnd())
-                    .containsPattern("(?s)MALFORMED.*the initial request n \\(the demand of a request-stream\\) must be positive, not 0");
+                    .containsPattern(
+                            "(?s)MALFORMED.*the initial request n \\(the demand of a request-stream\\) must be positive, not 0");
         }
     }
 
@@ -259,7 +260,9 @@ class HostileClientTest {
         given.forEach(Disposable::dispose);
         ServerReply.Refused refused = refusal(client.requestResponse(request("znode.sync", "{}")));
         assertThat(refused.code()).isEqualTo(ErrorCode.TOO_BUSY);
-        assertThat(refused.message()).isEqualTo("this connection has reached its limit of 5 unanswered requests; wait for responses before sending more");
+        assertThat(refused.message())
+                .isEqualTo(
+                        "this connection has reached its limit of 5 unanswered requests; wait for responses before sending more");
         server.mailbox.drain(out -> server.mailbox
                 .told(ReplicaInput.Requested.class)
                 .forEach(asked -> out.reply(asked.handle(), new ServerReply.Synced(ZXID))));
@@ -304,7 +307,9 @@ class HostileClientTest {
             await().until(() -> congestion().size() == 2);
             assertThat(congestion()).containsExactly(true, false);
             assertThat(client.keepAlive(300).readToTheEnd())
-                    .contains("TOO_BUSY", "this connection has too many unread responses; read them before sending more requests");
+                    .contains(
+                            "TOO_BUSY",
+                            "this connection has too many unread responses; read them before sending more requests");
             assertThat(counter("closed.unsent")).isZero();
         }
     }

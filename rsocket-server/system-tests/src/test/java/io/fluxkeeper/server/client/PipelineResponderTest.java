@@ -178,7 +178,8 @@ class PipelineResponderTest {
             ServerReply.Refused refused = pipeline.awaitRefusal();
             assertThat(refused.code()).isEqualTo(ErrorCode.MALFORMED);
             assertThat(refused.message())
-                    .isEqualTo("a pipeline payload must be a list of entries: length (3 bytes), request number (4 bytes), route tag, data");
+                    .isEqualTo(
+                            "a pipeline payload must be a list of entries: length (3 bytes), request number (4 bytes), route tag, data");
         }
         assertThat(server.mailbox.told(ReplicaInput.Requested.class)).isEmpty();
         assertThat(ask(client, "znode.sync", "{}")).contains("zxid");
@@ -206,7 +207,8 @@ class PipelineResponderTest {
         ServerReply.Refused refused =
                 new PipelineClient(client).send(entry(1, "znode.sync", "{}")).awaitRefusal();
         assertThat(refused.code()).isEqualTo(ErrorCode.LIMIT_REACHED);
-        assertThat(refused.message()).isEqualTo("this connection already has a request-channel; only one may be open at a time");
+        assertThat(refused.message())
+                .isEqualTo("this connection already has a request-channel; only one may be open at a time");
         first.complete().awaitCompletion();
         PipelineClient second = new PipelineClient(client).send(entry(1, "znode.sync", "{}"));
         second.await(1);

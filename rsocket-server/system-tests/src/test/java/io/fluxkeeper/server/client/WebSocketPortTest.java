@@ -86,9 +86,9 @@ class WebSocketPortTest {
         try (RawClient client = new RawClient(server.listening.webSocketAddress())) {
             assertThat(client.send(upgrade(host, "Origin: " + origin + "\r\n")).readToTheEnd())
                     .startsWith("HTTP/1.1 403 Forbidden\r\n")
-                    .endsWith(
-                            "Web pages from " + origin + " may not use this service: start the peer with --websocket-origins="
-                                    + origin + " (or the key webSocketOrigins) to allow this origin.\n");
+                    .endsWith("Web pages from " + origin
+                            + " may not use this service: start the peer with --websocket-origins=" + origin
+                            + " (or the key webSocketOrigins) to allow this origin.\n");
         }
         assertThat(log.list).hasSize(1);
     }

@@ -98,7 +98,8 @@ class MistakenFlags {
      */
     @ParameterizedTest(name = "{0}, disks emptied: {1}, the data return late: {2}")
     @MethodSource("flagsLeftBehind")
-    void acceptLossLeftOnAllPeersKeepsWritesRecoverableIfTheNewestPeerReturnsLast(String consensus, boolean emptied, boolean late) {
+    void acceptLossLeftOnAllPeersKeepsWritesRecoverableIfTheNewestPeerReturnsLast(
+            String consensus, boolean emptied, boolean late) {
         try (Machines machines = new Machines(directory, consensus, 3)) {
             AcknowledgedWrites owed = running(machines, THREE, 1, 2, 3);
             machines.stop(1, 2, 3);

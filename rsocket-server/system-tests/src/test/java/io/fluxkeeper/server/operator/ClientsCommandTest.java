@@ -159,7 +159,8 @@ class ClientsCommandTest {
         assertThat(commands.run("holders", "/none").err()).isEqualTo("fluxkeeper: NO_NODE: /none does not exist\n");
         assertThat(commands.run("holders", "-n", "1", "/pool"))
                 .satisfies(run -> assertThat(run.lines()).hasSize(2))
-                .satisfies(run -> assertThat(run.err()).isEqualTo("fluxkeeper: 3 more holders or waiters are not shown; raise -n to see them\n"));
+                .satisfies(run -> assertThat(run.err())
+                        .isEqualTo("fluxkeeper: 3 more holders or waiters are not shown; raise -n to see them\n"));
     }
 
     @Test

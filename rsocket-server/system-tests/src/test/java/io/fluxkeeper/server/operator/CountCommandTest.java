@@ -106,6 +106,7 @@ class CountCommandTest {
     void invalidArgumentsAreReported() {
         assertThat(commands.run("count", "/none"))
                 .isEqualTo(new Run(1, "", "fluxkeeper: NO_NODE: /none does not exist\n"));
-        assertThat(commands.run("biggest", "-n", "0", "/").err()).contains("--top: the number of entries must be 1 to 10000, not '0'");
+        assertThat(commands.run("biggest", "-n", "0", "/").err())
+                .contains("--top: the number of entries must be 1 to 10000, not '0'");
     }
 }

@@ -92,7 +92,8 @@ class HandoverCommandTest {
 
         assertThat(commands.run("handover", "--to", leader.toString()).err())
                 .isEqualTo("fluxkeeper: BAD_ARGUMENTS: peer " + leader + " leads already\n");
-        assertThat(commands.run("handover", "--to", "9").err()).contains("there is no peer 9 in the ensemble; the other peers are ");
+        assertThat(commands.run("handover", "--to", "9").err())
+                .contains("there is no peer 9 in the ensemble; the other peers are ");
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(commands.run("handover", "--to", gone.toString()))
                         .isEqualTo(new Run(

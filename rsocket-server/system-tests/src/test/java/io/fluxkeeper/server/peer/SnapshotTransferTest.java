@@ -219,7 +219,8 @@ class SnapshotTransferTest {
         assertThat(two.mailbox.of(Input.SnapshotFetchFailed.class))
                 .extracting(Input.SnapshotFetchFailed::reason)
                 .containsExactly(
-                        "snapshot transfer 8 was not offered on this link", "transfer 5 is a snapshot at 3:20000, not 3:1 as requested");
+                        "snapshot transfer 8 was not offered on this link",
+                        "transfer 5 is a snapshot at 3:20000, not 3:1 as requested");
         assertThat(two.stores.files).isEmpty();
     }
 

@@ -244,7 +244,8 @@ class LocksTest {
                 .hasMessage("3 permits were requested, but the semaphore has only 2");
         assertThatThrownBy(() -> locks.acquire(LockSpec.exclusive("/a").notice(Duration.ofSeconds(6)))
                         .block(SOON))
-                .hasMessage("lock option 'notice' (the safety margin) must be at most half of the session timeout (10000 ms), but is 6000 ms");
+                .hasMessage(
+                        "lock option 'notice' (the safety margin) must be at most half of the session timeout (10000 ms), but is 6000 ms");
         FluxkeeperClient sessionless = FluxkeeperClient.builder()
                 .addresses(scene.server.clientAddress().toString())
                 .withoutSession()

@@ -175,6 +175,7 @@ class TasksTest {
         Tasks<String, String> tasks = Tasks.of("/runs/wrong", String.class, String.class);
         assertThatThrownBy(() -> tasks.submit(client, List.of()).block(SOON))
                 .hasMessage("a batch of tasks must have 1..100000 tasks, not 0");
-        assertThatThrownBy(() -> tasks.attempts(0)).hasMessage("the number of attempts per task must be 1 or more, not 0");
+        assertThatThrownBy(() -> tasks.attempts(0))
+                .hasMessage("the number of attempts per task must be 1 or more, not 0");
     }
 }

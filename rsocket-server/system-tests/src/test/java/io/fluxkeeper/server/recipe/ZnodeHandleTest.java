@@ -107,7 +107,8 @@ class ZnodeHandleTest {
         assertThat(outcome.stat(3).aversion()).isEqualTo(1);
         assertThat(outcome.more(4)).isFalse();
         assertThat(outcome.previous(5).text()).isEqualTo("second");
-        assertThatThrownBy(() -> outcome.stat(5)).hasMessage("operation 5 of the transaction is not a create, set or setAcl");
+        assertThatThrownBy(() -> outcome.stat(5))
+                .hasMessage("operation 5 of the transaction is not a create, set or setAcl");
         assertThatThrownBy(() -> outcome.path(6))
                 .hasMessage("operation index 6 is out of range: the transaction applied 6 operations, numbered from 0");
     }

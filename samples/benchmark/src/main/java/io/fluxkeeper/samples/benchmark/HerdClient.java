@@ -135,7 +135,8 @@ final class HerdClient {
         request.putInt(0, request.position() - Integer.BYTES).flip();
         connection.write(request);
         if (request.hasRemaining()) {
-            throw new IOException("the socket's send buffer is full; " + request.remaining() + " bytes of the request were not sent");
+            throw new IOException(
+                    "the socket's send buffer is full; " + request.remaining() + " bytes of the request were not sent");
         }
     }
 }

@@ -33,10 +33,16 @@ final class Options {
                     + " mixed (9 gets per set), or echo (bare RSocket).")
     Workload workload = Workload.GET;
 
-    @Option(names = "--connections", paramLabel = "N", description = "Number of client connections, spread over the peers. Default: 12")
+    @Option(
+            names = "--connections",
+            paramLabel = "N",
+            description = "Number of client connections, spread over the peers. Default: 12")
     int connections = 12;
 
-    @Option(names = "--in-flight", paramLabel = "N", description = "Total number of requests in flight, across all connections. Default: 240")
+    @Option(
+            names = "--in-flight",
+            paramLabel = "N",
+            description = "Total number of requests in flight, across all connections. Default: 240")
     int inFlight = 240;
 
     @Option(names = "--value-bytes", paramLabel = "N", description = "Size of a znode's data. Default: 100")
@@ -51,13 +57,17 @@ final class Options {
     @Option(
             names = "--warmup-seconds",
             paramLabel = "N",
-            description = "Seconds of load before measuring; with fewer, JIT compilation skews the results. Default: 20")
+            description =
+                    "Seconds of load before measuring; with fewer, JIT compilation skews the results. Default: 20")
     int warmupSeconds = 20;
 
     @Option(names = "--no-echo", description = "Skip the RSocket echo baseline; no ratio is printed.")
     boolean noEcho;
 
-    @Option(names = "--server-heap", paramLabel = "SIZE", description = "Maximum heap size (-Xmx) of each peer. Default: 512m")
+    @Option(
+            names = "--server-heap",
+            paramLabel = "SIZE",
+            description = "Maximum heap size (-Xmx) of each peer. Default: 512m")
     String serverHeap = "512m";
 
     @Option(
@@ -70,7 +80,8 @@ final class Options {
             names = "--connect",
             split = ",",
             paramLabel = "HOST:PORT",
-            description = "Use these running peers instead of starting new ones; their CPU and memory are not measured.")
+            description =
+                    "Use these running peers instead of starting new ones; their CPU and memory are not measured.")
     List<String> connect = List.of();
 
     @Option(
@@ -108,7 +119,11 @@ final class Options {
     /** @throws ParameterException if an option is invalid; the message names it and its allowed values */
     void check() {
         atLeast("--connections", 1, connections);
-        require(inFlight >= connections, "--in-flight must be at least --connections (%d), not %d", connections, inFlight);
+        require(
+                inFlight >= connections,
+                "--in-flight must be at least --connections (%d), not %d",
+                connections,
+                inFlight);
         require(valueBytes >= 0 && valueBytes <= 1_000_000, "--value-bytes must be 0 to 1000000, not %d", valueBytes);
         atLeast("--keys", 1, keys);
         atLeast("--seconds", 1, seconds);

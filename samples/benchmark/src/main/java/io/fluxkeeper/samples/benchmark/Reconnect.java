@@ -29,10 +29,16 @@ public final class Reconnect {
     private static final Duration OPEN_TIME = Duration.ofSeconds(100);
     private static final Duration BACK_TIME = Duration.ofSeconds(60);
 
-    @Option(names = "--clients", paramLabel = "N", description = "Number of client sessions, 1 to 25000. Default: 10000")
+    @Option(
+            names = "--clients",
+            paramLabel = "N",
+            description = "Number of client sessions, 1 to 25000. Default: 10000")
     private int clients = 10_000;
 
-    @Option(names = "--server-heap", paramLabel = "SIZE", description = "Maximum heap size (-Xmx) of each peer. Default: 512m")
+    @Option(
+            names = "--server-heap",
+            paramLabel = "SIZE",
+            description = "Maximum heap size (-Xmx) of each peer. Default: 512m")
     private String serverHeap = "512m";
 
     @Option(

@@ -94,6 +94,7 @@ class ComparisonTest {
         assertThat(code).isEqualTo(1);
         assertThat(err.toString(StandardCharsets.UTF_8))
                 .isEqualTo("benchmark: failed: --against must be 'zookeeper', 'tls' or the directory of another"
-                        + " Fluxkeeper build; cannot find " + directory + "/rsocket-server/target/fluxkeeper-server.jar\n");
+                        + " Fluxkeeper build; cannot find " + directory
+                        + "/rsocket-server/target/fluxkeeper-server.jar\n");
     }
 }

@@ -87,7 +87,10 @@ public final class FlinkSample {
     private void killPeer() throws IOException, InterruptedException {
         int before = rest.job().checkpoints();
         peers.killLeader(ELECTION, Cluster.SESSION_TIMEOUT);
-        await("the job has completed more checkpoints", PATIENCE, () -> rest.job().checkpoints() >= before + CHECKPOINTS);
+        await(
+                "the job has completed more checkpoints",
+                PATIENCE,
+                () -> rest.job().checkpoints() >= before + CHECKPOINTS);
         check(rest.job().restored() == 0, "the job was restarted unexpectedly");
         story.say(
                 "No session was lost, and the job was not interrupted: %d checkpoints.",

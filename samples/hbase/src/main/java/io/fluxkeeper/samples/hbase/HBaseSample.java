@@ -45,8 +45,7 @@ public final class HBaseSample {
         Path jars = Distribution.jarsOf(HBaseSample.class);
         try (Peers peers = Peers.start(story, "fluxkeeper-hbase-peers")) {
             String zooKeeper = peers.connectString();
-            story.say(
-                    "Starting an HBase master and two region servers with hbase.zookeeper.quorum=%s ...", zooKeeper);
+            story.say("Starting an HBase master and two region servers with hbase.zookeeper.quorum=%s ...", zooKeeper);
             try (Servers servers = Servers.start(jars, zooKeeper);
                     Numbers numbers = Numbers.create(zooKeeper)) {
                 new HBaseSample(story, peers, servers, numbers).tell();
@@ -91,8 +90,7 @@ public final class HBaseSample {
 
     private void killRegionServer(NumberFeed feed) throws IOException, InterruptedException {
         int victim = numbers.regionServerOfMeta();
-        story.say(
-                "Killing the region server at port %d, which hosts hbase:meta, with SIGKILL ...", victim);
+        story.say("Killing the region server at port %d, which hosts hbase:meta, with SIGKILL ...", victim);
         servers.killRegionServer(victim);
         await(
                 "the other region server has all regions",

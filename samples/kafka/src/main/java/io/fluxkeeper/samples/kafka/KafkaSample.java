@@ -78,9 +78,7 @@ public final class KafkaSample {
             story.say("The consumer group has read all %d numbers.", count);
             readAgain(count);
         }
-        story.say(
-                "Kafka keeps %d znodes in Fluxkeeper:",
-                peers.subtree(ROOT).size());
+        story.say("Kafka keeps %d znodes in Fluxkeeper:", peers.subtree(ROOT).size());
         peers.subtree(ROOT).print(story);
     }
 
@@ -95,7 +93,10 @@ public final class KafkaSample {
     /** Kills the Fluxkeeper leader. The brokers' sessions survive, so Kafka does not fail over. */
     private void killLeader(Numbers numbers, Readers readers) throws InterruptedException {
         Set<String> kept = peers.killLeader(ROOT, Brokers.SESSION_TIMEOUT);
-        check(kept.size() == Brokers.COUNT + 1, "expected an ephemeral znode for each broker and the controller, but found %s", kept);
+        check(
+                kept.size() == Brokers.COUNT + 1,
+                "expected an ephemeral znode for each broker and the controller, but found %s",
+                kept);
         awaitMore(numbers, readers);
         story.say("No broker has lost its session: %s are unchanged.", String.join(", ", kept));
     }

@@ -34,7 +34,9 @@ class InstanceRegistration {
                 .join(Board.MEMBERS, name, about(port, 0))
                 .flatMapMany(member ->
                         pages.counts().onBackpressureLatest().concatMap(count -> tell(member, about(port, count)), 0))
-                .subscribe(told -> {}, failed -> LOG.warn("instance {} is not registered in the group: {}", name, failed.toString()));
+                .subscribe(
+                        told -> {},
+                        failed -> LOG.warn("instance {} is not registered in the group: {}", name, failed.toString()));
     }
 
     /** Ignores a failed update, because the next change in the page count publishes the data again. */

@@ -93,7 +93,9 @@ class PageController {
             return say(HttpStatus.GATEWAY_TIMEOUT, "The request timed out; the change may still be applied.");
         }
         if (failure instanceof RetryableException) {
-            return say(HttpStatus.SERVICE_UNAVAILABLE, "Nothing was changed, because a majority of the peers is unavailable.");
+            return say(
+                    HttpStatus.SERVICE_UNAVAILABLE,
+                    "Nothing was changed, because a majority of the peers is unavailable.");
         }
         return say(HttpStatus.BAD_REQUEST, String.valueOf(failure.getMessage()));
     }

@@ -25,7 +25,8 @@ record Settings(String greeting, Limits limits, boolean maintenance) {
     record Limits(int requests, int connections) {
         Limits {
             if (requests < 1 || requests > REQUESTS_MAX) {
-                throw new IllegalArgumentException("limits/requests must be 1 to " + REQUESTS_MAX + ", not " + requests);
+                throw new IllegalArgumentException(
+                        "limits/requests must be 1 to " + REQUESTS_MAX + ", not " + requests);
             }
         }
     }

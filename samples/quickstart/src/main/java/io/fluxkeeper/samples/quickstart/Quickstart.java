@@ -138,7 +138,8 @@ public final class Quickstart {
         List<Integer> versions = seen.stream().map(Quickstart::version).toList();
         List<Integer> expected = IntStream.rangeClosed(1, UPDATES).boxed().toList();
         if (!versions.equals(expected)) {
-            throw new IllegalStateException("the watcher should see each version once and in order, but saw " + versions);
+            throw new IllegalStateException(
+                    "the watcher should see each version once and in order, but saw " + versions);
         }
         out.printf("  updates          %d of %d acknowledged, none failed%n", pauses.count(), UPDATES);
         out.printf("  watcher          saw versions 1 to %d, each exactly once, in order%n", UPDATES);

@@ -152,7 +152,13 @@ public final class SolrSample {
         long expectedWithSeven = expected.stream()
                 .filter(number -> Integer.toString(number).contains("7"))
                 .count();
-        check(withSeven == expectedWithSeven, "expected %d numbers with the digit 7, but found %d", expectedWithSeven, withSeven);
-        story.say("All %d documents were found exactly once, %d of them with the digit 7. Nothing was lost.", count, withSeven);
+        check(
+                withSeven == expectedWithSeven,
+                "expected %d numbers with the digit 7, but found %d",
+                expectedWithSeven,
+                withSeven);
+        story.say(
+                "All %d documents were found exactly once, %d of them with the digit 7. Nothing was lost.",
+                count, withSeven);
     }
 }

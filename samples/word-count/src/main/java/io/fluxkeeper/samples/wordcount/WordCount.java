@@ -86,7 +86,8 @@ public final class WordCount {
         } catch (NumberFormatException noNumber) {
             // Reported below.
         }
-        throw new IllegalArgumentException("the only argument is an optional numeric seed, but got: " + String.join(" ", args));
+        throw new IllegalArgumentException(
+                "the only argument is an optional numeric seed, but got: " + String.join(" ", args));
     }
 
     private void run() throws IOException, InterruptedException {
@@ -177,7 +178,8 @@ public final class WordCount {
 
     private void report(Corpus corpus, Map<String, Long> counted) {
         if (!counted.equals(corpus.counts())) {
-            throw new IllegalStateException("the workers counted " + counted + ", but the files contain " + corpus.counts());
+            throw new IllegalStateException(
+                    "the workers counted " + counted + ", but the files contain " + corpus.counts());
         }
         String most = counted.entrySet().stream()
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
