@@ -84,13 +84,11 @@
     <flatten-maven-plugin.version>1.8.0</flatten-maven-plugin.version>
     <spotless-maven-plugin.version>3.12.0</spotless-maven-plugin.version>
 
-    <!-- Warnings fail the build, because tolerated warnings hide new ones. -->
-    <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
-    <!-- javac needs the plugin and its options in a single argument. NullAway checks only production code, because
-         tests may pass null on purpose. -->
-    <errorprone.main>-Xplugin:ErrorProne ${errorprone.style} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.fluxkeeper -XepOpt:NullAway:JSpecifyMode=false</errorprone.main>
-    <errorprone.test>-Xplugin:ErrorProne ${errorprone.style} -Xep:NullAway:OFF</errorprone.test>
-    <errorprone.style>-XepDisableWarningsInGeneratedCode -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:InvalidInlineTag:OFF -Xep:InvalidParam:OFF -Xep:EmptyBlockTag:OFF -Xep:EscapedEntity:OFF -Xep:UnescapedEntity:OFF -Xep:InlineMeSuggester:OFF -Xep:StringSplitter:OFF -Xep:EffectivelyPrivate:OFF -Xep:OperatorPrecedence:OFF -Xep:ArrayRecordComponent:OFF -Xep:NonApiType:OFF -Xep:EnumOrdinal:OFF -Xep:BadImport:OFF -Xep:CanonicalDuration:OFF -Xep:AddressSelection:OFF -Xep:StringConcatToTextBlock:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:AnnotateFormatMethod:OFF -Xep:DoNotCallSuggester:OFF</errorprone.style>
+    <!-- The profile "lint" switches these checks on. Until then, javac gets an option that it accepts and ignores. -->
+    <errorprone.main>-XDnone</errorprone.main>
+    <errorprone.test>-XDnone</errorprone.test>
+    <spotless.check.skip>true</spotless.check.skip>
+    <enforcer.skip>true</enforcer.skip>
 
     <!-- The sources whose public types are API, and appear in the Javadoc. Other public types may change in any
          release. -->
@@ -774,22 +772,20 @@
         </plugins>
       </build>
     </profile>
-    <!-- For quick development builds and plain installs: no Error Prone, no format check, no enforcer. -->
+    <!-- Error Prone, NullAway, the format check and the enforcer. They add minutes to a build, so only .ci/run
+         uses them by default. -->
     <profile>
-      <id>fast</id>
-      <activation>
-        <property>
-          <name>skipTests</name>
-          <value>true</value>
-        </property>
-      </activation>
+      <id>lint</id>
       <properties>
-        <!-- Replaces the Error Prone argument with an option that javac accepts and ignores. -->
-        <errorprone.main>-XDfast</errorprone.main>
-        <errorprone.test>-XDfast</errorprone.test>
-        <maven.compiler.failOnWarning>false</maven.compiler.failOnWarning>
-        <spotless.check.skip>true</spotless.check.skip>
-        <enforcer.skip>true</enforcer.skip>
+        <!-- Warnings fail the build, because tolerated warnings hide new ones. -->
+        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+        <!-- javac needs the plugin and its options in a single argument. NullAway checks only production code, because
+             tests may pass null on purpose. -->
+        <errorprone.main>-Xplugin:ErrorProne ${errorprone.style} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.fluxkeeper -XepOpt:NullAway:JSpecifyMode=false</errorprone.main>
+        <errorprone.test>-Xplugin:ErrorProne ${errorprone.style} -Xep:NullAway:OFF</errorprone.test>
+        <errorprone.style>-XepDisableWarningsInGeneratedCode -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:InvalidInlineTag:OFF -Xep:InvalidParam:OFF -Xep:EmptyBlockTag:OFF -Xep:EscapedEntity:OFF -Xep:UnescapedEntity:OFF -Xep:InlineMeSuggester:OFF -Xep:StringSplitter:OFF -Xep:EffectivelyPrivate:OFF -Xep:OperatorPrecedence:OFF -Xep:ArrayRecordComponent:OFF -Xep:NonApiType:OFF -Xep:EnumOrdinal:OFF -Xep:BadImport:OFF -Xep:CanonicalDuration:OFF -Xep:AddressSelection:OFF -Xep:StringConcatToTextBlock:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:AnnotateFormatMethod:OFF -Xep:DoNotCallSuggester:OFF</errorprone.style>
+        <spotless.check.skip>false</spotless.check.skip>
+        <enforcer.skip>false</enforcer.skip>
       </properties>
     </profile>
   </profiles>

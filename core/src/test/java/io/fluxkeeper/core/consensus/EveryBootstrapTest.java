@@ -17,12 +17,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs the real {@link Bootstrap} of three peers for every combination of directories and every order of messages and
  * restarts. A restored backup never ends up in an ensemble that lacks it, and compatible directories always bootstrap.
  */
+@Tag("slow")
 class EveryBootstrapTest {
     private static final List<PeerId> IDS = Stream.of(1, 2, 3).map(PeerId::new).toList();
     private static final long OLD_ENSEMBLE = 7;

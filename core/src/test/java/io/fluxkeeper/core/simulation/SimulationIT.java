@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.core.process.ChildProcess;
 import io.fluxkeeper.core.process.Launcher;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ class SimulationIT {
     private static final String CONSENSUS = "zab";
 
     @Test
+    @Tag("slow")
     void invariantsHoldUnderZab() throws InterruptedException {
         new SimulationRun(CONSENSUS, false, totals -> {}).run(1, 300);
     }
@@ -35,6 +37,7 @@ class SimulationIT {
      */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
+    @Tag("slow")
     void invariantsHoldAcrossAnUpgrade(String consensus) throws InterruptedException {
         long containersDeleted = 0;
         // Only one run in ten lasts long enough after the upgrade to delete a container.
@@ -51,6 +54,7 @@ class SimulationIT {
     /** Peers are started with incomplete peer lists, or from an old backup. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
+    @Tag("slow")
     void operatorMistakesLoseNoData(String consensus) throws InterruptedException {
         SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
                 .run(OperatorMistakes.FIRST_SEED + 1, OperatorMistakes.FIRST_SEED + 30);
@@ -60,6 +64,7 @@ class SimulationIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
+    @Tag("slow")
     void unsafeRecoveryLosesNoMoreThanTheOperatorAccepts(String consensus) throws InterruptedException {
         SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
                 .run(UnsafeRecoveries.FIRST_SEED + 1, UnsafeRecoveries.FIRST_SEED + 5);
@@ -69,6 +74,7 @@ class SimulationIT {
     /** ACLs change while clients read, and some znodes have a TTL. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
+    @Tag("slow")
     void revokedAccessNeverExposesData(String consensus) throws InterruptedException {
         SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
                 .run(AclOperator.FIRST_SEED + 1, AclOperator.FIRST_SEED + 15);
@@ -79,6 +85,7 @@ class SimulationIT {
     /** Clients create parents, delete subtrees and send conditional writes. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
+    @Tag("slow")
     void invariantsHoldWithRichWrites(String consensus) throws InterruptedException {
         new SimulationRun(consensus, false, totals -> {}).run(OperationMix.RICH_SEED + 1, OperationMix.RICH_SEED + 12);
     }
@@ -86,6 +93,7 @@ class SimulationIT {
     /** An operator removes and adds peers, and moves them. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
+    @Tag("slow")
     void invariantsHoldDuringMembershipChanges(String consensus) throws InterruptedException {
         SimulationRun.Totals totals = new SimulationRun(consensus, false, each -> {})
                 .run(MembershipOperator.FIRST_SEED + 1, MembershipOperator.FIRST_SEED + 12);
@@ -95,6 +103,7 @@ class SimulationIT {
     /** The state files and journals of a majority, or of all peers, are damaged at once. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
+    @Tag("slow")
     void repairIsAutomaticWhileEachRowAndEntryHasAnIntactCopy(String consensus) throws InterruptedException {
         new SimulationRun(consensus, false, each -> {})
                 .run(MajorityDamage.FIRST_SEED + 1, MajorityDamage.FIRST_SEED + 20);
@@ -103,6 +112,7 @@ class SimulationIT {
     /** The ensemble is bootstrapped from a backup that some of its peers have. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
+    @Tag("slow")
     void restoredBackupIsNeverLost(String consensus) throws InterruptedException {
         new SimulationRun(consensus, false, each -> {}).run(Restores.FIRST_SEED + 1, Restores.FIRST_SEED + 20);
     }
@@ -110,6 +120,7 @@ class SimulationIT {
     /** An operator renumbers all peers, starts copies at other addresses, and leaves stale flags. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
+    @Tag("slow")
     void conflictingFlagsAndMemberListNeverSplitTheEnsemble(String consensus) throws InterruptedException {
         new SimulationRun(consensus, false, each -> {}).run(Relocations.FIRST_SEED + 1, Relocations.FIRST_SEED + 12);
     }
@@ -117,6 +128,7 @@ class SimulationIT {
     /** Repeats the other kinds of run with blobs, which are stored in the journal, read from it and compacted. */
     @ParameterizedTest
     @ValueSource(strings = {"zab", "multi-paxos"})
+    @Tag("slow")
     void largeValuesAreNeverLost(String consensus) throws InterruptedException {
         for (long kind = 0; kind <= MembershipOperator.FIRST_SEED; kind += UpgradeOperator.FIRST_SEED) {
             long first = LargeValues.FIRST_SEED + kind + 1;

@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,6 +41,7 @@ import reactor.core.publisher.Flux;
 
 /** Tests real peers that lag, or whose disks hang or are slow. */
 @Timeout(300)
+@Tag("slow")
 class GrayFailureTest {
 
     private static final Duration SOON = Duration.ofSeconds(90);

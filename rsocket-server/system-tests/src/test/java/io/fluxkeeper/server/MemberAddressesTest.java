@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real peers whose {@code --ensemble} disagrees with the stored member list: stale flags, copies, renumbering and typos. */
 @Timeout(300)
+@Tag("slow")
 class MemberAddressesTest {
     @TempDir
     private Path directory;

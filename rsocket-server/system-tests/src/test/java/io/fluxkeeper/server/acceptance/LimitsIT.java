@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.test.StepVerifier;
 
+@Tag("slow")
 class LimitsIT extends Installation {
     private static final String READ_FROM_THE_FUTURE =
             "{'path':'/','stamp':{'atLeast':'" + ((1L << 40) + 1_000_000) + "'}}";

@@ -9,8 +9,10 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.apache.kerby.kerberos.kerb.server.SimpleKdcServer;
 import org.apache.zookeeper.ZooKeeperMain;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class SecurityIT extends Installation {
     private static final String REALM = "EXAMPLE.COM";
     private static final String KRB5_CONF = "java.security.krb5.conf";

@@ -12,8 +12,10 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class StorageIT extends Installation {
     private static final String COMMITS = "fluxkeeper_store_commit_seconds_count";
 

@@ -30,12 +30,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Drives the console in headless Chromium as an operator would. Screenshots go to {@code target/console}. */
 @Timeout(180)
+@Tag("slow")
 class ConsoleIT {
     private static final Duration SOON = Duration.ofSeconds(40);
     private static final Path PICTURES = Path.of("target", "console");

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * again, and never serve data that differs from theirs. Runs each kind of damage once; use {@code -Dfault.damages=10}
  * for a long run.
  */
+@Tag("slow")
 class DamagedFilesIT {
     private static final int EACH = Integer.getInteger("fault.damages", 1);
     private static final Duration PATIENCE = Duration.ofSeconds(120);

@@ -7,6 +7,7 @@ import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.state.DivergedState;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import reactor.core.publisher.Flux;
 
 /** Tests packaged servers where one peer's state is internally consistent but does not match its log. */
 @Timeout(300)
+@Tag("slow")
 class DivergedStateIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     /** More writes than the interval between two digest comparisons. */

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * links. The simulation's checkers then verify the clients' responses. Use {@code -Dfault.steps=200} for a long run.
  * {@code -Dfault.seed=N} selects the faults, but does not make the run reproducible.
  */
+@Tag("slow")
 class FaultsIT {
     private static final int STEPS = Integer.getInteger("fault.steps", 6);
     private static final int CLIENTS = 4;

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests packaged servers whose disks fill up. Each gets its own small file system, if the machine allows it. */
 @Timeout(600)
+@Tag("slow")
 class FullDiskIT {
     private static final int SMALL_MIB = 96;
     private static final int LARGE_MIB = 512;
@@ -173,7 +174,6 @@ class FullDiskIT {
     }
 
     @Test
-    @Tag("slow")
     void followerWithAFullDiskPausesUntilSpaceIsFreedWhileOthersServe() throws IOException {
         try (ProcessEnsemble ensemble = ensembleWithFloor(FLOOR, 1)) {
             ensemble.awaitServing();
@@ -195,7 +195,6 @@ class FullDiskIT {
     }
 
     @Test
-    @Tag("slow")
     void leaderWithAFullDiskTransfersLeadershipAndClientsContinue() throws IOException {
         int leaderToBe = 3; // the highest id among up-to-date peers wins
         try (ProcessEnsemble ensemble = ensembleWithFloor(FLOOR, leaderToBe)) {
@@ -229,7 +228,6 @@ class FullDiskIT {
     }
 
     @Test
-    @Tag("slow")
     void withoutAFreeSpaceMinimumAFullDiskStopsOnlyThatPeerWithAReason() throws IOException {
         try (ProcessEnsemble ensemble = ensembleWithFloor("0", 1)) {
             ensemble.awaitServing();

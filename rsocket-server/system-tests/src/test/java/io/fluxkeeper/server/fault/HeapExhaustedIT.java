@@ -25,6 +25,7 @@ import reactor.test.StepVerifier;
 
 /** A packaged server with a tree that would outgrow its heap. */
 @Timeout(300)
+@Tag("slow")
 class HeapExhaustedIT {
     private static final int HEAP_MIB = 128;
     /** The minimum heap for a peer in an ensemble. */
@@ -83,7 +84,6 @@ class HeapExhaustedIT {
 
     /** With a full tree, the heap must still have room to catch up, by transactions or by a snapshot. */
     @Test
-    @Tag("slow")
     void peerThatMissedManyLargeWritesCatchesUpByDiffOrSnapshot() {
         try (ProcessEnsemble ensemble = ProcessEnsemble.of("zab", directory)) {
             ensemble.awaitServing();
@@ -145,7 +145,6 @@ class HeapExhaustedIT {
 
     /** A process that survived would keep its sockets and its role in the ensemble. */
     @Test
-    @Tag("slow")
     void peerWithAnExhaustedHeapExitsWithAReason() throws Exception {
         Path output = directory.resolve("output");
         Path unbounded = Files.writeString(directory.resolve("fluxkeeper.yaml"), "replica: {treeBytesMax: 0}");

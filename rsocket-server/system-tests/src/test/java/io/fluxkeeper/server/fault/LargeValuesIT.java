@@ -41,6 +41,7 @@ import reactor.util.retry.Retry;
 
 /** Tests blobs with real processes. {@code .ci/long values} runs it at full size. */
 @Timeout(value = 1, unit = TimeUnit.HOURS)
+@Tag("slow")
 class LargeValuesIT {
     private static final Duration PATIENCE = Duration.ofMinutes(10);
     private static final int VALUE_BYTES = 100_000;
@@ -115,7 +116,6 @@ class LargeValuesIT {
 
     /** One peer repairs a value that is damaged while it runs. Then it loses its disk, and copies the whole tree. */
     @Test
-    @Tag("slow")
     void aTreeLargerThanTheHeapIsServedAndHealed() throws IOException {
         int[] versions = new int[Integer.getInteger("values.megabytes", 200) * (1_000_000 / VALUE_BYTES)];
         try (ProcessEnsemble ensemble = ProcessEnsemble.prepared(directory).started(peer -> {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import reactor.core.Disposable;
  * lock holder with SIGSTOP for twice its session timeout. Every other round also kills the leader. Use
  * {@code -Dlocks.rounds=100} for a long run.
  */
+@Tag("slow")
 class LockRoundsIT {
     private static final int ROUNDS = Integer.getInteger("locks.rounds", 1);
     private static final int WORKERS = ROUNDS == 1 ? 2 : 3;

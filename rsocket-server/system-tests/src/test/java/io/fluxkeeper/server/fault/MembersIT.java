@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * round adds two members, removes the leader, replaces a killed machine with an empty one under the same id, and moves
  * a peer. Use {@code -Dmembers.rounds=50} for a long run, and {@code -Dfault.seed=N} to vary it.
  */
+@Tag("slow")
 class MembersIT {
     private static final int MACHINES = 7;
     private static final int WRITES = 20;
@@ -50,7 +51,6 @@ class MembersIT {
 
     @Test
     @Timeout(7200)
-    @Tag("slow")
     void noWriteIsLostDuringMembershipChanges(@TempDir Path directory) {
         try (Machines machines = new Machines(directory, ProcessEnsemble.CONSENSUS, MACHINES)) {
             for (int id = 1; id <= MACHINES; id++) {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * adds a setting and a znode row field. No data may be lost, and a later downgrade must fail with a clear message.
  */
 @Timeout(300)
+@Tag("slow")
 class NextVersionIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int NEXT = SemanticsVersion.known() + 1;

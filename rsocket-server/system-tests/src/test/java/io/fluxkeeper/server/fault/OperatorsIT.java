@@ -9,12 +9,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The fastest operator scenarios in the style of {@link OperatorWays}, run in every build. */
 @Timeout(300)
+@Tag("slow")
 class OperatorsIT {
     @TempDir
     private Path directory;
 
     @Test
-    @Tag("slow")
     void aPeerMovesToAnotherAddress() {
         try (Machines machines = new Machines(directory, ProcessEnsemble.CONSENSUS, 4)) {
             AcknowledgedWrites owed = OperatorWays.three(machines);

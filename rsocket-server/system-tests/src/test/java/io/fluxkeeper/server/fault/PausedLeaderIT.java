@@ -8,6 +8,7 @@ import io.fluxkeeper.core.process.Launcher;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader whose process runs 7 % of the time, as under a tight CPU limit. */
 @Timeout(300)
+@Tag("slow")
 class PausedLeaderIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(90);

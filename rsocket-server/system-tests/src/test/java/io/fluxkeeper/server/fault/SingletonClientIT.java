@@ -27,6 +27,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import reactor.core.publisher.Flux;
@@ -40,6 +41,7 @@ import reactor.netty.http.server.HttpServerResponse;
  * the test uses HTTP, a peer with a real disk, and a proxy between application and peer.
  */
 @Timeout(120)
+@Tag("slow")
 class SingletonClientIT {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 

@@ -15,12 +15,14 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the one-line message and the exit code of the packaged jar when it cannot start. */
 @Timeout(120)
+@Tag("slow")
 class StartupFailureIT {
     private static final String ANYWHERE = "127.0.0.1:0";
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -26,12 +26,14 @@ import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Watches and their events at a real peer with a heap of 256 MiB. */
 @Timeout(180)
+@Tag("slow")
 class WatchOverloadIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final byte[] LARGE = new byte[1_000_000];

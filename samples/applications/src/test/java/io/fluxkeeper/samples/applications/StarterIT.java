@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests applications that use the published starter, against a TLS peer started by the distribution's launcher. */
 @Timeout(120)
+@Tag("slow")
 class StarterIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String ALIAS = "peer";

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import reactor.core.publisher.Flux;
 
 /** Tests the events that a page receives, by reading them over HTTP. */
 @Timeout(90)
+@Tag("slow")
 class LiveConfigIT {
     private static final int CHANGES = 40;
 

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the packaged jar as the sample's README describes. {@code -Dword-count.rounds=10} repeats the run. */
+@Tag("slow")
 class WordCountIT {
     private static final int ROUNDS = Integer.getInteger("word-count.rounds", 1);
 
