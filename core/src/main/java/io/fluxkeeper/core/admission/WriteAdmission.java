@@ -90,7 +90,7 @@ public final class WriteAdmission {
         if (replyBytes == 0
                 && operations.size() == 1
                 && operations.get(0) instanceof Operation.SetData set
-                && TreeGrowth.dataBytes(set.data(), valuesInJournal) <= ONE_SET.treeBytes()
+                && TreeGrowth.dataBytes(set.target(), set.data(), valuesInJournal) <= ONE_SET.treeBytes()
                 && tree.fits(state.treeBytes(), 2 * (pending.treeBytes + ONE_SET.treeBytes()), peer.ensembleSize())) {
             return ONE_SET;
         }

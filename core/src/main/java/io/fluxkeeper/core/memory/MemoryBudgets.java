@@ -31,6 +31,9 @@ public record MemoryBudgets(long heap) {
     /** MVStore's page cache. */
     private static final long STORE_CACHE = 4 * MIB;
 
+    /** The heap that one changed page of the store takes. */
+    private static final long STORE_PAGE = 4 << 10;
+
     /** Classes, threads and fixed buffers of an idle peer. */
     private static final long BASELINE = 16 * MIB;
 
@@ -51,12 +54,33 @@ public record MemoryBudgets(long heap) {
      * The budget for znodes. Less than half of the heap, because a peer holds two trees while it receives a snapshot.
      */
     public long tree() {
-        return Math.max(heap / 8, heap / 8 * 3 - TREE_DEDUCTION);
+        return Math.max(heap / 8, heap / 8 * 3 - TREE_DEDUCTION) - treeCache();
+    }
+
+    /** The budget for recently used znodes, which are kept unpacked. */
+    public long treeCache() {
+        return heap / 64;
+    }
+
+    /**
+     * The most znode rows that one checkpoint may change. The store holds every changed page in the heap until it
+     * commits, and scattered rows change a page each. The pages may use what the tree leaves of its budget.
+     *
+     * @param treeBytes the heap that the tree takes
+     * @param rowBytes the heap that all pages together would take
+     */
+    public int checkpointRowsMax(long treeBytes, long rowBytes) {
+        long budget = checkpointPages() + Math.max(0, tree() - treeBytes);
+        return rowBytes <= budget ? Integer.MAX_VALUE : (int) (budget / STORE_PAGE);
+    }
+
+    private long checkpointPages() {
+        return Math.max(MIB, (heap - HEAP_MIN) / 16);
     }
 
     /** The smallest heap whose {@link #tree} budget holds a tree of this size. */
     public static long heapFor(long treeBytes) {
-        return (treeBytes + TREE_DEDUCTION + 2) / 3 * 8;
+        return (treeBytes + TREE_DEDUCTION + 22) / 23 * 64;
     }
 
     /** The reserve above the tree's budget, which keeps locks and administration working while the tree is full. */
@@ -146,7 +170,7 @@ public record MemoryBudgets(long heap) {
     /** Everything that a serving peer holds when all budgets are full, by name. */
     public Map<String, Long> all() {
         Map<String, Long> all = new LinkedHashMap<>();
-        all.put("tree", tree() + treeReserve(tree()));
+        all.put("tree", tree() + treeReserve(tree()) + treeCache());
         all.put("sessions", sessions());
         all.put("recorded replies", RECORDED_REPLIES);
         all.put("watches", watches());
@@ -161,6 +185,7 @@ public record MemoryBudgets(long heap) {
         all.put("ACL history", ACL_HISTORY);
         all.put("history", history());
         all.put("store", dirtyRows() + storeQueue() + storeCommit() + storeBuffer() + STORE_CACHE);
+        all.put("checkpoint pages", checkpointPages());
         all.put("baseline", BASELINE);
         return all;
     }

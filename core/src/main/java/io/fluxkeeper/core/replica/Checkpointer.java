@@ -76,7 +76,7 @@ final class Checkpointer {
         int rows = context.state.dirtyRowCount();
         return context.tick >= (rows <= bounds.fewRows() ? fewDueTick : manyDueTick)
                 || context.shuttingDown
-                || rows >= bounds.rowsMax()
+                || rows >= Math.min(bounds.rowsMax(), context.state.checkpointRowsMax())
                 || loggedBytes >= bounds.loggedBytesMax();
     }
 
@@ -102,8 +102,14 @@ final class Checkpointer {
                 : null;
         fewDueTick = tickIn(FLUSH_MILLIS);
         manyDueTick = tickIn(WAIT_MILLIS);
-        effects.add(new ReplicaEffect.FlushRows(
-                new StateDelta(flushedZxid, chain, state.digest(), state.takeChanges(), loggedBytes, null)));
+        effects.add(new ReplicaEffect.FlushRows(new StateDelta(
+                flushedZxid,
+                chain,
+                state.digest(),
+                state.takeChanges(),
+                loggedBytes,
+                state.checkpointRowsMax(),
+                null)));
         loggedBytes = 0;
     }
 

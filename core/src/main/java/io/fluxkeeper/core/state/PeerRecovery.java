@@ -350,7 +350,7 @@ public final class PeerRecovery {
             if (entry.zxid().isAfter(applied) && !entry.zxid().isAfter(committed)) {
                 state.apply(entry.zxid(), entry.payload());
                 last = entry;
-                if (state.dirtyBytes() > UNCOMMITTED_BYTES_MAX) {
+                if (state.dirtyBytes() > UNCOMMITTED_BYTES_MAX || state.dirtyRowCount() >= state.checkpointRowsMax()) {
                     flush(into, entry);
                     into.commit();
                     state.committed(entry.zxid(), CHANGE_LOG_BYTES_KEPT);

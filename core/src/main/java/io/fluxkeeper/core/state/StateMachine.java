@@ -8,6 +8,7 @@ import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.binary.UnknownFormatException;
 import io.fluxkeeper.core.consensus.membership.Lineage;
+import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -345,6 +346,11 @@ public final class StateMachine {
     /** The approximate number of dirty rows that {@link #takeChanges} would return. */
     public int dirtyRowCount() {
         return rows.count() + tree.dirtyRowCount();
+    }
+
+    /** See {@link MemoryBudgets#checkpointRowsMax}. */
+    public int checkpointRowsMax() {
+        return MemoryBudgets.ofThisJvm().checkpointRowsMax(tree.heapBytes(), tree.rowBytes());
     }
 
     /** The size of the dirty rows in bytes. */

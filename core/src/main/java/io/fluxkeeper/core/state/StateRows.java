@@ -90,7 +90,8 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
         for (FullBlock each : full) {
             last = each.block.markStoredAhead();
         }
-        return new StateDelta(flushed.applied(), flushed.chain(), flushed.digest(), takeFull(), 0, last);
+        return new StateDelta(
+                flushed.applied(), flushed.chain(), flushed.digest(), takeFull(), 0, Integer.MAX_VALUE, last);
     }
 
     private List<StateChange> takeFull() {

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param chain the chain hash at that transaction
  * @param digest the digest of the whole state after that transaction
  * @param loggedBytes the journal size of these transactions, which a restart must replay until they are checkpointed
+ * @param rowsMax the most znode rows that a checkpoint may change together with these, to bound its heap
  * @param ahead usually null. If set, this delta only writes full change log blocks up to this zxid early, to free heap,
  *     and {@code applied} is the same as in the previous delta. Such blocks are readable at once, but become part of
  *     the state only when a later checkpoint covers them
@@ -21,9 +22,10 @@ public record StateDelta(
         long digest,
         List<StateChange> changes,
         long loggedBytes,
+        int rowsMax,
         @Nullable Zxid ahead) {
     /** Creates a delta whose journal size is negligible. */
     public StateDelta(Zxid applied, long chain, long digest, List<StateChange> changes) {
-        this(applied, chain, digest, changes, 0, null);
+        this(applied, chain, digest, changes, 0, Integer.MAX_VALUE, null);
     }
 }

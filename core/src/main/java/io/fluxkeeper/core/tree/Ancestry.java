@@ -11,28 +11,28 @@ public final class Ancestry {
 
     /** Visits the ACL and the path length of each znode at or above the path that has an ACL, the deepest first. */
     public static void forEachAcl(ZnodeTree tree, String path, ObjIntConsumer<List<Acl>> visitor) {
-        for (ZnodeTree.Entry at = deepest(tree, path); at != null; at = at.parent()) {
-            List<Acl> acl = at.znode().acl();
+        for (ZnodeEntry at = deepest(tree, path); at != null; at = tree.parentOf(at)) {
+            List<Acl> acl = at.znode.acl();
             if (acl != null) {
-                visitor.accept(acl, at.path().length());
+                visitor.accept(acl, at.path.length());
             }
         }
     }
 
     /** Returns the shortest prefix of the path that does not exist, or the path itself if it exists. */
     public static String firstMissing(ZnodeTree tree, String path) {
-        ZnodeTree.Entry deepest = deepest(tree, path);
-        int end = deepest == null ? -1 : path.indexOf('/', deepest.path().length() + 1);
+        ZnodeEntry deepest = deepest(tree, path);
+        int end = deepest == null ? -1 : path.indexOf('/', deepest.path.length() + 1);
         return end < 0 ? path : path.substring(0, end);
     }
 
     /** Returns the deepest existing entry on the path. All ancestors of a znode exist, so a binary search finds it. */
-    private static ZnodeTree.@Nullable Entry deepest(ZnodeTree tree, String path) {
-        ZnodeTree.Entry exact = tree.entry(path);
+    private static @Nullable ZnodeEntry deepest(ZnodeTree tree, String path) {
+        ZnodeEntry exact = tree.entry(path);
         if (exact != null) {
             return exact;
         }
-        ZnodeTree.Entry found = tree.entry("/");
+        ZnodeEntry found = tree.entry("/");
         int low = 1;
         int high = path.length() - 1;
         while (low <= high) {
@@ -42,7 +42,7 @@ public final class Ancestry {
                 low = middle + 1;
                 continue;
             }
-            ZnodeTree.Entry entry = tree.entry(path.substring(0, slash));
+            ZnodeEntry entry = tree.entry(path.substring(0, slash));
             if (entry == null) {
                 high = slash - 1;
             } else {

@@ -3,11 +3,12 @@ package io.fluxkeeper.core.tree;
 import io.fluxkeeper.core.znode.PackedAcl;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Tracks the znodes changed since the last flush to the store. Repeated changes to a znode yield one row. */
 final class DirtyRows {
     /** May include entries that have since been removed. */
-    private final List<ZnodeTree.Entry> entries = new ArrayList<>();
+    private final List<ZnodeEntry> entries = new ArrayList<>();
 
     private long bytes;
 
@@ -16,9 +17,9 @@ final class DirtyRows {
      *
      * @param added whether the entry is new
      */
-    void put(ZnodeTree.Entry entry, boolean added, Znode znode) {
+    void put(ZnodeEntry entry, boolean added, Znode znode) {
         if (entry.dirty) {
-            bytes -= rowBytes(entry, entry.znode());
+            bytes -= rowBytes(entry, entry.znode);
         } else {
             entry.dirty = true;
             entry.neverStored = added;
@@ -27,22 +28,24 @@ final class DirtyRows {
         bytes += rowBytes(entry, znode);
     }
 
-    void removed(ZnodeTree.Entry entry, ZnodeTree.Sink sink) {
+    void removed(ZnodeEntry entry, ZnodeTree.Sink sink) {
         if (entry.dirty) {
             entry.dirty = false;
-            bytes -= rowBytes(entry, entry.znode());
+            bytes -= rowBytes(entry, entry.znode);
         }
         if (!entry.neverStored) {
-            sink.znodeRowRemoved(entry.path());
+            sink.znodeRowRemoved(entry.path);
         }
     }
 
-    void flush(ZnodeTree.Sink sink) {
-        for (ZnodeTree.Entry entry : entries) {
+    /** @param flushed receives each entry that is no longer dirty */
+    void flush(ZnodeTree.Sink sink, Consumer<ZnodeEntry> flushed) {
+        for (ZnodeEntry entry : entries) {
             if (entry.dirty) {
-                sink.znodeRowPut(entry.path(), entry.neverStored, entry.znode());
+                sink.znodeRowPut(entry.path, entry.neverStored, entry.znode);
                 entry.dirty = false;
                 entry.neverStored = false;
+                flushed.accept(entry);
             }
         }
         entries.clear();
@@ -58,7 +61,7 @@ final class DirtyRows {
         return bytes;
     }
 
-    private static long rowBytes(ZnodeTree.Entry entry, Znode znode) {
-        return (long) entry.path().length() + znode.heldBytes() + PackedAcl.encodedBytes(znode.acl());
+    private static long rowBytes(ZnodeEntry entry, Znode znode) {
+        return (long) entry.path.length() + znode.heldBytes() + PackedAcl.encodedBytes(znode.acl());
     }
 }

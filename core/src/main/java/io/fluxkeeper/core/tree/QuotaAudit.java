@@ -9,19 +9,19 @@ import java.util.Set;
 
 /** Verifies the counters of {@link Quotas} by recounting them naively. */
 final class QuotaAudit {
-    private final Map<String, ZnodeTree.Entry> entries;
+    private final Map<String, ZnodeEntry> entries;
 
-    QuotaAudit(Map<String, ZnodeTree.Entry> entries) {
+    QuotaAudit(Map<String, ZnodeEntry> entries) {
         this.entries = entries;
     }
 
     void run(Map<String, Quotas.Quota> indexed, Set<String> exceeded) {
         long found = 0;
-        for (Map.Entry<String, ZnodeTree.Entry> each : entries.entrySet()) {
+        for (Map.Entry<String, ZnodeEntry> each : entries.entrySet()) {
             String limited = QuotaPaths.limitedBy(each.getKey());
             QuotaLimits limits = limited == null
                     ? null
-                    : QuotaLimits.parse(each.getValue().znode().data());
+                    : QuotaLimits.parse(each.getValue().znode.data());
             if (limited == null || limits == null) {
                 continue;
             }
@@ -38,8 +38,8 @@ final class QuotaAudit {
                     use,
                     quota.use());
             long excess = entries.values().stream()
-                    .filter(entry -> (entry.path() + "/").startsWith(limited + "/"))
-                    .mapToLong(ZnodeTree.Entry::excess)
+                    .filter(entry -> (entry.path + "/").startsWith(limited + "/"))
+                    .mapToLong(ZnodeEntry::excess)
                     .sum();
             Invariant.check(
                     quota.excess() == excess,
@@ -62,10 +62,10 @@ final class QuotaAudit {
     private QuotaUse recount(String limited) {
         long count = 0;
         long bytes = 0;
-        for (Map.Entry<String, ZnodeTree.Entry> each : entries.entrySet()) {
+        for (Map.Entry<String, ZnodeEntry> each : entries.entrySet()) {
             if (each.getKey().equals(limited) || each.getKey().startsWith(limited + "/")) {
                 count++;
-                bytes += each.getValue().znode().dataLength();
+                bytes += each.getValue().znode.dataLength();
             }
         }
         return new QuotaUse(count, bytes);

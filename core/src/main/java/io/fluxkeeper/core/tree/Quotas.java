@@ -3,7 +3,6 @@ package io.fluxkeeper.core.tree;
 import io.fluxkeeper.core.znode.QuotaLimits;
 import io.fluxkeeper.core.znode.QuotaPaths;
 import io.fluxkeeper.core.znode.QuotaUse;
-import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -16,9 +15,6 @@ import org.jspecify.annotations.Nullable;
  * index is derived from the znodes and updated on every change; it is not persisted.
  */
 public final class Quotas {
-    /** A subtree with more than one eighth of all znodes is counted by a full scan instead of a walk. */
-    private static final int WALK_LIMIT_DIVISOR = 8;
-
     /** Keyed by the path that has the quota. */
     private final Map<String, Quota> byPath = new HashMap<>();
 
@@ -28,7 +24,7 @@ public final class Quotas {
     /** The quotas whose soft limit is exceeded, by path. */
     private final TreeMap<String, Quota> exceeded = new TreeMap<>();
 
-    private final Map<String, ZnodeTree.Entry> entries;
+    private final TreeScans scans;
 
     /** The limits and current usage of one path. */
     public static final class Quota {
@@ -60,20 +56,13 @@ public final class Quotas {
             return excess;
         }
 
-        private void add(ZnodeTree.Entry entry) {
-            count++;
-            bytes += entry.znode().dataLength();
-            excess += entry.excess();
-        }
-
         private boolean isExceeded() {
             return QuotaLimits.isAbove(count, limits.softCount()) || QuotaLimits.isAbove(bytes, limits.softBytes());
         }
     }
 
-    /** @param entries all znodes of the tree, by path */
-    Quotas(Map<String, ZnodeTree.Entry> entries) {
-        this.entries = entries;
+    Quotas(TreeScans scans) {
+        this.scans = scans;
     }
 
     /** Whether no quota is set. This is the common case, and no usage is tracked then. */
@@ -126,18 +115,15 @@ public final class Quotas {
     }
 
     /** Adds the given deltas, which may be negative, to every quota that covers the entry. */
-    void count(ZnodeTree.Entry place, int znodes, long bytes, long excess) {
+    void count(ZnodeEntry entry, int znodes, long bytes, long excess) {
         if (byPath.isEmpty() || znodes == 0 && bytes == 0 && excess == 0) {
             return;
         }
-        for (ZnodeTree.Entry at = place; at != null; at = at.parent()) {
-            Quota quota = byPath.get(at.path());
-            if (quota != null) {
-                quota.count += znodes;
-                quota.bytes += bytes;
-                quota.excess += excess;
-                updateExceeded(quota);
-            }
+        for (Quota quota : byPrefix.along(entry.path)) {
+            quota.count += znodes;
+            quota.bytes += bytes;
+            quota.excess += excess;
+            updateExceeded(quota);
         }
     }
 
@@ -176,39 +162,13 @@ public final class Quotas {
         }
     }
 
-    /**
-     * Computes the usage of a subtree when its quota is first set. This blocks execution on all peers, so a large
-     * subtree is counted by a full scan, which is several times faster than a lookup per znode.
-     */
+    /** Computes the usage of a subtree when its quota is first set. */
     Quota computeUsage(String top, QuotaLimits limits) {
-        Quota few = countByWalk(new Quota(top, limits), entries.size() / WALK_LIMIT_DIVISOR);
-        return few == null ? countByScan(new Quota(top, limits)) : few;
-    }
-
-    /** Counts the subtree by walking it; returns null if it has more than {@code max} znodes. */
-    private @Nullable Quota countByWalk(Quota quota, int max) {
-        ArrayDeque<ZnodeTree.Entry> open = new ArrayDeque<>();
-        for (ZnodeTree.Entry at = entries.get(quota.path); at != null; at = open.poll()) {
-            quota.add(at);
-            if (quota.count + open.size() + at.children().size() > max) {
-                return null;
-            }
-            for (String name : at.children()) {
-                ZnodeTree.Entry child = entries.get(ZnodeTree.childOf(at.path(), name));
-                if (child != null) {
-                    open.push(child);
-                }
-            }
-        }
-        return quota;
-    }
-
-    private Quota countByScan(Quota quota) {
-        for (ZnodeTree.Entry entry : entries.values()) {
-            if (covers(quota.path, entry.path())) {
-                quota.add(entry);
-            }
-        }
+        TreeScans.Usage usage = scans.usage(top);
+        Quota quota = new Quota(top, limits);
+        quota.count = usage.count();
+        quota.bytes = usage.bytes();
+        quota.excess = usage.excess();
         return quota;
     }
 
@@ -218,7 +178,7 @@ public final class Quotas {
     }
 
     /** Throws if any counter differs from a full recount. For tests only: it visits every znode. */
-    void audit() {
+    void audit(Map<String, ZnodeEntry> entries) {
         new QuotaAudit(entries).run(byPath, exceeded.keySet());
     }
 }

@@ -11,9 +11,8 @@ import org.jspecify.annotations.Nullable;
  * requests, and the change log would have to keep every one of its changes.
  */
 final class SubtreeDeletion {
-    private final ZnodeTree tree;
     private final TreePlan plan;
-    private final PlannedChildren children;
+    private final PlannedSubtrees subtrees;
     private int znodes;
     private int characters;
 
@@ -22,9 +21,8 @@ final class SubtreeDeletion {
 
     /** One instance serves all subtree deletions of a transaction. */
     SubtreeDeletion(ZnodeTree tree, TreePlan plan) {
-        this.tree = tree;
         this.plan = plan;
-        this.children = new PlannedChildren(tree, plan);
+        this.subtrees = new PlannedSubtrees(tree.scans(), plan);
     }
 
     /**
@@ -33,12 +31,12 @@ final class SubtreeDeletion {
      * @return the result; null if the writer lacks permission to delete a znode in that part of the subtree
      */
     OperationResult.@Nullable SubtreeDeleted delete(Operation.DeleteSubtree delete) {
-        ReverseSubtreeIterator end =
-                new ReverseSubtreeIterator(tree, plan, children, delete.path().value());
+        PlannedSubtrees.Walk walk = subtrees.walk(delete.path());
         int before = visibleCount;
         String allowed = null;
         boolean listed = false;
-        for (String path = end.next(); path != null; path = end.next()) {
+        for (ZnodePath next = walk.next(); next != null; next = walk.next()) {
+            String path = next.value();
             if (!fitsInTransaction(path)) {
                 return new OperationResult.SubtreeDeleted(visibleCount - before, true);
             }
@@ -55,7 +53,7 @@ final class SubtreeDeletion {
             }
             listed = sameParent ? listed : plan.mayRead(parent);
             allowed = parentPath;
-            plan.delete(new ZnodePath(path), znode);
+            plan.delete(next, znode);
             znodes++;
             visibleCount += listed || path.equals(delete.path().value()) ? 1 : 0;
             characters += path.length();

@@ -3,24 +3,28 @@ package io.fluxkeeper.core.tree;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Checks that the indexes and counters of a {@link ZnodeTree} match its znodes. Visits every znode. */
 final class TreeAudit {
-    private final Map<String, ZnodeTree.Entry> entries;
+    private final Map<String, ZnodeEntry> entries;
     private final Map<SessionId, TreeSet<ZnodePath>> ephemerals;
     private final Set<String> emptyContainers;
     private final Set<ZnodeTree.Expiry> expiries;
+    private final ShapeCheck shape = new ShapeCheck();
+    private final Map<String, Integer> ephemeralChildren = new HashMap<>();
     private int expiring;
     private long heapBytes;
-    private int children;
+    private long rowBytes;
     private int owned;
     private int emptyCount;
 
     TreeAudit(
-            Map<String, ZnodeTree.Entry> entries,
+            Map<String, ZnodeEntry> entries,
             Map<SessionId, TreeSet<ZnodePath>> ephemerals,
             Set<String> emptyContainers,
             Set<ZnodeTree.Expiry> expiries) {
@@ -30,11 +34,19 @@ final class TreeAudit {
         this.expiries = expiries;
     }
 
-    void run(long heapBytesKept) {
+    void run(long heapBytesKept, long rowBytesKept) {
         entries.forEach(this::checkEntry);
         int indexed = ephemerals.values().stream().mapToInt(TreeSet::size).sum();
+        requireNone(shape.finish());
+        entries.forEach((path, entry) -> Invariant.check(
+                ephemeralChildren.getOrDefault(path, 0) == entry.ephemeralChildren,
+                "the ephemeral child count of %s is wrong",
+                path));
         Invariant.check(
-                children == entries.size() - 1, "the tree has %s znodes but %s child links", entries.size(), children);
+                rowBytes == rowBytesKept,
+                "the rows take %s bytes, but their counter records %s",
+                rowBytes,
+                rowBytesKept);
         Invariant.check(owned == indexed, "%s znodes are ephemeral, but the ephemeral index lists %s", owned, indexed);
         Invariant.check(
                 emptyCount == emptyContainers.size(),
@@ -53,27 +65,20 @@ final class TreeAudit {
                 heapBytesKept);
     }
 
-    private void checkEntry(String path, ZnodeTree.Entry entry) {
-        Znode znode = entry.znode();
-        Set<String> names = entry.children();
-        Invariant.check(entry.path().equals(path), "znode %s is indexed under the wrong path %s", entry.path(), path);
-        Invariant.check(names.size() == znode.numChildren(), "the child count of %s does not match its children", path);
-        int ephemeralChildren = 0;
-        for (String name : names) {
-            ZnodeTree.Entry child = entries.get(ZnodeTree.childOf(path, name));
-            Invariant.check(
-                    child != null && child.parent() == entry,
-                    "child %s of %s is missing or has another parent",
-                    name,
-                    path);
-            ephemeralChildren += child != null && child.znode().isEphemeral() ? 1 : 0;
+    private static void requireNone(@Nullable String problem) {
+        if (problem != null) {
+            throw new Invariant.Broken("the tree is inconsistent: " + problem);
         }
-        Invariant.check(
-                ephemeralChildren == entry.ephemeralChildren(), "the ephemeral child count of %s is wrong", path);
+    }
+
+    private void checkEntry(String path, ZnodeEntry entry) {
+        Znode znode = entry.znode;
+        requireNone(shape.add(path, znode));
         if (znode.isEphemeral()) {
             Set<ZnodePath> ofOwner = ephemerals.getOrDefault(znode.ephemeralOwner(), new TreeSet<>());
             Invariant.check(ofOwner.contains(new ZnodePath(path)), "%s is missing from the ephemeral index", path);
             owned++;
+            ephemeralChildren.merge(ZnodeTree.parentOf(path), 1, Integer::sum);
         }
         if (znode.isEmptiedContainer()) {
             Invariant.check(emptyContainers.contains(path), "%s is missing from the empty container index", path);
@@ -85,7 +90,7 @@ final class TreeAudit {
                     expiries.contains(new ZnodeTree.Expiry(expiresAt, path)), "%s is missing from the TTL index", path);
             expiring++;
         }
-        children += names.size();
-        heapBytes += entry.heapBytes();
+        heapBytes += entry.ownBytes();
+        rowBytes += ZnodeHeap.rowBytes(path, znode);
     }
 }

@@ -1,9 +1,8 @@
 package io.fluxkeeper.core.tree;
 
-import io.fluxkeeper.core.binary.ArrayHeap;
 import io.fluxkeeper.core.protocol.Operation;
-import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.CreateOption;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -49,9 +48,8 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
     }
 
     /** The heap that data of this size takes in the tree. */
-    public static long dataBytes(byte @Nullable [] data, boolean valuesInJournal) {
-        int length = data == null ? 0 : data.length;
-        return valuesInJournal && length >= BlobRef.LENGTH_MIN ? ZnodeHeap.BLOB_REF_BYTES : ArrayHeap.bytes(length);
+    public static long dataBytes(String path, byte @Nullable [] data, boolean valuesInJournal) {
+        return ZnodeHeap.dataBytes(path, data == null ? 0 : data.length, valuesInJournal);
     }
 
     public TreeGrowth add(List<Operation> operations) {
@@ -101,7 +99,10 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
         boolean ephemeral = create.mode().isEphemeral();
         afterCreate = true;
         long overhead = ZnodeHeap.overhead(path, create.acl(), ephemeral, 0);
-        long bytes = ZnodeHeap.FIXED_BYTES + overhead + dataBytes(create.data(), valuesInJournal);
+        boolean indexed = ephemeral || create.mode() == CreateMode.CONTAINER || create.ttl() != null;
+        long bytes = ZnodeHeap.bytesWithoutData(path, create.acl(), indexed, ephemeral)
+                + dataBytes(path, create.data(), valuesInJournal)
+                + tree.growthByAcl(create.acl());
         long excess = ZnodeHeap.excess(overhead);
         if (!ephemeral || create.has(CreateOption.PARENTS)) {
             perEphemeralChild = Math.max(perEphemeralChild, ZnodeHeap.perEphemeralChild(create.acl()));
@@ -115,16 +116,17 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
             bytes += inherited;
             excess += inherited;
         }
-        ZnodeTree.Entry existing = create.mode().isSequential() ? null : tree.entry(path);
+        ZnodeEntry existing = create.mode().isSequential() ? null : tree.entry(path);
         if (existing != null) { // the create succeeds only if this znode is deleted first
-            return addPart(create, bytes - existing.heapBytes(), 0, excess - existing.excess());
+            return addPart(create, bytes - existing.ownBytes(), 0, excess - existing.excess());
         }
         int znodes = 1;
+        bytes += ZnodeHeap.keyBytes(path);
         if (create.has(CreateOption.PARENTS)) {
             long ofAcl = ZnodeHeap.overhead("", create.acl(), false, 0);
             for (String at = ZnodeTree.parentOf(path); isNewParent(at); at = ZnodeTree.parentOf(at)) {
                 long ofParent = ofAcl + ZnodeHeap.overhead(at, null, false, 0);
-                bytes += ZnodeHeap.FIXED_BYTES + ofParent;
+                bytes += ZnodeHeap.keyBytes(at) + ZnodeHeap.RECORD_BYTES + ZnodeHeap.excess(ofParent);
                 excess += ZnodeHeap.excess(ofParent);
                 znodes++;
             }
@@ -135,20 +137,22 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
     @Override
     public Boolean onSetData(ZnodeTree unused, Operation.SetData set) {
         Znode znode = tree.get(set.target());
-        long before = znode == null ? 0 : ZnodeHeap.dataBytes(znode);
-        return (znode != null || afterCreate) && addPart(set, dataBytes(set.data(), valuesInJournal) - before, 0, 0);
+        long before = znode == null ? 0 : ZnodeHeap.dataBytes(set.target(), znode);
+        return (znode != null || afterCreate)
+                && addPart(set, dataBytes(set.target(), set.data(), valuesInJournal) - before, 0, 0);
     }
 
     @Override
     public Boolean onSetAcl(ZnodeTree unused, Operation.SetAcl set) {
         List<Acl> acl = set.acl();
         perEphemeralChild = Math.max(perEphemeralChild, ZnodeHeap.perEphemeralChild(acl));
-        ZnodeTree.Entry entry = tree.entry(set.target());
-        long children = pendingEphemerals + ephemerals + (entry == null ? 0 : entry.ephemeralChildren());
-        boolean ephemeral = entry != null && entry.znode().isEphemeral();
+        ZnodeEntry entry = tree.entry(set.target());
+        long children = pendingEphemerals + ephemerals + (entry == null ? 0 : entry.ephemeralChildren);
+        boolean ephemeral = entry != null && entry.znode.isEphemeral();
         long before = entry == null ? ZnodeHeap.overhead(set.target(), null, false, 0) : entry.overhead();
         long after = ZnodeHeap.overhead(set.target(), acl, ephemeral, children);
-        return addPart(set, after - before, 0, ZnodeHeap.excess(after) - ZnodeHeap.excess(before));
+        long bytes = Math.max(0, after - before) + tree.growthByAcl(acl);
+        return addPart(set, bytes, 0, ZnodeHeap.excess(after) - ZnodeHeap.excess(before));
     }
 
     @Override

@@ -110,14 +110,14 @@ public final class TreePlan {
     /** A path and its planned znode; {@code after} is null if the znode will not exist. */
     private static final class Planned {
         private final String path;
-        private final ZnodeTree.@Nullable Entry entry;
+        private final @Nullable ZnodeEntry entry;
         private @Nullable Znode after;
         private boolean touched;
 
-        Planned(String path, ZnodeTree.@Nullable Entry entry) {
+        Planned(String path, @Nullable ZnodeEntry entry) {
             this.path = path;
             this.entry = entry;
-            this.after = entry == null ? null : entry.znode();
+            this.after = entry == null ? null : entry.znode;
         }
     }
 
@@ -127,7 +127,7 @@ public final class TreePlan {
          * @param entry null for a create
          * @param after null for a delete
          */
-        void changed(String path, ZnodeTree.@Nullable Entry entry, @Nullable Znode after);
+        void changed(String path, @Nullable ZnodeEntry entry, @Nullable Znode after);
     }
 
     /**
@@ -577,7 +577,7 @@ public final class TreePlan {
         if (quotas == null) {
             quotas = new QuotaPlan(tree.quotas());
             for (Planned slot : planned) {
-                quotas.changed(slot.path, slot.entry == null ? null : slot.entry.znode(), slot.after);
+                quotas.changed(slot.path, slot.entry == null ? null : slot.entry.znode, slot.after);
             }
         }
         QuotaPlan.QuotaViolation excess = quotas.findViolation(path, count, bytes);
@@ -602,8 +602,8 @@ public final class TreePlan {
      */
     private @Nullable List<Acl> parentAcl(String path, Planned slot) {
         if (slot.entry != null && planned.size() == 1) {
-            ZnodeTree.Entry parent = slot.entry.parent();
-            return parent == null ? null : parent.znode().acl();
+            ZnodeEntry parent = tree.parentOf(slot.entry);
+            return parent == null ? null : parent.znode.acl();
         }
         Znode parent = path.length() == 1 ? null : get(ZnodeTree.parentOf(path));
         return parent == null ? null : parent.acl();

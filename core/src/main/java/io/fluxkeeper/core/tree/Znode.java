@@ -43,16 +43,16 @@ public final class Znode {
 
     // The zxids and the owner are primitives because every write reads them from the previous version, and each
     // separate object would cost a cache miss.
-    private final long czxid;
-    private final long mzxid;
-    private final long pzxid;
+    final long czxid;
+    final long mzxid;
+    final long pzxid;
     /**
      * The owning session if positive, 0 for a persistent znode, otherwise {@link #CONTAINER} or the negated TTL in ms.
      */
-    private final long ephemeralOwner;
+    final long ephemeralOwner;
 
-    private final long ctime;
-    private final long mtime;
+    final long ctime;
+    final long mtime;
     private final int version;
 
     /**
@@ -64,7 +64,7 @@ public final class Znode {
     private final int aversion;
     private final int numChildren;
 
-    private Znode(
+    Znode(
             @Nullable Object data,
             @Nullable List<Acl> acl,
             long czxid,

@@ -3,10 +3,10 @@ package io.fluxkeeper.core.tree;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.memory.MemoryBudgets;
+import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All znodes, by path. A transaction is first computed in a {@link TreePlan}, which does not change the tree, and then
- * installed as a whole. Not thread-safe.
+ * installed as a whole. Not thread-safe, even for reads.
  */
 public final class ZnodeTree {
     private static final String ROOT = "/";
@@ -30,8 +30,8 @@ public final class ZnodeTree {
     /** The znodes that always exist, in path order. They have the same names as in ZooKeeper. */
     public static final List<String> BUILT_IN = List.of(ROOT, SYSTEM, SYSTEM + "/config", SYSTEM + "/quota");
 
-    /** The iteration order is unspecified, so no result may depend on it. */
-    private final Map<String, Entry> entries = new HashMap<>();
+    private final ZnodeMap znodes;
+    private final TreeScans scans;
 
     /** The ephemeral znodes of each session, in path order. */
     private final Map<SessionId, TreeSet<ZnodePath>> ephemerals = new HashMap<>();
@@ -45,12 +45,15 @@ public final class ZnodeTree {
     /** The number of znodes with an ACL. While it is 0, permission checks can be skipped. */
     private int restricted;
 
-    /** The heap used by all entries, as estimated by {@link ZnodeHeap}. */
-    private long heapBytes;
+    /** The sum of {@link ZnodeEntry#ownBytes}. */
+    private long ownBytes;
+
+    /** The sum of {@link ZnodeHeap#rowBytes}. */
+    private long rowBytes;
 
     private final DirtyRows dirty = new DirtyRows();
-
-    private final Quotas quotas = new Quotas(entries);
+    private final ShapeCheck restored = new ShapeCheck();
+    private final Quotas quotas;
     private final ZnodeDataSource values = new ZnodeDataSource();
 
     /**
@@ -73,107 +76,62 @@ public final class ZnodeTree {
         void znodeRowRemoved(String path);
     }
 
-    /**
-     * A node of the tree: the current znode and its sorted child names (null if there are none). An entry, and its link
-     * to the parent entry, are reused until a transaction leaves the path deleted.
-     */
-    static final class Entry {
-        /** The canonical string instance of the path. Lookups with it need no hashing or character comparison. */
-        private final String path;
-
-        /** Null for the root. */
-        private final @Nullable Entry parent;
-
-        private Znode znode;
-        private @Nullable TreeSet<String> children;
-
-        /** The hash computed by the sink; 0 until the znode has been reported to the sink. */
-        private long hash;
-
-        private int ephemeralChildren;
-
-        /** Maintained by {@link DirtyRows}: whether the stored row is out of date, and whether there is no row yet. */
-        boolean dirty;
-
-        boolean neverStored;
-
-        Entry(String path, @Nullable Entry parent, Znode znode) {
-            this.path = path;
-            this.parent = parent;
-            this.znode = znode;
-        }
-
-        String path() {
-            return path;
-        }
-
-        Znode znode() {
-            return znode;
-        }
-
-        @Nullable Entry parent() {
-            return parent;
-        }
-
-        int ephemeralChildren() {
-            return ephemeralChildren;
-        }
-
-        long heapBytes() {
-            return ZnodeHeap.bytes(path, znode, ephemeralChildren);
-        }
-
-        long overhead() {
-            return ZnodeHeap.overhead(path, znode, ephemeralChildren);
-        }
-
-        long excess() {
-            return ZnodeHeap.excess(overhead());
-        }
-
-        Iterator<String> childrenDescending() {
-            return children == null ? Collections.emptyIterator() : children.descendingIterator();
-        }
-
-        /** Returns the sorted child names. */
-        Set<String> children() {
-            return children == null ? Set.of() : children;
-        }
+    private ZnodeTree(long cacheBytes) {
+        znodes = new ZnodeMap(cacheBytes);
+        scans = new TreeScans(znodes);
+        quotas = new Quotas(scans);
     }
-
-    private ZnodeTree() {}
 
     /**
      * Returns a tree with only the built-in znodes. As in ZooKeeper, they count as children but not as creates, so the
      * root's {@code cversion} starts at -1 and its first sequential child gets number 0.
      */
     public static ZnodeTree withBuiltIns() {
-        ZnodeTree tree = new ZnodeTree();
-        tree.add(ROOT, Znode.builtIn(1));
-        tree.add(SYSTEM, Znode.builtIn(2));
-        tree.add(SYSTEM + "/config", Znode.builtIn(0));
-        tree.add(SYSTEM + "/quota", Znode.builtIn(0));
+        return withBuiltIns(MemoryBudgets.ofThisJvm().treeCache());
+    }
+
+    /** @param cacheBytes the budget for unpacked znodes */
+    static ZnodeTree withBuiltIns(long cacheBytes) {
+        ZnodeTree tree = new ZnodeTree(cacheBytes);
+        tree.restore(ROOT, Znode.builtIn(1), 0);
+        tree.restore(SYSTEM, Znode.builtIn(2), 0);
+        tree.restore(SYSTEM + "/config", Znode.builtIn(0), 0);
+        tree.restore(SYSTEM + "/quota", Znode.builtIn(0), 0);
         return tree;
     }
 
     /** Returns an empty tree, to be filled by {@link #restore} in path order. */
     public static ZnodeTree toRestore() {
-        return new ZnodeTree();
+        return new ZnodeTree(MemoryBudgets.ofThisJvm().treeCache());
     }
 
     /** Returns null if the znode does not exist. */
     public @Nullable Znode get(String path) {
-        Entry entry = entries.get(path);
+        ZnodeEntry entry = znodes.get(path);
         return entry == null ? null : entry.znode;
     }
 
     /** Returns null if the znode does not exist. */
-    @Nullable Entry entry(String path) {
-        return entries.get(path);
+    @Nullable ZnodeEntry entry(String path) {
+        return znodes.get(path);
+    }
+
+    /** Returns null for the root. */
+    @Nullable ZnodeEntry parentOf(ZnodeEntry entry) {
+        return znodes.parentOf(entry);
+    }
+
+    /** The heap that using this ACL adds: nothing if a znode already has it. */
+    long growthByAcl(@Nullable List<Acl> acl) {
+        return znodes.hasAcl(acl) ? 0 : SharedAcls.heapBytes(acl);
+    }
+
+    TreeScans scans() {
+        return scans;
     }
 
     public int size() {
-        return entries.size();
+        return znodes.size();
     }
 
     /** Whether any znode has an ACL. */
@@ -201,12 +159,17 @@ public final class ZnodeTree {
 
     /** The estimated heap used by all znodes. */
     public long heapBytes() {
-        return heapBytes;
+        return ownBytes + znodes.sharedBytes();
     }
 
-    /** The amount that one znode adds to {@link #heapBytes}. */
+    /** The estimated heap that the store would need to hold the rows of all znodes. */
+    public long rowBytes() {
+        return rowBytes;
+    }
+
+    /** Estimates the amount that one znode adds to {@link #heapBytes}, if another znode already has its ACL. */
     public static long heapBytesOf(String path, Znode znode) {
-        return ZnodeHeap.bytes(path, znode, 0);
+        return ZnodeHeap.keyBytes(path) + ZnodeHeap.ownBytes(path, znode, 0);
     }
 
     /** The number of ephemeral znodes across all sessions. */
@@ -269,12 +232,12 @@ public final class ZnodeTree {
     public void install(TreePlan plan, Sink sink) {
         plan.forEachChanged((path, entry, after) -> {
             Znode before = entry == null ? null : entry.znode;
-            if (after != null) {
-                put(path, entry, after, sink);
+            if (after != null && entry != null) {
+                replace(znodes.cached(entry), after, sink);
+            } else if (after != null) {
+                add(path, after, sink);
             } else if (entry != null) {
-                remove(path, entry);
-                sink.znodeRemoved(path, entry.hash);
-                dirty.removed(entry, sink);
+                remove(znodes.cached(entry), sink);
             }
             trackOwner(path, before, after);
             trackContainer(path, before, after);
@@ -283,21 +246,34 @@ public final class ZnodeTree {
         });
     }
 
+    private void add(String path, Znode znode, Sink sink) {
+        ZnodeEntry entry = znodes.add(path, znode, sink.znodePut(path, 0, znode));
+        dirty.put(entry, true, znode);
+        count(entry, 1);
+    }
+
     @SuppressWarnings("ReferenceEquality") // a znode keeps its ACL instance unless the ACL is set
-    private void put(String path, @Nullable Entry existing, Znode znode, Sink sink) {
-        Entry entry = existing == null ? add(path, znode) : existing;
+    private void replace(ZnodeEntry entry, Znode znode, Sink sink) {
         Znode before = entry.znode;
-        dirty.put(entry, existing == null, znode);
-        if (before.acl() == znode.acl() && before.isEphemeral() == znode.isEphemeral()) {
-            heapBytes += ZnodeHeap.dataBytes(znode) - ZnodeHeap.dataBytes(before);
+        dirty.put(entry, false, znode); // also keeps the entry cached
+        long hash = sink.znodePut(entry.path, entry.hash, znode);
+        if (before.acl() == znode.acl() && before.ephemeralOwner == znode.ephemeralOwner) {
+            ownBytes += ZnodeHeap.dataBytes(entry.path, znode) - ZnodeHeap.dataBytes(entry.path, before);
+            rowBytes += znode.heldBytes() - before.heldBytes();
             quotas.count(entry, 0, znode.dataLength() - before.dataLength(), 0);
-            entry.znode = znode;
+            znodes.replace(entry, znode, hash);
         } else {
             count(entry, -1);
-            entry.znode = znode;
+            znodes.replace(entry, znode, hash);
             count(entry, 1);
         }
-        entry.hash = sink.znodePut(entry.path, entry.hash, znode);
+    }
+
+    private void remove(ZnodeEntry entry, Sink sink) {
+        znodes.remove(entry);
+        count(entry, -1);
+        sink.znodeRemoved(entry.path, entry.hash);
+        dirty.removed(entry, sink);
     }
 
     /**
@@ -305,34 +281,28 @@ public final class ZnodeTree {
      *
      * @param sign 1 to add, -1 to subtract
      */
-    private void count(Entry entry, int sign) {
+    private void count(ZnodeEntry entry, int sign) {
         Znode znode = entry.znode;
-        long overhead = entry.overhead();
-        heapBytes += sign * (ZnodeHeap.FIXED_BYTES + ZnodeHeap.dataBytes(znode) + overhead);
+        ownBytes += sign * entry.ownBytes();
+        rowBytes += sign * ZnodeHeap.rowBytes(entry.path, znode);
         restricted += sign * restricted(znode);
-        quotas.count(entry, sign, (long) sign * znode.dataLength(), sign * ZnodeHeap.excess(overhead));
-        if (znode.isEphemeral() && entry.parent != null) {
-            countEphemeralChild(entry.parent, sign);
+        if (!quotas.isEmpty()) {
+            quotas.count(entry, sign, (long) sign * znode.dataLength(), sign * entry.excess());
         }
-    }
-
-    private void countEphemeralChild(Entry parent, int sign) {
         // A transaction that deletes both the child and its parent may remove the parent first.
-        boolean charged = parent.znode.acl() != null && entries.get(parent.path) == parent;
-        if (charged) {
-            long before = parent.overhead();
+        ZnodeEntry parent = znode.isEphemeral() ? znodes.parentOf(entry) : null;
+        if (parent != null) {
+            long excessBefore = parent.excess();
             parent.ephemeralChildren += sign;
-            long after = parent.overhead();
-            heapBytes += after - before;
-            quotas.count(parent, 0, 0, ZnodeHeap.excess(after) - ZnodeHeap.excess(before));
-        } else {
-            parent.ephemeralChildren += sign;
+            znodes.changed(parent);
+            ownBytes += sign * ZnodeHeap.perEphemeralChild(parent.znode);
+            quotas.count(parent, 0, 0, parent.excess() - excessBefore);
         }
     }
 
     /** Reports to the sink the rows that have changed since the last call. */
     public void flushRows(Sink sink) {
-        dirty.flush(sink);
+        dirty.flush(sink, znodes::flushed);
     }
 
     /** An upper bound on the number of rows that {@link #flushRows} would report. */
@@ -348,8 +318,8 @@ public final class ZnodeTree {
     /** Reports the built-in znodes to the sink. They do not go through {@link #install}. */
     public void reportBuiltIns(Sink sink) {
         for (String path : BUILT_IN) {
-            Entry entry = Invariant.present(entries.get(path), "built-in znode %s is missing", path);
-            entry.hash = sink.znodePut(entry.path, 0, entry.znode);
+            ZnodeEntry entry = Invariant.present(znodes.get(path), "built-in znode %s is missing", path);
+            znodes.replace(entry, entry.znode, sink.znodePut(entry.path, 0, entry.znode));
             dirty.put(entry, true, entry.znode);
         }
     }
@@ -371,8 +341,8 @@ public final class ZnodeTree {
      *     progresses
      */
     public Listing children(String path, @Nullable String after, int limit, int bytesMax) {
-        Invariant.check(entries.containsKey(path), "cannot list the children of %s: it does not exist", path);
-        return page(namesAfter(namesBelow(path), after).iterator(), limit, bytesMax);
+        Invariant.check(znodes.get(path) != null, "cannot list the children of %s: it does not exist", path);
+        return page(scans.childNames(path, after), limit, bytesMax);
     }
 
     /**
@@ -386,18 +356,8 @@ public final class ZnodeTree {
             int bytesMax,
             Set<String> created,
             NavigableSet<String> deleted) {
-        Iterator<String> present = namesAfter(namesBelow(path), after).iterator();
-        Iterator<String> gone = namesAfter(deleted, after).iterator();
-        return page(new PastChildNames(present, created, gone), limit, bytesMax);
-    }
-
-    private NavigableSet<String> namesBelow(String path) {
-        Entry entry = entries.get(path);
-        return entry == null || entry.children == null ? new TreeSet<>() : entry.children;
-    }
-
-    private static NavigableSet<String> namesAfter(NavigableSet<String> names, @Nullable String after) {
-        return after == null ? names : names.tailSet(after, false);
+        Iterator<String> gone = (after == null ? deleted : deleted.tailSet(after, false)).iterator();
+        return page(new PastChildNames(scans.childNames(path, after), created, gone), limit, bytesMax);
     }
 
     private static Listing page(Iterator<String> names, int limit, int bytesMax) {
@@ -423,21 +383,9 @@ public final class ZnodeTree {
      */
     public @Nullable String next(String top, @Nullable String after, int depth) {
         if (after == null) {
-            return entries.containsKey(top) ? top : null;
+            return znodes.get(top) == null ? null : top;
         }
-        Entry at = entries.get(after);
-        if (at != null && at.children != null && levels(after) - levels(top) < depth) {
-            return childOf(after, at.children.first());
-        }
-        for (String path = after; !path.equals(top); path = parentOf(path)) {
-            String parent = parentOf(path);
-            Entry above = entries.get(parent);
-            String name = above == null || above.children == null ? null : above.children.higher(nameOf(path));
-            if (name != null) {
-                return childOf(parent, name);
-            }
-        }
-        return null;
+        return scans.next(top, after, levels(after) - levels(top) < depth);
     }
 
     /**
@@ -448,26 +396,7 @@ public final class ZnodeTree {
      * @return the count, or some number above {@code max} if there are more than that
      */
     public int descendants(String top, int max, Predicate<Znode> shown) {
-        if (top.equals(ROOT)) {
-            return entries.size() - 1;
-        }
-        int found = 0;
-        ArrayDeque<Entry> open = new ArrayDeque<>();
-        for (Entry at = entries.get(top); at != null; at = open.poll()) {
-            if (at.children != null) {
-                found += at.children.size();
-                if (found > max) {
-                    return found;
-                }
-                for (String name : at.children) {
-                    Entry child = entries.get(childOf(at.path, name));
-                    if (child != null && child.children != null && shown.test(child.znode)) {
-                        open.push(child);
-                    }
-                }
-            }
-        }
-        return found;
+        return top.equals(ROOT) ? znodes.size() - 1 : scans.descendants(top, max, shown);
     }
 
     /**
@@ -477,12 +406,11 @@ public final class ZnodeTree {
      * @return an error message, or null on success
      */
     public @Nullable String restore(String path, Znode znode, long hash) {
-        if (!path.equals(ROOT)) {
-            if (!entries.containsKey(parentOf(path))) {
-                return path + " has no parent";
-            }
+        String problem = restored.add(path, znode);
+        if (problem != null) {
+            return problem;
         }
-        add(path, znode).hash = hash;
+        count(znodes.addUncached(path, znode, hash), 1);
         trackOwner(path, null, znode);
         trackContainer(path, null, znode);
         trackExpiry(path, null, znode);
@@ -493,26 +421,20 @@ public final class ZnodeTree {
     /** Checks the restored tree for consistency. Returns an error message, or null if the tree is consistent. */
     public @Nullable String findInconsistency() {
         for (String path : BUILT_IN) {
-            if (!entries.containsKey(path)) {
+            if (znodes.get(path) == null) {
                 return path + " is missing";
             }
         }
-        String wrong = null; // report the smallest path, so that the message does not depend on the map's order
-        for (Map.Entry<String, Entry> each : entries.entrySet()) {
-            TreeSet<String> children = each.getValue().children;
-            int counted = children == null ? 0 : children.size();
-            int recorded = each.getValue().znode.numChildren();
-            if (counted != recorded && (wrong == null || each.getKey().compareTo(wrong) < 0)) {
-                wrong = each.getKey();
-            }
-        }
-        return wrong == null ? null : wrong + " has a child count that does not match its children";
+        return restored.finish();
     }
 
     /** Throws if an index or counter does not match the znodes. For tests only: it visits every znode. */
     public void audit() {
-        new TreeAudit(entries, ephemerals, emptiedContainers, expiries).run(heapBytes);
-        quotas.audit();
+        Map<String, ZnodeEntry> all = znodes.unpackAll();
+        Invariant.check(all.size() == size(), "the tree has %s znodes, but its counter records %s", all.size(), size());
+        znodes.audit(all);
+        new TreeAudit(all, ephemerals, emptiedContainers, expiries).run(ownBytes, rowBytes);
+        quotas.audit(all);
     }
 
     /** Returns the sessions that own ephemeral znodes. */
@@ -523,38 +445,6 @@ public final class ZnodeTree {
     static String parentOf(String path) {
         int slash = path.lastIndexOf('/');
         return slash == 0 ? ROOT : path.substring(0, slash);
-    }
-
-    private Entry add(String path, Znode znode) {
-        if (path.equals(ROOT)) {
-            Entry root = new Entry(path, null, znode);
-            entries.put(path, root);
-            count(root, 1);
-            return root;
-        }
-        Entry parent = Invariant.present(entries.get(parentOf(path)), "cannot add %s: its parent does not exist", path);
-        Entry entry = new Entry(path, parent, znode);
-        Entry before = entries.put(path, entry);
-        Invariant.check(before == null, "cannot add %s: it already exists", path);
-        if (parent.children == null) {
-            parent.children = new TreeSet<>();
-        }
-        parent.children.add(nameOf(path));
-        count(entry, 1);
-        return entry;
-    }
-
-    private void remove(String path, Entry entry) {
-        Invariant.check(entries.remove(path) == entry, "cannot remove %s: its entry is not in the tree", path);
-        count(entry, -1);
-        Entry parent = entry.parent;
-        if (parent == null || parent.children == null) {
-            throw new Invariant.Broken(path + " is missing from its parent's children");
-        }
-        parent.children.remove(nameOf(path));
-        if (parent.children.isEmpty()) {
-            parent.children = null;
-        }
     }
 
     private void trackOwner(String path, @Nullable Znode before, @Nullable Znode after) {
@@ -600,10 +490,6 @@ public final class ZnodeTree {
         }
     }
 
-    static String childOf(String path, String name) {
-        return path.equals(ROOT) ? ROOT + name : path + '/' + name;
-    }
-
     /** The depth of the path; 0 for the root. */
     private static int levels(String path) {
         int levels = 0;
@@ -611,10 +497,6 @@ public final class ZnodeTree {
             levels += path.charAt(i) == '/' ? 1 : 0;
         }
         return levels;
-    }
-
-    static String nameOf(String path) {
-        return path.substring(path.lastIndexOf('/') + 1);
     }
 
     /** The size of a name in a reply: its UTF-8 bytes (paths have no surrogates), two quotes and a comma. */

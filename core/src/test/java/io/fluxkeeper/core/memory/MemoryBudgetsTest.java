@@ -33,6 +33,23 @@ class MemoryBudgetsTest {
     }
 
     @Test
+    void aCheckpointMayFillWhatTheTreeLeavesOfItsBudget() {
+        MemoryBudgets budgets = new MemoryBudgets(512 << 20);
+        long pages = budgets.all().get("checkpoint pages");
+
+        assertThat(budgets.checkpointRowsMax(20 << 20, 60 << 20)).isEqualTo(Integer.MAX_VALUE);
+        assertThat(budgets.checkpointRowsMax(budgets.tree() - 8_192, 1L << 30)).isEqualTo(pages / 4_096 + 2);
+        assertThat(budgets.checkpointRowsMax(2 * budgets.tree(), 1L << 30)).isEqualTo(pages / 4_096);
+    }
+
+    @Test
+    void theSuggestedHeapHoldsTheTree() {
+        for (long tree = 28 << 20; tree < 8L << 30; tree += tree / 7) {
+            assertThat(new MemoryBudgets(MemoryBudgets.heapFor(tree)).tree()).isBetween(tree, tree + 64);
+        }
+    }
+
+    @Test
     void fixedBudgetsAreTheDefaultsOfTheirSettings() {
         assertThat(MemoryBudgets.ofThisJvm().all())
                 .containsEntry("change log", ReplicaConfig.Bounds.DEFAULT.changeLogMemoryBytes())

@@ -256,8 +256,8 @@ class ReplicaTest {
         for (int i = 0; replica.treeBytes() < TREE_BYTES_MAX - 50_000; i++) {
             ask(new ClientRequest.Create("/" + i, new byte[30_000], CreateMode.PERSISTENT, null, null));
         }
-        int rest = (int) (TREE_BYTES_MAX - replica.treeBytes()) - 400 - 2 * "/large".length();
-        ask(new ClientRequest.Create("/large", new byte[rest], CreateMode.PERSISTENT, null, null));
+        ask(new ClientRequest.Create("/large", new byte[1_000], CreateMode.PERSISTENT, null, null));
+        ask(set("/large", 1_000 + (int) (TREE_BYTES_MAX - replica.treeBytes()), null));
         long full = replica.treeBytes();
         assertThat(full).isEqualTo(TREE_BYTES_MAX);
         String why = "The tree has no room for this write: the tree already takes " + full + " of its " + TREE_BYTES_MAX

@@ -114,6 +114,17 @@ class WriteAdmissionTest {
         return reply instanceof ServerReply.Refused refused ? refused.code() : null;
     }
 
+    private static List<Acl> longAclEndingIn(int number) {
+        List<Acl> acl = new ArrayList<>(longAcl());
+        acl.add(new Acl(Acl.READ, new Identity("sasl", "user" + number)));
+        return acl;
+    }
+
+    /** Fills the tree in few writes, yet leaves less free than one more such znode needs. */
+    private static Operation createWithData(String path) {
+        return new Operation.Create(path, new byte[400], null, null);
+    }
+
     private static Operation create(String path) {
         return StateHarness.create(path);
     }
@@ -185,9 +196,9 @@ class WriteAdmissionTest {
     }
 
     @Test
-    void aclsCountTowardsTheTreeSizeLimit() {
+    void distinctAclsCountTowardsTheTreeSizeLimit() {
         int created = new Client()
-                .repeatUntil(ErrorCode.TREE_FULL, i -> new Operation.Create("/" + i, null, null, longAcl()));
+                .repeatUntil(ErrorCode.TREE_FULL, i -> new Operation.Create("/" + i, null, null, longAclEndingIn(i)));
 
         assertThat(created).as("an ACL of 80 entries has more than 1,700 bytes").isLessThan(TREE_BYTES / 2_100);
     }
@@ -241,7 +252,7 @@ class WriteAdmissionTest {
     @Test
     void reconnectingClientCannotExhaustOtherAddressesLockReserve() {
         Client first = new Client().opened();
-        first.repeatUntil(ErrorCode.TREE_FULL, i -> create("/" + i));
+        first.repeatUntil(ErrorCode.TREE_FULL, i -> createWithData("/" + i));
         int created;
         do {
             Client next = new Client().opened();
@@ -256,7 +267,7 @@ class WriteAdmissionTest {
     void fullTreeIsLoggedAndStillAllowsLocksAndAdministration() {
         Client offender = new Client().opened();
         offender.write(directory("/team"));
-        offender.repeatUntil(ErrorCode.TREE_FULL, i -> create("/team/" + i));
+        offender.repeatUntil(ErrorCode.TREE_FULL, i -> createWithData("/team/" + i));
         assertThat(peer.asked(ReplicaEffect.LimitReached.class))
                 .singleElement()
                 .extracting(ReplicaEffect.LimitReached::message)

@@ -38,7 +38,9 @@ class ZnodeTreeModelTest {
     private static final int EPHEMERALS_MAX = 6;
     private static final List<String> NAMES = List.of("a", "b", "b!", "c");
 
-    private final ZnodeTree tree = ZnodeTree.withBuiltIns();
+    /** Has room for about six unpacked znodes, so that they are evicted even within a transaction. */
+    private final ZnodeTree tree = ZnodeTree.withBuiltIns(1_600);
+
     private final NaiveTree model = new NaiveTree();
 
     /** The znodes as the digest sees them, to check that every change is reported. */
@@ -245,13 +247,12 @@ class ZnodeTreeModelTest {
             List<String> names = tree.children(path, null, 10_000, 1 << 20).names();
             boolean alike = znode.stat().equals(model.stat(path))
                     && Arrays.equals(znode.data(), model.get(path).data)
-                    && told.get(path) == znode
+                    && Arrays.equals(PackedTreeTest.rowOf(told.get(path)), PackedTreeTest.rowOf(znode))
                     && names.equals(model.children(path));
             assertThat(alike)
                     .as(() -> when + ": " + path + " is " + znode.stat() + " with " + names + "\n" + model)
                     .isTrue();
         }
-        assertThat(tree.findInconsistency()).as(when).isNull();
         tree.audit();
     }
 

@@ -69,6 +69,9 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
     /** The journal size of the transactions since the last checkpoint. */
     private long loggedBytes;
 
+    /** The number of znode rows staged since the last checkpoint. */
+    private long stagedZnodes;
+
     private long compactAtNanos = System.nanoTime();
 
     public StoreThread(
@@ -198,10 +201,13 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
     }
 
     private void applyDelta(PendingDelta pendingDelta) throws IOException {
-        if (uncommitted && store.uncommittedBytes() + pendingDelta.bytes() > settings.commitBytes()) {
-            commit(); // a commit goes through a single buffer of limited size
+        boolean overflows = store.uncommittedBytes() + pendingDelta.bytes() > settings.commitBytes()
+                || stagedZnodes + pendingDelta.znodes() > pendingDelta.delta().rowsMax();
+        if (uncommitted && overflows) {
+            commit(); // a commit holds its pages in the heap, and goes through a single buffer of limited size
         }
         store.stage(pendingDelta.delta());
+        stagedZnodes += pendingDelta.znodes();
         loggedBytes += pendingDelta.delta().loggedBytes();
         if (!uncommitted) {
             uncommitted = true;
@@ -252,6 +258,7 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
         long start = System.nanoTime();
         store.commit();
         loggedBytes = 0;
+        stagedZnodes = 0;
         lastCommitNanos = System.nanoTime() - start;
         commits.record(Duration.ofNanos(lastCommitNanos));
         uncommitted = store.needsCompaction();
@@ -300,14 +307,16 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
 
     private sealed interface Work {}
 
-    private record PendingDelta(StateDelta delta, int changes, long bytes) implements Work {
+    private record PendingDelta(StateDelta delta, int changes, int znodes, long bytes) implements Work {
         static PendingDelta of(StateDelta delta) {
             long bytes = 0;
+            int znodes = 0;
             for (StateChange change : delta.changes()) {
+                znodes += change.table() == StateTable.ZNODES ? 1 : 0;
                 bytes += change.key().length() + change.bytes();
             }
             int changes = Math.max(1, delta.changes().size()); // an empty delta still takes a queue slot
-            return new PendingDelta(delta, changes, bytes);
+            return new PendingDelta(delta, changes, znodes, bytes);
         }
     }
 

@@ -61,6 +61,21 @@ class StoreThreadTest {
     }
 
     @Test
+    void commitsBeforeApplyingADeltaThatWouldChangeTooManyPages() {
+        start(new StoreThread.Settings(1L << 40, NEVER, 100, 1L << 40));
+        for (int counter = 1; counter <= 5; counter++) {
+            StateDelta three = delta(counter, 3);
+            thread.applyDelta(new StateDelta(three.applied(), 0, 0, three.changes(), 0, 6, null));
+        }
+
+        await().until(() -> store.calls.contains("fold 1:5"));
+
+        assertThat(store.calls)
+                .containsExactly(
+                        "fold 1:1", "fold 1:2", "commit 1:2", "fold 1:3", "fold 1:4", "commit 1:4", "fold 1:5");
+    }
+
+    @Test
     void commitsAppliedDeltasOnceAfterTheInterval() {
         start(new StoreThread.Settings(1_000, Duration.ofMillis(20), 100, 1L << 40));
         thread.applyDelta(delta(1, 1));

@@ -430,7 +430,7 @@ public final class Mutants {
                             "what is deleted still counts for a quota",
                             "write outcomes, replica invariant, watch events",
                             "tree/ZnodeTree",
-                            "quotas.count(entry, sign, (long) sign * znode.dataLength(), sign * ZnodeHeap.excess(overhead));",
+                            "quotas.count(entry, sign, (long) sign * znode.dataLength(), sign * entry.excess());",
                             "quotas.count(entry, Math.max(0, sign), Math.max(0L, sign) * znode.dataLength(), 0);")
                     .overAnUpgrade(),
             Mutant.of(

@@ -1,0 +1,89 @@
+package io.fluxkeeper.core.tree;
+
+import io.fluxkeeper.core.znode.PackedAcl;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The recently used znodes, unpacked, with second-chance (CLOCK) eviction. Dirty entries are never evicted; the
+ * checkpointer bounds their number.
+ */
+final class EntryCache {
+    /** The entry, the znode, the map node, the queue slot, the path's string object and the data's array header. */
+    private static final int ENTRY_BYTES = 256;
+
+    private final long bytesMax;
+    private final Consumer<ZnodeEntry> beforeEviction;
+    private final Map<String, ZnodeEntry> byPath = new HashMap<>();
+
+    /** The candidates for eviction, oldest first. Removed entries stay here, and are charged, until their turn. */
+    private final ArrayDeque<ZnodeEntry> queue = new ArrayDeque<>();
+
+    private long bytes;
+
+    EntryCache(long bytesMax, Consumer<ZnodeEntry> beforeEviction) {
+        this.bytesMax = bytesMax;
+        this.beforeEviction = beforeEviction;
+    }
+
+    @Nullable ZnodeEntry get(String path) {
+        ZnodeEntry entry = byPath.get(path);
+        if (entry != null) {
+            entry.used = true;
+        }
+        return entry;
+    }
+
+    /** Adds an entry. It stays cached at least until the next call that adds or flushes one. */
+    void add(ZnodeEntry entry) {
+        evict();
+        byPath.put(entry.path, entry);
+        entry.cached = true;
+        charge(entry);
+    }
+
+    void remove(ZnodeEntry entry) {
+        byPath.remove(entry.path);
+        entry.cached = false;
+        entry.parent = null; // or a cached child would keep all its evicted ancestors alive
+    }
+
+    /** Makes an entry evictable again after its row was flushed, and charges its new size. */
+    void flushed(ZnodeEntry entry) {
+        charge(entry);
+        evict();
+    }
+
+    private void charge(ZnodeEntry entry) {
+        if (entry.weight == 0) {
+            queue.add(entry);
+        }
+        long weight = (long) ENTRY_BYTES
+                + entry.path.length()
+                + entry.znode.heldBytes()
+                + PackedAcl.heapBytes(entry.znode.acl());
+        bytes += weight - entry.weight;
+        entry.weight = weight;
+    }
+
+    private void evict() {
+        while (bytes > bytesMax) {
+            ZnodeEntry oldest = queue.remove();
+            bytes -= oldest.weight;
+            oldest.weight = 0;
+            if (!oldest.cached || oldest.dirty) {
+                continue;
+            }
+            if (oldest.used) {
+                oldest.used = false;
+                charge(oldest);
+            } else {
+                beforeEviction.accept(oldest);
+                remove(oldest);
+            }
+        }
+    }
+}

@@ -1,0 +1,176 @@
+package io.fluxkeeper.core.tree;
+
+import java.util.Arrays;
+
+/** A position in {@link Pages}. Any change to the map invalidates it. */
+final class PageCursor {
+    private final Varint.Reader header;
+
+    Page page;
+
+    /** The offset of the current record; the page's length if the cursor is past the page's last record. */
+    int start;
+
+    /** The length of the prefix that the current key shares with the previous one. */
+    int shared;
+
+    int suffixStart;
+    int valueStart;
+    int end;
+
+    /** After {@link #locate}: the length of the prefix that the sought key shares with the previous key. */
+    int sharedWithPrevious;
+
+    /** After {@link #locate}: the length of the prefix that the sought key shares with the current key. */
+    int sharedWithCurrent;
+
+    /** Holds the current key in its first {@link #keyLength} bytes. Not maintained by {@link #locate}. */
+    private byte[] key = new byte[0];
+
+    private int keyLength;
+
+    PageCursor(Page page) {
+        this.page = page;
+        this.header = new Varint.Reader(page.bytes, 0);
+    }
+
+    /**
+     * Moves to the first record of the page whose key is at least the sought one, or else past the page's last record.
+     * The shared prefix lengths decide most comparisons, so no key is rebuilt.
+     *
+     * @param in the page that covers the key
+     * @return whether the current key equals the sought one
+     */
+    boolean locate(Page in, byte[] sought) {
+        page = in;
+        int matched = commonPrefix(in.low, 0, in.low.length, sought, 0);
+        boolean equal = false;
+        for (start = 0; start < in.length; start = end) {
+            readHeader();
+            if (shared < matched) {
+                sharedWithCurrent = shared;
+                break;
+            }
+            if (shared == matched) {
+                int common = commonPrefix(in.bytes, suffixStart, valueStart, sought, matched);
+                sharedWithCurrent = matched + common;
+                boolean currentEnds = suffixStart + common == valueStart;
+                boolean soughtEnds = sharedWithCurrent == sought.length;
+                equal = currentEnds && soughtEnds;
+                if (soughtEnds
+                        || !currentEnds
+                                && Byte.compareUnsigned(in.bytes[suffixStart + common], sought[sharedWithCurrent])
+                                        > 0) {
+                    break;
+                }
+                matched = sharedWithCurrent;
+            }
+        }
+        sharedWithPrevious = matched;
+        return equal;
+    }
+
+    /** Moves to the first record of the map whose key is at least the sought one, starting in the covering page. */
+    void seek(Page in, byte[] sought) {
+        locate(in, sought);
+        setKey(sought);
+        if (isOnRecord()) {
+            appendSuffix();
+        } else {
+            skipExhaustedPages();
+        }
+    }
+
+    /** Moves to the first record of the page, if it has one. */
+    void startOf(Page in) {
+        page = in;
+        setKey(in.low);
+        moveTo(0);
+    }
+
+    /** Moves to the next record of the same page, or past its last record, where the key stays that of the last. */
+    void nextInPage() {
+        moveTo(end);
+    }
+
+    /** Moves to the next record of the map. */
+    void next() {
+        nextInPage();
+        skipExhaustedPages();
+    }
+
+    boolean isOnRecord() {
+        return start < page.length;
+    }
+
+    /** Holds the current key in its first {@link #keyLength} bytes, until the cursor moves. */
+    byte[] key() {
+        return key;
+    }
+
+    int keyLength() {
+        return keyLength;
+    }
+
+    byte[] copyOfKey() {
+        return Arrays.copyOf(key, keyLength);
+    }
+
+    /** Whether the cursor is on a record whose key is lower than the bound. */
+    boolean isBelow(byte[] bound) {
+        return isOnRecord() && Arrays.compareUnsigned(key, 0, keyLength, bound, 0, bound.length) < 0;
+    }
+
+    int valueLength() {
+        return end - valueStart;
+    }
+
+    /** Parses the header of the record at {@link #start}. */
+    void readHeader() {
+        header.bytes = page.bytes;
+        header.position = start;
+        shared = (int) header.next();
+        int suffixLength = (int) header.next();
+        int valueLength = (int) header.next();
+        suffixStart = header.position;
+        valueStart = suffixStart + suffixLength;
+        end = valueStart + valueLength;
+    }
+
+    /** The length of the common prefix of a range of bytes and the key from the given offset on. */
+    static int commonPrefix(byte[] bytes, int from, int to, byte[] key, int keyFrom) {
+        int mismatch = Arrays.mismatch(bytes, from, to, key, keyFrom, key.length);
+        return mismatch < 0 ? to - from : mismatch;
+    }
+
+    private void skipExhaustedPages() {
+        while (!isOnRecord() && page.next != null) {
+            startOf(page.next);
+        }
+    }
+
+    private void moveTo(int offset) {
+        start = offset;
+        if (isOnRecord()) {
+            readHeader();
+            appendSuffix();
+        }
+    }
+
+    private void setKey(byte[] whole) {
+        resizeKey(whole.length);
+        System.arraycopy(whole, 0, key, 0, whole.length);
+    }
+
+    private void appendSuffix() {
+        resizeKey(shared + valueStart - suffixStart);
+        System.arraycopy(page.bytes, suffixStart, key, shared, valueStart - suffixStart);
+    }
+
+    private void resizeKey(int length) {
+        if (length > key.length) {
+            key = Arrays.copyOf(key, length + length / 2);
+        }
+        keyLength = length;
+    }
+}

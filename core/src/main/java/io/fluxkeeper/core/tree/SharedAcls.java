@@ -1,0 +1,103 @@
+package io.fluxkeeper.core.tree;
+
+import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.AclCodec;
+import io.fluxkeeper.core.znode.PackedAcl;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps one reference-counted copy of each ACL, under a number that packed znodes store instead of the ACL. */
+final class SharedAcls {
+    /** The number of the open ACL, which is null. */
+    static final int OPEN = 0;
+
+    /** The holder, its map node and list slot, and the key's string object. */
+    private static final int SHARED_BYTES = 120;
+
+    private static final class Shared {
+        private final int id;
+        private final String encoded;
+        private final List<Acl> acl;
+        private int references;
+
+        Shared(int id, String encoded, List<Acl> acl) {
+            this.id = id;
+            this.encoded = encoded;
+            this.acl = acl;
+        }
+    }
+
+    /** The keys are strings because those are comparable, so hash collisions that a client provokes stay cheap. */
+    private final Map<String, Shared> byEncoding = new HashMap<>();
+
+    /** Indexed by id minus 1. */
+    private final List<@Nullable Shared> byId = new ArrayList<>();
+
+    private final ArrayDeque<Integer> freeIds = new ArrayDeque<>();
+    private long heapBytes;
+
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    /** The heap that the ACL takes, however many znodes have it. */
+    static long heapBytes(@Nullable List<Acl> acl) {
+        return acl == null ? 0 : SHARED_BYTES + PackedAcl.encodedBytes(acl) + PackedAcl.heapBytes(acl);
+    }
+
+    boolean contains(@Nullable List<Acl> acl) {
+        return acl == null || byEncoding.containsKey(encode(acl));
+    }
+
+    /** Adds a reference to the ACL, and returns its id. */
+    int acquire(@Nullable List<Acl> acl) {
+        if (acl == null) {
+            return OPEN;
+        }
+        String encoded = encode(acl);
+        Shared shared = byEncoding.get(encoded);
+        if (shared == null) {
+            if (freeIds.isEmpty()) {
+                byId.add(null);
+                freeIds.push(byId.size());
+            }
+            shared = new Shared(freeIds.pop(), encoded, acl);
+            byEncoding.put(encoded, shared);
+            byId.set(shared.id - 1, shared);
+            heapBytes += heapBytes(acl);
+        }
+        shared.references++;
+        return shared.id;
+    }
+
+    void release(int id) {
+        if (id != OPEN && --shared(id).references == 0) {
+            Shared unused = shared(id);
+            byEncoding.remove(unused.encoded);
+            byId.set(id - 1, null);
+            freeIds.push(id);
+            heapBytes -= heapBytes(unused.acl);
+        }
+    }
+
+    @Nullable List<Acl> get(int id) {
+        return id == OPEN ? null : shared(id).acl;
+    }
+
+    private static String encode(List<Acl> acl) {
+        BinaryWriter out = new BinaryWriter(PackedAcl.encodedBytes(acl));
+        AclCodec.writeAcl(out, acl);
+        return new String(out.array(), 0, out.size(), StandardCharsets.ISO_8859_1);
+    }
+
+    private Shared shared(int id) {
+        return Objects.requireNonNull(byId.get(id - 1), "a znode refers to an ACL that was released");
+    }
+}

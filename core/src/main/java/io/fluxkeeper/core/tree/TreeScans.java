@@ -1,0 +1,115 @@
+package io.fluxkeeper.core.tree;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Lists, walks and counts subtrees, each of which is a range of keys in the pages. */
+final class TreeScans {
+    /** A znode with the open ACL and a key of at most this length has no {@link ZnodeEntry#excess}. */
+    private static final int SHORT_KEY_BYTES = 256;
+
+    private final ZnodeMap znodes;
+    private final Pages pages;
+
+    /** The totals of a subtree, as a quota counts them. */
+    record Usage(long count, long bytes, long excess) {}
+
+    TreeScans(ZnodeMap znodes) {
+        this.znodes = znodes;
+        this.pages = znodes.pages();
+    }
+
+    /**
+     * Returns the sorted child names. The iterator is valid only until the tree is next read or changed.
+     *
+     * @param after the exclusive lower bound; null to start at the first name
+     */
+    Iterator<String> childNames(String path, @Nullable String after) {
+        byte[] prefix = PathKeys.prefixBelow(path);
+        byte[] end = PathKeys.endOf(path);
+        PageCursor cursor = pages.seek(PathKeys.afterName(prefix, after == null ? "" : after));
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                while (cursor.isBelow(end)) {
+                    int slash = PathKeys.indexOfSlash(cursor.key(), prefix.length, cursor.keyLength());
+                    if (slash < 0) {
+                        return true;
+                    }
+                    pages.seek(cursor, PathKeys.endOf(cursor.key(), slash)); // skip the grandchildren
+                }
+                return false;
+            }
+
+            @Override
+            public String next() {
+                if (!hasNext()) {
+                    throw new NoSuchElementException();
+                }
+                int length = cursor.keyLength() - prefix.length;
+                String name = new String(cursor.key(), prefix.length, length, StandardCharsets.UTF_8);
+                cursor.next();
+                return name;
+            }
+        };
+    }
+
+    /**
+     * Returns the path that follows {@code after} in the subtree, or null at its end.
+     *
+     * @param descend whether the descendants of {@code after} are included
+     */
+    @Nullable String next(String top, String after, boolean descend) {
+        PageCursor cursor =
+                pages.seek(descend ? PathKeys.afterName(PathKeys.prefixBelow(after), "") : PathKeys.endOf(after));
+        return cursor.isBelow(PathKeys.endOf(top)) ? PathKeys.pathOf(cursor.key(), cursor.keyLength()) : null;
+    }
+
+    /** Returns the last path below the bound, or null if there is none. */
+    @Nullable String lastBefore(byte[] bound) {
+        byte[] key = pages.lowerKey(bound);
+        return key == null ? null : PathKeys.pathOf(key, key.length);
+    }
+
+    /** See {@link ZnodeTree#descendants}. */
+    int descendants(String top, int max, Predicate<Znode> shown) {
+        byte[] prefix = PathKeys.prefixBelow(top);
+        byte[] end = PathKeys.endOf(top);
+        int found = 0;
+        PageCursor cursor = pages.seek(prefix);
+        while (found <= max && cursor.isBelow(end)) {
+            found++;
+            Znode znode = znodes.unpack(cursor).znode;
+            if (znode.numChildren() == 0) {
+                cursor.next();
+            } else {
+                byte[] next = PathKeys.endOf(cursor.key(), cursor.keyLength());
+                if (shown.test(znode)) {
+                    next[next.length - 1] = PathKeys.SLASH;
+                }
+                pages.seek(cursor, next); // also because the predicate may read the tree, which invalidates cursors
+            }
+        }
+        return found;
+    }
+
+    /** Counts a subtree. This blocks execution on all peers, so it unpacks as few znodes as possible. */
+    Usage usage(String top) {
+        znodes.writeBackAll();
+        byte[] end = PathKeys.endOf(top);
+        long count = 0;
+        long bytes = 0;
+        long excess = 0;
+        for (PageCursor record = pages.seek(PathKeys.of(top)); record.isBelow(end); record.next()) {
+            count++;
+            bytes += ZnodeRecord.dataLength(record);
+            if (record.keyLength() > SHORT_KEY_BYTES || ZnodeRecord.hasAcl(record)) {
+                excess += znodes.unpack(record).excess();
+            }
+        }
+        return new Usage(count, bytes, excess);
+    }
+}

@@ -1,0 +1,154 @@
+package io.fluxkeeper.core.tree;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.binary.BinaryWriter;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.value.BlobRef;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** The cases that arise because znodes are packed. The tree has no cache here, so every read unpacks a record. */
+class PackedTreeTest {
+    private static final ZnodeTree.Sink NO_STORE = new ZnodeTree.Sink() {
+        @Override
+        public long znodePut(String path, long hashBefore, Znode znode) {
+            return 0;
+        }
+
+        @Override
+        public void znodeRemoved(String path, long hash) {}
+
+        @Override
+        public void znodeRowPut(String path, boolean added, Znode znode) {}
+
+        @Override
+        public void znodeRowRemoved(String path) {}
+    };
+
+    private final ZnodeTree tree = ZnodeTree.withBuiltIns(0);
+    private Zxid zxid = Zxid.of(1, 0);
+
+    @Test
+    void everyFieldSurvivesPackingWhateverItsValue() {
+        SplittableRandom random = new SplittableRandom(1);
+        ZnodeMap map = new ZnodeMap(0);
+        List<@Nullable Object> contents = Arrays.asList(
+                null, new byte[0], new byte[511], new byte[512], new BlobRef(Long.MAX_VALUE, 7, 70_000, -1));
+        for (int i = 0; i < 1_000; i++) {
+            Znode znode = new Znode(
+                    contents.get(i % contents.size()),
+                    i % 3 == 0 ? null : acl("user" + i % 7),
+                    number(random) & Long.MAX_VALUE,
+                    number(random) & Long.MAX_VALUE,
+                    number(random) & Long.MAX_VALUE,
+                    number(random),
+                    number(random),
+                    (int) number(random),
+                    (int) number(random),
+                    (int) number(random),
+                    (int) number(random),
+                    number(random));
+            long hash = number(random);
+            map.addUncached("/n" + i, znode, hash);
+
+            ZnodeEntry unpacked = Objects.requireNonNull(map.get("/n" + i));
+            assertThat(rowOf(unpacked.znode)).isEqualTo(rowOf(znode));
+            assertThat(unpacked.hash).isEqualTo(hash);
+        }
+    }
+
+    @Test
+    void aListingStartsAfterAnyTextInStringOrder() {
+        TreeSet<String> names = new TreeSet<>(
+                List.of(" ", "a", "a b", "a.", "a0", "aa", "a\u00e9", "a\ud7ff", "a\uf900", "a\uffef", "b", "\u20ac"));
+        create("/p", null);
+        create("/p0", null);
+        for (String name : names) {
+            create("/p/" + name, null);
+            create("/p/" + name + "/grandchild", null);
+        }
+        TreeSet<String> texts = new TreeSet<>(names);
+        texts.addAll(List.of("", "/", "a/", "a/grandchild", "a\0", "a\1z", "a\2", "a\3", "a\ud800", "a\udfffz"));
+        texts.addAll(List.of("a\ud83d\ude00", "a\uffff", "\uffff"));
+        for (String after : texts) {
+            assertThat(tree.children("/p", after, 100, 1 << 20).names())
+                    .as("after %s", Arrays.toString(after.chars().toArray()))
+                    .containsExactlyElementsOf(names.tailSet(after, false));
+        }
+    }
+
+    @Test
+    void aControlCharacterDoesNotStandForASlash() {
+        create("/a", null);
+        create("/a/b", null);
+        assertThat(tree.get("/a\1b")).isNull();
+    }
+
+    @Test
+    void descendantsOfAHiddenZnodeAreNotCounted() {
+        create("/p", null);
+        create("/p/hidden", acl("other"));
+        create("/p/hidden/child", null);
+        create("/p/open", null);
+        create("/p/open/child", null);
+        create("/q", null);
+        assertThat(tree.descendants("/p", 100, znode -> znode.acl() == null)).isEqualTo(3);
+        assertThat(tree.descendants("/p", 100, znode -> true)).isEqualTo(4);
+        assertThat(tree.descendants("/p", 2, znode -> true)).isGreaterThan(2);
+    }
+
+    @Test
+    void equalAclsAreChargedOnceAndFreedWithTheirLastZnode() {
+        long empty = tree.heapBytes();
+        create("/a", acl("x".repeat(500)));
+        long first = tree.heapBytes() - empty;
+        create("/b", acl("x".repeat(500)));
+        assertThat(first).isGreaterThan(1_000);
+        assertThat(tree.heapBytes() - empty - first).isLessThan(60);
+
+        apply(new Operation.Delete(ZnodePath.of("/a"), -1));
+        assertThat(Objects.requireNonNull(tree.get("/b")).acl()).isEqualTo(acl("x".repeat(500)));
+        apply(new Operation.Delete(ZnodePath.of("/b"), -1));
+        assertThat(tree.heapBytes()).isEqualTo(empty);
+    }
+
+    private void create(String path, @Nullable List<Acl> acl) {
+        apply(new Operation.Create(path, null, CreateMode.PERSISTENT, acl));
+    }
+
+    private void apply(Operation operation) {
+        zxid = zxid.next();
+        TreePlan plan = tree.plan(zxid, 0, SessionId.NONE, 0);
+        assertThat(plan.execute(List.of(operation), false)).isNull();
+        tree.install(plan, NO_STORE);
+        tree.flushRows(NO_STORE);
+        tree.audit();
+    }
+
+    private static List<Acl> acl(String user) {
+        return List.of(new Acl(Acl.ALL, new Identity("sasl", user)));
+    }
+
+    /** Zero, small, large and negative numbers, all frequent. */
+    private static long number(SplittableRandom random) {
+        return random.nextInt(4) == 0 ? 0 : random.nextLong() >> random.nextInt(64);
+    }
+
+    static byte[] rowOf(Znode znode) {
+        BinaryWriter out = new BinaryWriter();
+        znode.writeTo(out);
+        return out.toByteArray();
+    }
+}
