@@ -70,7 +70,7 @@ class ClientTest {
         "fluxkeeper.username=shop, set both fluxkeeper.username and fluxkeeper.password",
         "fluxkeeper.tls.ca=missing.pem, missing.pem",
         "fluxkeeper.discovery.instance-port=0, 1 to 65535",
-        "spring.config.import=fluxkeeper:config, as in fluxkeeper:/config/app",
+        "spring.config.import=fluxkeeper:config, such as fluxkeeper:/config/app",
         "spring.config.import=fluxkeeper:/missing, optional:fluxkeeper:/missing"
     })
     void misconfigurationIsReportedWithoutAStackTrace(String property, String report, CapturedOutput log) {
