@@ -15,7 +15,10 @@ public final class SemanticsVersion {
     /** Adds container znodes, which the ensemble deletes some time after their last child is deleted. */
     public static final int CONTAINERS = 3;
 
-    /** From this version on, log time follows the leader's clock even if that clock is far behind it. */
+    /**
+     * From this version on, transaction timestamps jump back to the leader's clock if they have run far ahead of that
+     * clock. In earlier versions, timestamps never decrease.
+     */
     public static final int TIME_FOLLOWS_CLOCK = 4;
 
     /**
@@ -54,15 +57,18 @@ public final class SemanticsVersion {
     /** From this version on, blobs (large values) stay in the journal, and the state holds only references to them. */
     public static final int VALUES_IN_JOURNAL = 5;
 
-    /** From this version on, a state file may contain change log blocks that are newer than its checkpoint. */
+    /**
+     * From this version on, a state file may contain change log blocks for transactions that come after the file's last
+     * checkpoint.
+     */
     public static final int BLOCKS_AHEAD = 5;
 
     /** From this version on, the reply table (the write replies kept for all sessions) has a total size limit. */
     public static final int REPLY_EVICTION = 6;
 
     /**
-     * A peer whose release supports this version can send blobs, state rows and log entries to repair another peer's
-     * damaged copies. The version need not be active.
+     * Peers can repair each other's damaged data by sending blobs, state rows and log entries. This requires only a
+     * release that supports this version; the ensemble does not have to activate the version.
      */
     public static final int REPAIR = 6;
 
@@ -72,10 +78,16 @@ public final class SemanticsVersion {
     /** From this version on, the leader can truncate the change log to free disk space. */
     public static final int CHANGE_LOG_TRUNCATION = 6;
 
-    /** A peer whose release supports this version understands health reports. The version need not be active. */
+    /**
+     * Peers send health reports to any peer whose release supports this version, even if the ensemble has not activated
+     * the version.
+     */
     public static final int HEALTH_REPORTS = 6;
 
-    /** A peer whose release supports this version announces its address. The version need not be active. */
+    /**
+     * A peer announces its address if its release supports this version, even if the ensemble has not activated the
+     * version.
+     */
     public static final int ADDRESS_ANNOUNCEMENTS = 6;
 
     /** The name of the setting that holds the active version. It can only be raised. */

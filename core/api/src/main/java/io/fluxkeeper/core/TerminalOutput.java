@@ -67,7 +67,10 @@ public final class TerminalOutput {
         return text.chars().noneMatch(TerminalOutput::isUnsafe);
     }
 
-    /** Joiners and other format characters are allowed, because emoji and several scripts need them. */
+    /**
+     * Whether the character could control the terminal, break the line or change the text direction. Other invisible
+     * characters, such as zero-width joiners, count as safe because emoji and several writing systems need them.
+     */
     private static boolean isUnsafe(int c) {
         return Character.isISOControl(c) // C0, DEL and C1
                 || c == 0x061c // the three direction marks

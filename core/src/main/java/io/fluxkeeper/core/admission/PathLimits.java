@@ -9,17 +9,23 @@ import io.fluxkeeper.core.znode.QuotaPaths;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the length and depth of paths in writes. An existing znode from a release without these limits can still be
- * changed and deleted.
+ * Limits the length and depth of paths in writes. An older release may have created znodes that exceed these limits;
+ * clients can still change and delete those znodes.
  */
 public final class PathLimits {
     public static final int CHARACTERS_MAX = 16_384;
     public static final int LEVELS_MAX = 1_024;
 
-    /** Lower than {@link #LEVELS_MAX}, because every write is checked against all quotas above its path. */
+    /**
+     * The maximum depth of a path that has a quota. This limit is lower than {@link #LEVELS_MAX}, because each ancestor
+     * of a znode can have a quota, and a write must check all of them.
+     */
     public static final int QUOTA_LEVELS_MAX = 64;
 
-    /** The levels that a quota znode adds: {@code /zookeeper/quota} before the path, and the limits znode after it. */
+    /**
+     * A quota's limits are stored at {@code /zookeeper/quota/PATH/zookeeper_limits}, which is this many levels deeper
+     * than PATH.
+     */
     private static final int QUOTA_EXTRA_LEVELS = 3;
 
     private static final int SHOWN_CHARACTERS_MAX = 200;

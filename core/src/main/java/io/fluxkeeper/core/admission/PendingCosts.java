@@ -9,7 +9,10 @@ final class PendingCosts {
     long ephemerals;
     long replyBytes;
 
-    /** The largest {@link Cost#perEphemeralChild} seen. Reset to 0 once no pending write has such a cost. */
+    /**
+     * The highest heap cost per ephemeral child ({@link Cost#perEphemeralChild}) among admitted writes. The value does
+     * not drop when one write is answered; it is reset to 0 once no pending write has such a cost.
+     */
     long perEphemeralChild;
 
     private int withLongAcls;

@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes quotas limit memory too. As in ZooKeeper, quotas count only znodes and data, so very long paths and ACLs could
- * fill the tree without exceeding any quota. Their <em>excess</em>, the heap they take beyond an ordinary znode's
- * overhead, therefore counts against both hard limits: as bytes, and as one znode per KiB.
+ * fill the tree without exceeding any quota. A znode's <em>excess</em> is the heap that its path and ACL take beyond
+ * the overhead of an ordinary znode. This class counts the excess against both hard limits: each byte counts toward the
+ * byte limit, and each KiB counts as one znode toward the count limit.
  */
 final class QuotaOverhead {
     private static final int BYTES_PER_ZNODE = 1_024;
@@ -23,10 +24,12 @@ final class QuotaOverhead {
     private QuotaOverhead() {}
 
     /**
-     * The first quota that the write would exceed; null for none. Quotas without any excess are checked when the write
-     * is applied.
+     * Returns the first quota that the write would exceed once the excess (the heap for long paths and ACLs) is
+     * counted; null for none. Skips quotas that have no excess, because the ordinary quota check covers them when the
+     * write is applied.
      *
-     * @param pendingExcess the excess of all pending writes, which may fall under any quota
+     * @param pendingExcess the total excess of all pending writes. It is not tracked per quota, so all of it counts
+     *     against each quota to which this write adds excess
      */
     static Quotas.@Nullable Quota exceeded(Quotas quotas, TreeGrowth growth, long pendingExcess) {
         if (quotas.isEmpty()) {

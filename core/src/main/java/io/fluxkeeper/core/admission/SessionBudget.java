@@ -9,14 +9,17 @@ import java.util.Map;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps sessions within their share of the heap, and keeps one connection or one address from opening all of them. */
+/**
+ * Limits the number of sessions to what fits in their share of the heap. Also prevents a single connection or client
+ * address from taking all session slots.
+ */
 final class SessionBudget {
     /** The heap per session, including its expiry timer, its attachment, and a small reply table. */
     static final int SESSION_BYTES = 1_536;
 
     /**
-     * Reserves 1/16 of the session capacity: a client address that already holds half of the capacity may not use it. A
-     * limit per connection is not enough, because sessions outlive their connections.
+     * The last 1/16 of the session slots is closed to any client address that already holds half of all slots. A limit
+     * per connection is not enough: sessions outlive their connections, so a client could reconnect and open more.
      */
     private static final int ADDRESS_RESERVE_DIVISOR = 16;
 
@@ -37,8 +40,8 @@ final class SessionBudget {
     }
 
     /**
-     * Returns why the client may not open a session; otherwise null. Also returns null if only {@code sessionsMax} is
-     * exceeded, since that limit is checked when the request is applied.
+     * Returns the reason why the client may not open a session, or null if it may. This method does not enforce
+     * {@code sessionsMax}; the state machine checks that limit when it applies the request.
      */
     @Nullable String violation(Writer writer, StateMachine state) {
         int sessionsMax = state.settings().sessionsMax();

@@ -23,10 +23,16 @@ final class TreeBudget {
         FULL
     }
 
-    /** Pending writes may add this many bytes even if that exceeds this peer's share of the free space. */
+    /**
+     * This peer's pending writes may always add this many bytes if the tree has room for them, even if the peer's share
+     * of the free space is smaller.
+     */
     private static final long PENDING_BYTES_MIN = 64 << 10;
 
-    /** The most reserve bytes that one write may use. Also the limit per connection, not counting ephemeral znodes. */
+    /**
+     * The most bytes that one write may take from the reserve. The same limit applies to the total that one connection
+     * takes, but ephemeral znodes do not count toward that total.
+     */
     private static final long DRAW_BYTES_MAX = 8 << 10;
 
     /** Once a quarter of the reserve is used, a connection with this many ephemeral znodes may not create another. */
@@ -41,11 +47,15 @@ final class TreeBudget {
     /** The bytes that each connection has taken from the reserve, excluding ephemeral znodes. */
     private final Map<Long, Long> drawn = new HashMap<>();
 
-    /** The bytes taken from the reserve per client address, since a client can open one connection after another. */
+    /**
+     * The bytes that each client address has taken from the reserve. Without this count, a client could evade the limit
+     * per connection by reconnecting.
+     */
     private final Map<String, Long> drawnByAddress = new HashMap<>();
 
     /**
-     * Connections with a pending write that uses the reserve. Each may have only one, so that the accounting is exact.
+     * The connections that have a pending write which uses the reserve. A connection may have only one such write at a
+     * time, so that its use of the reserve is counted exactly.
      */
     private final Set<Long> drawing = new HashSet<>();
 
@@ -75,7 +85,8 @@ final class TreeBudget {
      */
     Decision decide(Writer writer, boolean inSession, TreeGrowth growth, long treeBytes, long pending, int peers) {
         long bytes = growth.bytes();
-        // A single pending write may exceed this peer's share; otherwise large writes would never fit.
+        // If no other write is pending, this write may use all of the free space, not just this peer's share. Otherwise
+        // a write larger than the share could never be admitted.
         boolean fitsAlone = fits(treeBytes, bytes, 1);
         if (bytes == 0
                 || (pending == 0 && fitsAlone)

@@ -10,8 +10,8 @@ import io.fluxkeeper.core.znode.AccessRules;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's hard limit on the tree's size, including the reserve. It catches writes admitted by followers that run
- * an earlier release, lag behind, or have a larger heap.
+ * The leader's hard limit on the tree's size: {@code treeBytesMax} plus the reserve. The leader checks writes again
+ * because a follower may admit too much if it runs an earlier release, lags behind, or has a larger heap.
  */
 public final class TreeSizeLimit {
     /** The limit on the tree's heap size; 0 for no limit. */

@@ -8,8 +8,9 @@ import io.fluxkeeper.core.protocol.WriteStamp;
 import java.util.List;
 
 /**
- * Bounds the recorded replies while the ensemble's semantics version does not support evicting them. At the limit, a
- * session may only make small writes, one at a time, since each such write acknowledges and frees the previous reply.
+ * Limits the size of the reply table while the ensemble's semantics version does not support evicting replies. Once the
+ * table is at the limit, a session may only make small writes, one at a time. Each such write acknowledges the
+ * session's previous reply, which frees that reply, so the session holds only one small reply.
  */
 final class UnevictedReplies {
     private static final int SMALL_BYTES_MAX = 1_024;

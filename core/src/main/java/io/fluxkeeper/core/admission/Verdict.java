@@ -6,14 +6,15 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 public sealed interface Verdict {
 
     /**
-     * The write is admitted, and holds these amounts of the budgets until it is answered.
+     * The write is admitted. The following amounts are charged to the peer's budgets until the write is answered.
      *
-     * @param treeBytes growth of the tree
-     * @param excessBytes the part of that growth that counts against quotas
-     * @param ephemerals new ephemeral znodes
-     * @param perEphemeralChild see {@link io.fluxkeeper.core.tree.TreeGrowth#perEphemeralChild}
-     * @param replyBytes the size of the recorded reply, if it is large and cannot be evicted
-     * @param fromReserve whether the write draws on the reserve of a full tree
+     * @param treeBytes the heap that the write adds to the tree
+     * @param excessBytes the part of {@code treeBytes} that is due to long paths and ACLs, and counts against quotas
+     * @param ephemerals the number of ephemeral znodes that the write creates
+     * @param perEphemeralChild the extra heap that each ephemeral child would take under the longest ACL in this write;
+     *     see {@link io.fluxkeeper.core.tree.TreeGrowth#perEphemeralChild}
+     * @param replyBytes the size of the recorded reply, if it is large and cannot be evicted; otherwise 0
+     * @param fromReserve whether the write uses the reserve of a full tree
      */
     record Cost(
             long treeBytes,
@@ -25,7 +26,7 @@ public sealed interface Verdict {
             implements Verdict {
         public static final Cost NONE = new Cost(0, 0, 0, 0, 0, false);
 
-        /** The cost of opening a session; compared by identity. */
+        /** Marks a request that opens a session. Its fields equal those of {@link #NONE}, so compare it with ==. */
         static final Cost NEW_SESSION = new Cost(0, 0, 0, 0, 0, false);
     }
 
@@ -36,7 +37,10 @@ public sealed interface Verdict {
      */
     record Rejection(ErrorCode code, String path, String message) implements Verdict {
 
-        /** Whether the client may retry. If not, a sequenced write still consumes its cxid. */
+        /**
+         * Whether the client may retry the request. If the rejection is permanent, a write in a session still consumes
+         * its cxid.
+         */
         public boolean isTemporary() {
             return code.next() == ErrorCode.Next.RETRY_LATER;
         }

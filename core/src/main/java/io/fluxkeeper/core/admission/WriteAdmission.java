@@ -35,7 +35,10 @@ public final class WriteAdmission {
         void limitReached(String limit, String message);
     }
 
-    /** An upper bound for the cost of one setData, the most common write. Using it saves a lookup and an allocation. */
+    /**
+     * An upper bound for the cost of one setData, the most common write. Charging this constant avoids looking up the
+     * znode and allocating an exact cost.
+     */
     private static final Cost ONE_SET = new Cost(BlobRef.LENGTH_MIN, 0, 0, 0, 0, false);
 
     private static final Rejection RETRY = new Rejection(
@@ -57,7 +60,10 @@ public final class WriteAdmission {
         this.replies = new UnevictedReplies(budgets.unevictedReplies());
     }
 
-    /** Rejects paths that exceed the limits. Call before all other checks, whose messages would repeat the path. */
+    /**
+     * Rejects paths that are too long or too deep. Call this before all other checks, because their error messages
+     * would include the whole oversized path.
+     */
     public @Nullable Rejection checkPaths(List<Operation> operations) {
         for (int i = 0; i < operations.size(); i++) {
             Rejection rejection =

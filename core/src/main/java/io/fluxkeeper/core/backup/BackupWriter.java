@@ -17,7 +17,10 @@ public final class BackupWriter {
     /** Written instead of a chunk length to start the trailer. */
     static final int END = 0;
 
-    /** The largest chunk. Rows are never split, and a change log block can be this large. */
+    /**
+     * The maximum size of a chunk. A chunk must be able to hold any single row, and a row that stores a change log
+     * block can be this large.
+     */
     static final int CHUNK_BYTES_MAX = 128 << 20;
 
     private final CRC32C crc = new CRC32C();

@@ -3,13 +3,18 @@ package io.fluxkeeper.core.backup;
 import io.fluxkeeper.core.Zxid;
 
 /**
- * Chooses the first epoch of a restored ensemble. That epoch must exceed all earlier ones, even if the same backup is
- * restored twice: clients reject zxids older than those they have seen, and fencing tokens must increase. Only the
- * clock distinguishes two such restores, so older backups skip more epochs. There are only 2^23 epochs, so the number
- * skipped grows with the square root of the backup's age and stays below a quarter of the remaining epochs.
+ * Chooses the first epoch of a restored ensemble. That epoch must exceed all epochs used before, because clients reject
+ * zxids older than those they have seen, and fencing tokens must increase.
+ *
+ * <p>This must hold even if the same backup is restored twice. Only the time of the restore differs between the two, so
+ * a restore skips more epochs the older the backup is. There are only 2^23 epochs, so the number skipped grows with the
+ * square root of the backup's age and stays below a quarter of the remaining epochs.
  */
 final class EpochLeap {
-    /** The minimum number of epochs to skip: more than the original ensemble is likely to use soon after a backup. */
+    /**
+     * The minimum number of epochs to skip. The original ensemble may have started new epochs after the backup was
+     * taken, but is unlikely to have started this many in a short time.
+     */
     private static final long EPOCHS_MIN = 1_000;
 
     private static final double EPOCHS_PER_ROOT_SECOND = 200;

@@ -17,8 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Filters the old member list out of a backup's rows. Deleting it in a transaction would be too late: a peer connects
- * to the members in its state before it applies anything.
+ * Removes the old ensemble's member list from a backup's rows. Deleting the list in a transaction after the restore
+ * would be too late: a starting peer connects to the members listed in its state before it applies any transaction.
  */
 final class MemberListFilter implements BackupReader.ChunkConsumer {
     private static final String LIST = StateTable.ZNODES.storedKey(MemberList.PATH);

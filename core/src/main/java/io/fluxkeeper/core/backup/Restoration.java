@@ -41,8 +41,8 @@ import java.util.TreeSet;
  */
 public final class Restoration {
     /**
-     * The minimum journal format. It locks out older releases, which would let empty peers elect a leader that lacks
-     * the backup.
+     * The lowest journal format that a restore writes. Older releases cannot open this format, which is intended: they
+     * would let peers with empty data directories elect a leader that lacks the backup.
      */
     private static final int FORMAT_MIN = 6;
 
@@ -148,8 +148,8 @@ public final class Restoration {
         long epoch = EpochLeap.after(backup.applied().epoch(), options.nowMillis - state.lastTimeMillis());
         List<byte[]> first = firstTransactions(state);
         boolean zab = options.consensus == Algorithm.ZAB;
-        // Peers compare backups by this chain hash. It includes the digest, because imported backups have no chain
-        // hash.
+        // Peers compare this chain hash to tell whether they restored the same backup. An imported backup has no chain
+        // hash of its own, so mix in the state digest to tell such backups apart.
         long chain = ChainHash.extend(backup.chain() ^ backup.digest(), backup.applied(), new byte[0]);
         StateMeta base = new StateMeta(zab ? backup.applied() : paxosBase(epoch, first.size()), chain, backup.digest());
         List<DurableRecord> records = new ArrayList<>();
@@ -164,9 +164,10 @@ public final class Restoration {
     }
 
     /**
-     * Returns the zxid to give the restored state under Multi-Paxos. Slots must have no gaps, so the zxid moves
-     * forward, as if all skipped slots were no-ops. The last restore entry then lands in the first slot of the new
-     * epoch, so a peer whose log has reached that epoch has all the restore entries.
+     * Returns the zxid to give the restored state under Multi-Paxos. A Paxos log cannot skip slots to reach the new
+     * epoch, so the state itself gets a later zxid, as if all skipped slots held no-ops. The zxid is chosen so that the
+     * last entry written by the restore lands in the first slot of the new epoch. A peer whose log has reached that
+     * epoch therefore has all of the restore's entries.
      */
     private static Zxid paxosBase(long epoch, int entries) {
         return Zxid.of(epoch - 1, Zxid.COUNTER_MAX - (entries - 1));
@@ -197,8 +198,9 @@ public final class Restoration {
     }
 
     /**
-     * Clears the old addresses from {@code /zookeeper/config} and expires all sessions. A client that resumed its
-     * session would not learn that its later writes are gone, and would again hold locks that it had released.
+     * Returns the transactions that clear the old addresses from {@code /zookeeper/config} and expire all sessions. If
+     * the sessions survived, a client could resume its session without noticing that its writes since the backup are
+     * lost. The client would also hold locks again that it released after the backup.
      */
     private static List<byte[]> firstTransactions(StateMachine state) {
         Operation clearConfig = new Operation.SetData(ZnodePath.of(WriteAuthorizer.CONFIG), new byte[0], -1);

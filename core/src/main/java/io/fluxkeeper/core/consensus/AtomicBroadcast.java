@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 public interface AtomicBroadcast {
     void handle(Input input, Effects effects);
 
-    /** Whether entries are waiting for delivery, so the host should run another input batch even if it is empty. */
+    /**
+     * Whether entries are waiting for delivery. If so, the host should run another input batch, even if it has no new
+     * inputs.
+     */
     boolean hasMoreToDo();
 
     /** Whether {@link #propose} would accept a payload now. */
@@ -27,18 +30,23 @@ public interface AtomicBroadcast {
     boolean hasDiskSpace();
 
     /**
-     * Like {@link #hasDiskSpace}, but for deletes, which may use half of the space that other writes must leave free.
+     * Like {@link #hasDiskSpace}, but with the lower threshold that applies to deletes. A delete needs only half of the
+     * free disk space that other writes need.
      */
     default boolean hasDiskReserve() {
         return hasDiskSpace();
     }
 
-    /** Tells consensus whether the state store lags so far behind that the replica is waiting for the store. */
+    /**
+     * Tells consensus whether the replica is currently waiting for the state store, which has fallen too far behind the
+     * log.
+     */
     default void storeBehind(boolean behind) {}
 
     /**
-     * Whether the running snapshot transfers can keep up with more writes now. If not, the caller should delay client
-     * writes, or the log retained for the transfers would outgrow its limit. {@link #propose} does not check this.
+     * Whether the leader can accept more writes without outrunning a snapshot transfer. The leader retains all new log
+     * entries during a transfer, and that part of the log has a size limit. If this returns false, the caller should
+     * delay client writes; {@link #propose} does not check this.
      */
     boolean transfersAllowWrites();
 
@@ -80,7 +88,10 @@ public interface AtomicBroadcast {
      */
     default void leaveLargeEntriesIn(BlobSource journal) {}
 
-    /** Reports that the entry's payload is unreadable, so peers that lack the entry must get a snapshot instead. */
+    /**
+     * Reports that the entry's payload cannot be read from the journal. A peer that still needs this entry must receive
+     * a snapshot instead.
+     */
     default void entryLost(Zxid zxid) {}
 
     /**
@@ -97,9 +108,9 @@ public interface AtomicBroadcast {
     Zxid lastCommitted();
 
     /**
-     * The latest tick such that this leader has heard from a quorum (itself included) since that tick; -1 if not
-     * leading. Ticks count from construction. Session expiry uses this value, so that an isolated leader expires no
-     * sessions.
+     * The most recent tick at which this leader is known to have had contact with a quorum: every peer of some quorum
+     * (counting the leader) was heard from at or after that tick. Returns -1 if this peer is not leading. Ticks count
+     * from construction. Session expiry uses this value, so that an isolated leader expires no sessions.
      */
     long quorumHeardTick();
 

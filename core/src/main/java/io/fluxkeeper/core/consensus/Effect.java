@@ -68,7 +68,10 @@ public sealed interface Effect {
         }
     }
 
-    /** Sends a message over exactly this link. The message is silently dropped if the link is gone. */
+    /**
+     * Sends a message over the link with the given id. If that link has closed, the message is silently dropped, even
+     * if there is a newer link to the same peer.
+     */
     record Send(PeerId to, long link, PeerMessage message, When when) implements Effect {
         @Override
         public void handledBy(Handler handler) {
@@ -78,7 +81,10 @@ public sealed interface Effect {
 
     /** When a message may be sent. */
     enum When {
-        /** The default: only after every record emitted so far, by any step, is durable. */
+        /**
+         * The default. The host holds the message until all journal records emitted before it are durable, including
+         * the records of earlier steps.
+         */
         DURABLE,
         /**
          * Immediately, but never ahead of an earlier message in the same {@link PeerMessage.Lane}. Only for messages
@@ -113,8 +119,8 @@ public sealed interface Effect {
     }
 
     /**
-     * Asks the host to keep its last checkpoint readable (pinned) as a snapshot for another peer to download. The host
-     * responds with {@link Input.SnapshotPinned}.
+     * Asks the host to pin its last checkpoint, so that the checkpoint stays readable while another peer downloads it
+     * as a snapshot. The host responds with {@link Input.SnapshotPinned}.
      */
     record PinSnapshot(PeerId to, long link, long transfer) implements SnapshotStep {
         @Override
@@ -171,7 +177,10 @@ public sealed interface Effect {
         }
     }
 
-    /** A read index confirmed by a quorum: no entry after {@code zxid} was committed when the index was requested. */
+    /**
+     * A quorum has confirmed the read index. Every entry that was committed when the index was requested is at or
+     * before {@code zxid}.
+     */
     record ReadIndexReady(long token, Zxid zxid) implements Effect {
         @Override
         public void handledBy(Handler handler) {

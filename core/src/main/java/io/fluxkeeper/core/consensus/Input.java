@@ -186,13 +186,13 @@ public sealed interface Input {
 
     /**
      * Reports how long this process was paused (stopped, throttled or collecting garbage) during the last second or so.
-     * The host may omit a measurement below {@link #NOTABLE_PERCENT} if the previous one was below it too.
+     * If several measurements in a row are below {@link #NOTABLE_PERCENT}, the host may report only the first.
      *
-     * @param percent the paused share of the measured time
+     * @param percent the percentage of the measured time for which the process was paused
      */
     record ProcessPaused(int percent) implements Input {
 
-        /** Being paused for a smaller share of the time is normal. */
+        /** A process that is paused for less than this percentage of the time is running normally. */
         public static final int NOTABLE_PERCENT = 25;
 
         @Override

@@ -48,7 +48,10 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     /** The connected peers that support {@link MembershipState}. */
     private final TreeSet<PeerId> greeted = new TreeSet<>();
 
-    /** The configuration last reported to the host. The one recovered at startup is not reported. */
+    /**
+     * The voting configuration last reported to the host. It starts as the configuration recovered from disk, so that
+     * only later changes are reported.
+     */
     private @Nullable JointConfig reportedConfig;
 
     /** Whether the last membership record in the journal says LEARNER. */
@@ -83,7 +86,10 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     /** The end of this peer's log, for comparison with other peers. */
     public abstract LogPosition position();
 
-    /** Promises and returns an epoch or ballot far above any that another peer could be using. */
+    /**
+     * Picks an epoch or ballot far above any that another peer could be using, records it as this peer's promise, and
+     * returns it.
+     */
     protected abstract long promiseFarAhead();
 
     /** Leaves the current role and starts a leader election. */
@@ -190,9 +196,10 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     }
 
     /**
-     * Whether this peer must not lead, because it lacks the backup that its ensemble was bootstrapped from. Peers that
-     * bootstrap with an empty data directory may vote immediately, so even a majority may lack the backup. The check
-     * ends with the first membership change: by then a majority has the backup, or the operator has accepted its loss.
+     * Whether this peer must not lead, because it lacks the backup that its ensemble was bootstrapped from. An election
+     * alone does not rule out such a leader: peers that bootstrap with an empty data directory may vote immediately,
+     * and they may form a majority. After the first membership change, this method returns false, because by then a
+     * majority has the backup or the operator has accepted its loss.
      */
     protected final boolean lacksInitialState() {
         InitialState initial = InitialState.ofEnsemble(bootstrap.ensembleId());
@@ -215,8 +222,8 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     }
 
     private void sendMembershipState(PeerId peer) {
-        // Report an empty log after a restore: the backup is not part of the receiver's history, so --accept-loss at
-        // the receiver must not choose this peer as the one with the newest data.
+        // A peer that holds a restored backup reports an empty log. The backup is not part of the receiver's history,
+        // so if the receiver runs with --accept-loss, it must not pick this peer as the one with the newest data.
         LogPosition position = bootstrap.holdsBackup() ? new LogPosition(0, Zxid.ZERO) : position();
         MembershipState state =
                 voterTracker.stateFor(peer, bootstrap.isVoter(), promised(), serves, position, recovery.isAccepted());
@@ -252,7 +259,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
                 voterTracker.onServing(recovery.isAccepted(), this);
                 recovery.disarm();
             }
-            broadcastMembershipState(); // also reports the current promise
+            broadcastMembershipState(); // the message also carries this peer's current promise
         }
     }
 
@@ -266,8 +273,9 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     }
 
     /**
-     * Retries the bootstrap, and suspends a sole voter while another ensemble lists it as a member. Majorities prevent
-     * a split brain in larger ensembles, but a sole voter has only this check.
+     * Retries the bootstrap if this peer has no ensemble yet. Also suspends this peer if it is the only voter of its
+     * ensemble while another ensemble lists it as a member. In a larger ensemble, the need for a majority prevents a
+     * split brain; a sole voter is a majority by itself, so it needs this check.
      */
     private void checkClaims() {
         if (bootstrap.membership() == Membership.NONE) {
@@ -283,7 +291,10 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         }
     }
 
-    /** Unsafe recovery ({@code --accept-loss}): makes this peer the only voter, giving up any data that it lacks. */
+    /**
+     * Unsafe recovery ({@code --accept-loss}): makes this peer the only voter. Any committed writes that this peer does
+     * not have are lost.
+     */
     public final void forceNewEnsemble() {
         voterTracker.forceNewEnsemble(promiseFarAhead(), this);
         bootstrap.forceVote(this);
@@ -372,7 +383,8 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
 
     @Override
     public final void recordMembership(MembershipMark mark) {
-        // Check wasLearner too: a learner may have no voting configuration, because early releases do not send one.
+        // A peer that already has a voting configuration is regaining its vote, not bootstrapping. So is a former
+        // learner, which may lack a configuration because peers of early releases do not send one.
         boolean regained = mark.membership() == Membership.FOUNDED && (wasLearner || voterTracker.members() != null);
         wasLearner = mark.membership() == Membership.LEARNER;
         write(mark);

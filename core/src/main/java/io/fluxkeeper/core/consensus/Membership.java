@@ -1,8 +1,9 @@
 package io.fluxkeeper.core.consensus;
 
 /**
- * A peer's membership status. Only the votes, promises and acknowledgements of a {@link #FOUNDED} peer count: a peer
- * whose disk was wiped has forgotten its promises, and must not be mistaken for a new one.
+ * A peer's membership status. Only the votes, promises and acknowledgements of a {@link #FOUNDED} peer count. A peer
+ * whose disk was wiped looks like a new peer, but it has forgotten its earlier promises and could break them if it
+ * voted right away.
  */
 public enum Membership {
     /** No ensemble yet: this is the first start, or the disk was wiped. */

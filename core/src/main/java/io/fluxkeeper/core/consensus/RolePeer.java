@@ -65,9 +65,10 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     protected abstract long epoch();
 
     /**
-     * Whether a configuration proposed in this epoch or ballot proves that this peer has missed no unsafe recovery. An
-     * unsafe recovery raises the epoch (or ballot round) by at least 1,000, so a lower one rules it out. A higher one
-     * does so only if this peer has accepted entries from a leader whose epoch or ballot is at least as high.
+     * Tests the epoch or ballot in which a configuration was proposed. Returns true if that number shows that this peer
+     * cannot have missed an unsafe recovery before the proposal. There are two such cases. First, the epoch (or ballot
+     * round) is below 1,000: an unsafe recovery would have raised it by at least 1,000. Second, this peer has itself
+     * accepted entries from a leader with the same or a higher epoch or ballot.
      */
     protected abstract boolean precedesAnyLoss(long leadership);
 
@@ -98,7 +99,10 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         return present;
     }
 
-    /** Switches to the next role. The old role is then inactive and must return immediately. */
+    /**
+     * Switches to the next role. The old role is inactive after this call, so if the old role is the caller, it must
+     * return immediately.
+     */
     protected final void become(R next) {
         current().leave();
         role = next;
@@ -132,7 +136,8 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         if (!started) {
             started = true;
             emitStatus();
-            // Apply entries known to be committed now; the rest must wait for a leader.
+            // At startup, apply the entries that are already known to be committed. The other entries must wait until a
+            // leader commits them.
             log.deliver();
             peer.bootstrap.start(peer);
             current().enter();
@@ -222,8 +227,8 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     public final Effect.Status status() {
         R present = current();
         PeerId leader = present.leader();
-        // Ignore the stall on a leader, which steps down instead. Ignore it in a one-peer ensemble too, because the
-        // clients have no other peer to use.
+        // A leader with a stalled disk steps down, so it does not report the stall here. The only peer of an ensemble
+        // keeps serving despite a stall, because its clients have no other peer to use.
         String stall = present.role() == Role.LEADING ? null : health.stallReason();
         boolean stalled = stall != null && !peer.ensemble.others().isEmpty();
         boolean serving = present.isServing() && !stalled;
@@ -251,7 +256,10 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         return reason.isEmpty() ? peer.voterTracker.missingMembersNote() : reason;
     }
 
-    /** Emits the status if it changed. Runs after every step; call it earlier if other effects depend on the change. */
+    /**
+     * Emits the status if it has changed. This method runs after every step. Call it during a step if the host must see
+     * the new status before the step's remaining effects.
+     */
     protected final void emitStatus() {
         Effect.Status status = status();
         if (status.serving()) {
@@ -260,7 +268,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         if (!status.equals(lastStatus)) {
             lastStatus = status;
             peer.emit(new Effect.StatusChanged(status));
-            peer.setServing(current().isServing()); // a stalled follower still has a leader
+            peer.setServing(current().isServing()); // ignores a disk stall: the follower still has a leader
         }
     }
 

@@ -11,7 +11,10 @@ public final class ArrayHeap {
         return isHumongous(length) ? (length / REGION_BYTES + 1) * REGION_BYTES : length;
     }
 
-    /** Whether an array of this length is humongous, so that one extra byte can cost a whole region. */
+    /**
+     * Whether G1 treats an array of this length as humongous. Such an array occupies whole regions, so one extra byte
+     * can cost another region.
+     */
     static boolean isHumongous(long length) {
         return length >= REGION_BYTES / 2;
     }

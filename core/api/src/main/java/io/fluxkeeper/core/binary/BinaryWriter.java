@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /** Appends values to a growing byte array, for {@link BinaryReader} to read. Not thread-safe. */
 public final class BinaryWriter {
     /**
-     * The maximum spare capacity added after a large value. The spare capacity keeps the few fields that follow the
-     * value from doubling the array.
+     * The most spare bytes to add when the array grows for a large value. Without spare bytes, the small fields written
+     * after the value would make the large array double in size.
      */
     private static final int HEADROOM_BYTES_MAX = 4 << 10;
 
@@ -32,7 +32,10 @@ public final class BinaryWriter {
         this(new byte[Math.max(16, capacity)]);
     }
 
-    /** @param buffer the initial buffer, which the writer takes over and replaces when it is full */
+    /**
+     * @param buffer the initial buffer. The writer owns this array from now on, and switches to a larger copy when the
+     *     array is full
+     */
     public BinaryWriter(byte[] buffer) {
         bytes = buffer;
     }
@@ -95,7 +98,7 @@ public final class BinaryWriter {
         return bytes;
     }
 
-    /** Overwrites an int written before, for lengths known only at the end. */
+    /** Overwrites an int that was written earlier. Use this to fill in a length prefix after writing the content. */
     public void setInt(int position, int value) {
         if (position < 0 || position + 4 > size) {
             throw new IndexOutOfBoundsException(

@@ -4,9 +4,11 @@ import java.lang.ref.SoftReference;
 import java.util.ArrayDeque;
 
 /**
- * A pool of large byte arrays. Objects that live for a few seconds are the most expensive for a generational collector:
- * they are copied repeatedly and fill the old generation. The pool never holds more arrays than were in use at once,
- * and holds them softly, so they are freed under memory pressure. Not thread-safe.
+ * A pool of large byte arrays. Reusing arrays helps a generational collector, which would repeatedly copy arrays that
+ * live for a few seconds and then promote them to the old generation.
+ *
+ * <p>The pool never holds more arrays than were in use at once. It holds them through a soft reference, so the
+ * collector can free them under memory pressure. Not thread-safe.
  */
 public final class ByteArrayPool {
     private SoftReference<ArrayDeque<byte[]>> spare = new SoftReference<>(new ArrayDeque<>());

@@ -11,7 +11,10 @@ public final class TextFileDecoder {
 
     private TextFileDecoder() {}
 
-    /** Decodes UTF-8, or UTF-16 if there is a byte order mark for it, as some Windows editors write. */
+    /**
+     * Decodes the bytes as UTF-8, unless they start with a UTF-16 byte order mark. Some Windows editors save text as
+     * UTF-16.
+     */
     public static String decode(byte[] bytes) throws CharacterCodingException {
         boolean isWide = bytes.length >= 2 && (bytes[0] & 0xff ^ bytes[1] & 0xff) == 1 && (bytes[0] & 0xfe) == 0xfe;
         Charset charset = isWide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;

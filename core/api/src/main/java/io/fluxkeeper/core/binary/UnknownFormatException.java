@@ -1,8 +1,8 @@
 package io.fluxkeeper.core.binary;
 
 /**
- * The input has an unknown format or type tag, so another version may have written it. A caller that has verified the
- * checksum must not treat this as corruption.
+ * The input has a format or type tag that this release does not know. If the input's checksum is valid, another release
+ * wrote the input, and the caller must not treat it as corrupt.
  */
 public final class UnknownFormatException extends MalformedBytesException {
     private static final long serialVersionUID = 1L;

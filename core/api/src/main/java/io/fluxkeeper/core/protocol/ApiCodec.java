@@ -39,7 +39,10 @@ public final class ApiCodec implements MessageCodec {
     /** The size of the largest message that can be parsed, in bytes. The server's limit for requests is lower. */
     public static final int MESSAGE_BYTES_MAX = 15 << 20;
 
-    /** The largest data that fits one message, even as base64. Larger data is read in parts and is never streamed. */
+    /**
+     * The largest znode data that fits in one message, even as base64. A client must read larger data in parts, and a
+     * watch stream never includes larger data.
+     */
     public static final int DATA_BYTES_MAX = 11 << 20;
 
     /** RSocket's maximum frame size, which bounds every incoming message. */
@@ -211,8 +214,8 @@ public final class ApiCodec implements MessageCodec {
     }
 
     /**
-     * Decodes the data of an ERROR frame that has an application code. An error that this version does not know maps to
-     * {@code OUTCOME_UNKNOWN}, the only code that guarantees nothing.
+     * Decodes the data of an ERROR frame whose code is in RSocket's application range. An error that this version does
+     * not know becomes {@code OUTCOME_UNKNOWN}, because that code makes no claim about whether the request was applied.
      */
     public static ServerReply.Refused readError(String json) {
         byte[] bytes = json.getBytes(StandardCharsets.UTF_8);
@@ -272,7 +275,7 @@ public final class ApiCodec implements MessageCodec {
                         JsonMapper.builder(JsonFactory.builder()
                                 .streamReadConstraints(constraints)
                                 .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-                                // JSON may be written by hand; CBOR is generated, so it skips this check.
+                                // Reject duplicate fields only in JSON, which people may write by hand.
                                 .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
                                 .build()),
                         format)

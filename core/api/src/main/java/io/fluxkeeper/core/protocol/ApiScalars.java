@@ -50,7 +50,10 @@ final class ApiScalars extends SimpleModule {
         addSerializer(type, new LongWriter<>(type, toLong, json));
     }
 
-    /** Reads a value that wraps a number. Validation errors come from the type's constructor. */
+    /**
+     * Reads a number and converts it to a type such as {@link Zxid}. If the type's constructor rejects the number, the
+     * reader reports the constructor's error.
+     */
     private abstract static class NumberReader<T> extends StdScalarDeserializer<T> {
         private static final long serialVersionUID = 1L;
 
@@ -172,7 +175,7 @@ final class ApiScalars extends SimpleModule {
         }
     }
 
-    /** Rejects text for a bytes field in CBOR: a sender of "abcd" means four letters, not three bytes in base64. */
+    /** Rejects CBOR text in a bytes field: base64 decoding would silently turn "abcd" into three unintended bytes. */
     private static final class BytesReader extends StdScalarDeserializer<byte[]> {
         private static final long serialVersionUID = 1L;
 

@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
  * committed transactions): an ensemble that was recreated or restored from a backup has different changes at the same
  * position. Equality ignores {@code history}.
  *
- * @param zxid the transaction that the position is in or after
- * @param ordinal the number of that transaction's changes already seen; {@link #ALL} for all of them
+ * @param zxid the last transaction whose changes the client has seen, in part or in full
+ * @param ordinal how many of that transaction's changes the client has seen; {@link #ALL} for all of them
  * @param history a hash that identifies the history up to this position; null if unknown
  */
 public record ChangePosition(
         Zxid zxid,
         Integer ordinal,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer history) implements Comparable<ChangePosition> {
-    /** The ordinal after all changes of a transaction. */
+    /** The ordinal which means that the client has seen all changes of the transaction. */
     public static final int ALL = Integer.MAX_VALUE;
 
     public ChangePosition {

@@ -72,8 +72,8 @@ public sealed interface ClientRequest {
      * @param timeoutMillis the requested timeout; the reply has the negotiated one
      * @param session the session to reattach; null to open a new one
      * @param password the password of the session to reattach; null for a new session
-     * @param atLeast the highest zxid the client has seen. The reply is never older, because this request is itself
-     *     logged as a new transaction
+     * @param atLeast the highest zxid the client has seen. This request is logged as a new transaction, so the zxid of
+     *     the reply is never lower
      */
     record OpenSession(
             int timeoutMillis,
@@ -115,7 +115,10 @@ public sealed interface ClientRequest {
 
     /** A request that changes the replicated state. */
     sealed interface WriteRequest extends ClientRequest {
-        /** Null for a write without a session, which is applied at most once and cannot create ephemeral znodes. */
+        /**
+         * The write's session and cxid; null for a write without a session. A write without a session is applied at
+         * most once and cannot create ephemeral znodes.
+         */
         @Nullable WriteStamp stamp();
     }
 
@@ -340,7 +343,7 @@ public sealed interface ClientRequest {
         /** The znode being read; null if the request has no single target. */
         @Nullable ZnodePath subject();
 
-        /** The {@link Acl} permissions required on that znode; any one of them is sufficient. */
+        /** A bit mask of {@link Acl} permissions. The client needs at least one of them on {@link #subject()}. */
         default int permission() {
             return Acl.READ;
         }
@@ -567,7 +570,7 @@ public sealed interface ClientRequest {
             require(stamp == null ? null : stamp.session(), "stamp.session");
         }
 
-        /** No ACL applies: a session may always list its own ephemeral znodes. */
+        /** Returns null, so that no ACL is checked: a session may always list its own ephemeral znodes. */
         @Override
         public @Nullable ZnodePath subject() {
             return null;
@@ -583,7 +586,10 @@ public sealed interface ClientRequest {
         }
     }
 
-    /** {@code znode.unpin}: releases the point-in-time view of a {@link Children} listing before its last page. */
+    /**
+     * {@code znode.unpin}: releases the point-in-time view that the peer keeps for a paged {@link Children} listing. A
+     * client sends this if it stops reading before the last page.
+     */
     record Unpin(long pin) implements ClientRequest {
         @Override
         public <C> void handledBy(Handler<C> handler, C from) {
@@ -618,7 +624,10 @@ public sealed interface ClientRequest {
         /** The position to resume from; null to start now. */
         @Nullable ChangePosition from();
 
-        /** The last znode received, if the previous stream ended before {@link WatchItem.Exact}; otherwise null. */
+        /**
+         * The last znode that the client received, if its previous stream ended while still sending the current state
+         * (before {@link WatchItem.Exact}); otherwise null.
+         */
         @Nullable ZnodePath shown();
 
         /** Whether items include the data. */
@@ -627,7 +636,9 @@ public sealed interface ClientRequest {
         /** The session that the stream belongs to, or null. */
         @Nullable SessionId session();
 
-        /** The highest zxid the client has seen, or null. The stream does not start before it. */
+        /**
+         * The highest zxid the client has seen, or null. The stream starts only once the peer has applied that zxid.
+         */
         @Nullable Zxid atLeast();
 
         @Override
@@ -683,9 +694,10 @@ public sealed interface ClientRequest {
      *
      * @param path the root of the subtree, which need not exist
      * @param depth the number of levels below the path to include, 0 for the znode alone; if omitted, all
-     * @param from the position at which an earlier stream with the same path and depth ended; null to start with the
-     *     state
-     * @param shown the last path received, if that stream ended before {@code Exact}; otherwise null
+     * @param from the position at which an earlier stream with the same path and depth ended; null to receive the
+     *     current state first
+     * @param shown the last path that the client received, if the earlier stream ended while still sending the state
+     *     (before {@code Exact}); otherwise null
      */
     record Observe(
             ZnodePath path,
@@ -761,7 +773,7 @@ public sealed interface ClientRequest {
      * @param changes the new values, by setting name
      */
     record ChangeSettings(Map<String, Long> changes) implements ClientRequest {
-        /** The maximum number of changes per request, which is more than there are settings. */
+        /** The maximum number of changes per request. There are fewer settings, so one request can change them all. */
         private static final int CHANGES_MAX = 100;
 
         public ChangeSettings {
@@ -781,7 +793,10 @@ public sealed interface ClientRequest {
 
     /** An administrative request about the peer that receives it. */
     sealed interface PeerRequest extends ClientRequest {
-        /** Whether any client may send this request. If not, only operators may, once access control is enabled. */
+        /**
+         * Whether any client may send this request. If false and access control is enabled, only operators may send the
+         * request.
+         */
         default boolean needsNoOperator() {
             return false;
         }
@@ -818,7 +833,7 @@ public sealed interface ClientRequest {
     }
 
     /**
-     * {@code ensemble.handover}: starts a leader transfer, as the leader also does when it shuts down.
+     * {@code ensemble.handover}: starts a leader transfer. A leader that shuts down starts the same kind of transfer.
      *
      * @param to the new leader; null for any peer
      */

@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 public final class CompactCodec implements MessageCodec {
     public static final CompactCodec INSTANCE = new CompactCodec();
 
-    /** The routes that this codec supports: all except streams, whose items use the connection's format. */
+    /**
+     * The routes that this codec supports. Stream routes are excluded, because stream items always use the connection's
+     * format (JSON or CBOR).
+     */
     public static final Set<Routes.Route<?, ?>> ROUTES =
             Routes.ALL.stream().filter(route -> !route.stream()).collect(Collectors.toUnmodifiableSet());
 
@@ -55,7 +58,7 @@ public final class CompactCodec implements MessageCodec {
     private static final String STREAMS_UNSUPPORTED =
             "streams have no compact encoding; use the connection's format (JSON or CBOR)";
 
-    /** The initial buffer size, which fits most messages apart from their data. */
+    /** The initial buffer size. Most messages fit in this size, not counting their znode data. */
     private static final int BYTES_TYPICAL = 256;
 
     private CompactCodec() {}
@@ -203,7 +206,10 @@ public final class CompactCodec implements MessageCodec {
         }
     }
 
-    /** Wraps an operation in its standalone request; returns null for one that is only valid in a multi. */
+    /**
+     * Converts an operation to the request that executes only that operation. Returns null for a check, which has no
+     * request of its own.
+     */
     private record StandaloneRequest(@Nullable WriteStamp stamp)
             implements Operation.Handler<Operation, ClientRequest> {
         @Override

@@ -28,7 +28,7 @@ final class CompactReads {
     private static final int EXISTS = 2;
     private static final int CHILDREN = 3;
     private static final int GET_ACL = 4;
-    /** Used only for results, never for requests. */
+    /** The type tag of a failed read in a multi-read reply. Requests never use this tag. */
     private static final int REFUSED = 5;
 
     /** The smallest read in a multi-read: its kind, the path length and the root path. */
@@ -170,8 +170,9 @@ final class CompactReads {
     }
 
     /**
-     * Writes a reply to {@code bytes}. Large data goes directly to {@code out}, after the bytes buffered so far. The
-     * caller must write what remains in {@code bytes}.
+     * Encodes a reply into the buffer {@code bytes}. To avoid copying large data, this method flushes the buffer to
+     * {@code out} and then writes the data directly to {@code out}. The caller must flush the rest of the buffer
+     * afterwards.
      */
     static void writeReply(BinaryWriter bytes, ServerReply reply, OutputStream out) throws IOException {
         bytes.writeLong(reply.zxid().value());
@@ -299,7 +300,10 @@ final class CompactReads {
         };
     }
 
-    /** An unknown code from a newer peer maps to {@code OUTCOME_UNKNOWN}, the only code that guarantees nothing. */
+    /**
+     * Reads an error code. An unknown code from a newer peer becomes {@code OUTCOME_UNKNOWN}, because that code makes
+     * no claim about whether the request was applied.
+     */
     private static ErrorCode readCode(BinaryReader in) {
         try {
             return ErrorCodes.ofWireCode(in.readInt());

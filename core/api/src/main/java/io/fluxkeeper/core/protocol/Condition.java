@@ -122,7 +122,10 @@ public sealed interface Condition {
     }
 
     record Data(ZnodePath path, byte @Nullable [] data) implements Condition {
-        /** The largest data that a condition can compare. Larger data may be stored only on disk, not in memory. */
+        /**
+         * The largest data that a condition can compare. A peer may keep larger values only on disk, and conditions are
+         * evaluated in memory.
+         */
         public static final int BYTES_MAX = 511;
 
         public Data {

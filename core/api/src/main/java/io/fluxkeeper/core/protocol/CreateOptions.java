@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates create options and encodes them as one byte. */
 final class CreateOptions {
-    /** The maximum path length with {@code PARENTS}, since each of up to 1,000 created parents stores its own path. */
+    /**
+     * The maximum path length for a create with {@code PARENTS}. Such a create can add up to 1,000 parents, and each
+     * parent stores its full path, so a long path would take a lot of memory.
+     */
     static final int PATH_CHARACTERS_MAX = 4_096;
 
     private static final int PARENTS = 1;

@@ -45,13 +45,16 @@ public enum ErrorCode {
     GAP(0x322, Next.RETRY_LATER),
     /** The session has too many writes whose replies it has not acknowledged. */
     WINDOW_FULL(0x323, Next.RETRY_LATER),
-    /** A queue is full. The request was not accepted, unless the message says that an earlier attempt may have been. */
+    /**
+     * A queue is full, so the peer did not accept this request. If an earlier attempt of the same request may have been
+     * accepted, the error message says so.
+     */
     TOO_BUSY(0x324, Next.RETRY_LATER),
     /** This peer is shutting down. Use another peer. */
     SHUTTING_DOWN(0x325, Next.RETRY_ELSEWHERE),
     /** This peer is not currently part of a quorum. */
     NOT_SERVING(0x326, Next.RETRY_ELSEWHERE),
-    /** The peer did not catch up to the state that the read requires in time. */
+    /** The read timed out while it waited for this peer to catch up to the required zxid or write. */
     READ_TIMEOUT(0x327, Next.RETRY_ELSEWHERE),
     /**
      * The client has seen a newer state than this peer has, and must try another peer. Reserved: this version does not
@@ -67,8 +70,8 @@ public enum ErrorCode {
     /** The subscriber left items pending for too long. {@code resume} has the position to resume from. */
     SUBSCRIBER_STALLED(0x342, Next.RETRY_LATER),
     /**
-     * The peer has released the point-in-time view (pin) of a paged listing. Continue after the last name, without a
-     * pin or with a new one.
+     * The peer has released the point-in-time view (pin) of a paged listing. To continue, request the page after the
+     * last name received, either without a pin or with a new pin.
      */
     PIN_ENDED(0x343, Next.NOT_APPLIED),
     /** The data changed while it was being read in parts. Restart from the first part. */
@@ -94,7 +97,10 @@ public enum ErrorCode {
         NOT_APPLIED,
         /** The request itself is invalid. */
         BAD_REQUEST,
-        /** Retry later on the same peer. Not applied, unless an earlier attempt with the same cxid was. */
+        /**
+         * Retry later on the same peer. This attempt was not applied, but an earlier attempt with the same cxid may
+         * have been applied.
+         */
         RETRY_LATER,
         /** Not applied. Retry on another peer. */
         RETRY_ELSEWHERE,

@@ -4,14 +4,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates the size of an unsent watch item, for back-pressure. The replica charges this size to the connection's send
- * budget, and the server reports the same size back once the item is sent.
+ * Estimates the size of an unsent watch item, for back-pressure. The replica deducts this size from the connection's
+ * send budget. Once the server has sent the item, it returns the same amount to the budget.
  */
 public final class ItemSize {
-    /** The size of an item without path and data: its other fields, and the objects and buffers that carry it. */
+    /**
+     * The fixed overhead of an item. It covers the fields other than path and data, and the objects and buffers that
+     * hold the item until it is sent.
+     */
     public static final int BASE_BYTES = 512;
 
-    /** The unsent bytes that each connection may always have, even when the peer's shared send budget is used up. */
+    /**
+     * Each connection may always have this many unsent bytes, even if the send budget that all connections share is
+     * used up.
+     */
     public static final int ALLOWANCE_BYTES = 4 << 10;
 
     private static final int UTF8_BYTES_MAX = 3;

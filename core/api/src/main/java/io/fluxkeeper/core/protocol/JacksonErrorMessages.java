@@ -98,7 +98,10 @@ final class JacksonErrorMessages {
         return malformed(field.isEmpty() ? "the data is not valid " + format : "cannot parse field '" + field + "'");
     }
 
-    /** Builds the message from the type's Jackson annotations, which name the discriminator, such as {@code op}. */
+    /**
+     * Builds the message for a missing or unknown type field, such as {@code op}. The field's name and its valid values
+     * come from the base type's Jackson annotations.
+     */
     private static String unknownTypeId(String field, InvalidTypeIdException unknown) {
         Class<?> family = unknown.getBaseType().getRawClass();
         String property = family.getAnnotation(JsonTypeInfo.class).property();

@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One child in the result of {@code znode.list}.
  *
- * @param data null if it was not requested, is null, or is too large for a reply. In the last case {@code stat} still
- *     has its length, and {@code znode.get} can read it in parts
+ * @param data the child's data; null if the client did not request data, if the znode's data is null, or if the data is
+ *     too large for a reply. If the data is too large, {@code stat} still reports its length, and {@code znode.get} can
+ *     read the data in parts
  * @param stat null if the client may not read the child
  */
 public record ListedChild(

@@ -21,8 +21,8 @@ public interface MessageCodec {
             throws MalformedRequestException;
 
     /**
-     * Extracts the stamp from a write that could not be decoded, because a permanently rejected write must still
-     * consume its cxid.
+     * Extracts the stamp (session and cxid) from a write that could not be decoded. The rejected write must still
+     * consume its cxid, or the gap would block the session's later writes.
      *
      * @return null if there is no valid stamp
      */

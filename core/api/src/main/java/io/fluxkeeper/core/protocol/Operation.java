@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 })
 public sealed interface Operation {
     /**
-     * The maximum total length of the identities in one ACL. The ACL is recorded with every change to the znode and its
-     * children, and a transaction with thousands of changes must still fit in memory.
+     * The maximum total length of the identities in one ACL. Every recorded change to a znode or its children includes
+     * the znode's ACL. The limit ensures that a transaction with thousands of such changes still fits in memory.
      */
     int ACL_CHARACTERS_MAX = 1_024;
 
@@ -33,10 +33,16 @@ public sealed interface Operation {
     /** The path that the operation changes or checks. For a sequential create, it excludes the sequence number. */
     String target();
 
-    /** The required {@link Acl} permission: {@code CREATE} and {@code DELETE} on the parent, others on the znode. */
+    /**
+     * The {@link Acl} permission that the operation requires. {@code CREATE} and {@code DELETE} are checked on the
+     * parent znode; all other permissions are checked on the target znode.
+     */
     int permission();
 
-    /** The ACL that the operation sets; null if it sets none, or makes the znode open to all. */
+    /**
+     * The ACL that the operation sets. Null means either that the operation sets no ACL, or that it makes the znode
+     * open to all.
+     */
     default @Nullable List<Acl> newAcl() {
         return null;
     }
@@ -230,16 +236,19 @@ public sealed interface Operation {
     }
 
     /**
-     * Deletes a subtree bottom-up, as far as the limits of one transaction allow. Requires
-     * {@link io.fluxkeeper.core.SemanticsVersion#SUBTREE_DELETION}.
+     * Deletes a subtree, children before parents. If the subtree exceeds the limits of one transaction, the operation
+     * deletes only part of it. Requires {@link io.fluxkeeper.core.SemanticsVersion#SUBTREE_DELETION}.
      *
-     * @param whole whether to fail if the subtree cannot be deleted completely
+     * @param whole if true, the operation fails instead of deleting only part of the subtree
      */
     record DeleteSubtree(ZnodePath path, boolean whole) implements Operation {
-        /** The maximum number of znodes that the subtree deletions of one transaction delete in total. */
+        /** One transaction deletes at most this many znodes, summed over all of its subtree deletions. */
         public static final int ZNODES_MAX = 1_000;
 
-        /** The maximum total length of the deleted paths, each of which is recorded in the change log. */
+        /**
+         * The maximum total length of the deleted paths. The limit is needed because the change log records every
+         * deleted path.
+         */
         public static final int CHARACTERS_MAX = 256 << 10;
 
         public DeleteSubtree {

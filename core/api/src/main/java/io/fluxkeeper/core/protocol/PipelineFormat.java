@@ -34,7 +34,10 @@ public final class PipelineFormat {
     /** The route of a channel whose data uses {@link CompactCodec}. */
     public static final String COMPACT_ROUTE = "pipeline.compact";
 
-    /** The maximum size of a payload, unless it holds a single response. Larger requests use their own route. */
+    /**
+     * The maximum size of a payload. Only a payload that holds a single response may be larger. A client sends a larger
+     * request outside the pipeline, on the request's own route.
+     */
     public static final int PAYLOAD_BYTES_MAX = 64 << 10;
 
     public static final int LENGTH_BYTES = 3;
@@ -57,7 +60,10 @@ public final class PipelineFormat {
     /** The metadata entry that maps requests to traces. */
     public static final String TRACES = "fluxkeeper/traces";
 
-    /** The maximum number of traced requests per payload, chosen to fit the smallest configurable frame size. */
+    /**
+     * The maximum number of traced requests per payload. With this limit, the trace metadata fits in a frame even at
+     * the smallest configurable frame size.
+     */
     public static final int TRACES_MAX = 16;
 
     private PipelineFormat() {}

@@ -23,12 +23,15 @@ public sealed interface ServerReply {
     /** For a write, its transaction; for a read, the last transaction that the peer had applied. */
     Zxid zxid();
 
-    /** The approximate size of the data read; 0 if the request bounds the size of the reply. */
+    /**
+     * The approximate size of the data that was read for this reply. Returns 0 if the request already limits how large
+     * the reply can be, as a write does.
+     */
     long readBytes();
 
     /**
-     * A reply whose size is bounded by its request. For compatibility with earlier releases, each such record also
-     * implements {@code ServerReply} directly.
+     * A reply that needs no size estimate, because its request already limits how large the reply can be. For
+     * compatibility with earlier releases, each such record also implements {@code ServerReply} directly.
      */
     sealed interface Brief extends ServerReply {
         @Override
@@ -52,7 +55,10 @@ public sealed interface ServerReply {
 
     record HeartbeatCounted(Zxid zxid) implements ServerReply, Brief {}
 
-    /** The reply to a write. Peers keep it in the reply table, to answer retries, until the client acknowledges it. */
+    /**
+     * The reply to a write. Peers keep each reply in the reply table until the client acknowledges it, so that a
+     * retried write gets the same reply.
+     */
     sealed interface WriteReply extends ServerReply, Brief {}
 
     record SessionClosed(Zxid zxid) implements WriteReply {}
@@ -94,8 +100,8 @@ public sealed interface ServerReply {
     record Chosen(Zxid zxid, boolean held, List<OperationResult> results) implements WriteReply {}
 
     /**
-     * @param data null differs from empty; for a partial read, only the requested part, with the full length in
-     *     {@code stat}
+     * @param data the znode's data; null and an empty array are distinct values. For a partial read, this is only the
+     *     requested part, and {@code stat} reports the full length
      */
     record Data(Zxid zxid, byte @Nullable [] data, Stat stat) implements ServerReply, WithData {
         @Override
@@ -311,15 +317,16 @@ public sealed interface ServerReply {
      * The settings of the ensemble.
      *
      * @param settings the settings, sorted by name
-     * @param peers the semantics version that each configured peer supports, which limits upgrades
+     * @param peers the newest semantics version that each configured peer supports. These versions limit how far
+     *     {@code semanticsVersion} can be raised
      */
     record Settings(Zxid zxid, List<SettingValue> settings, List<PeerVersion> peers) implements ServerReply, Brief {}
 
     /**
      * The current and the desired members of the ensemble.
      *
-     * @param version the version of the members znode, for a conditional update; null while {@code --ensemble} defines
-     *     the members
+     * @param version the version of the znode that stores the member list; pass it to update the list conditionally.
+     *     Null if that znode does not exist, in which case {@code --ensemble} defines the members
      * @param members the members, sorted by id
      */
     record Members(Zxid zxid, @Nullable Integer version, List<Member> members) implements ServerReply, Brief {}

@@ -75,8 +75,9 @@ public sealed interface WatchItem {
     }
 
     /**
-     * Tells the client to discard its cached state. The current state follows, and then changes. An observation starts
-     * with this item, and a watch sends it if the changes it needs are no longer retained.
+     * Tells the client to discard its cached state. The stream then sends the current state, followed by changes. An
+     * {@code observe} stream starts with this item. A {@code watch} stream sends this item if the change log no longer
+     * has the changes that the client missed.
      */
     record Reset(Zxid zxid) implements WatchItem {}
 

@@ -12,9 +12,9 @@ public final class AccessRules {
     /**
      * Whether the ACL grants the permission to the client.
      *
-     * @param acl null means open to all. An empty ACL, which an older version may have stored, is open too, as in
-     *     ZooKeeper
-     * @param permission a bit mask of {@link Acl#READ} and the other permissions; any one of them is sufficient
+     * @param acl null means open to all. As in ZooKeeper, an empty ACL is also open to all; an older version may have
+     *     stored such an ACL
+     * @param permission a bit mask of {@link Acl#READ} and the other permissions; the client needs only one of them
      * @param identities the client's authenticated identities
      */
     public static boolean allow(@Nullable List<Acl> acl, int permission, List<Identity> identities) {
@@ -29,7 +29,10 @@ public final class AccessRules {
         return false;
     }
 
-    /** Checks the ACL only if ACLs are enforced. The ACL that protects {@link Users} is always checked. */
+    /**
+     * Whether the client has the permission. If {@code enforced} is false, all access is allowed, except that the ACL
+     * of user accounts ({@link Users}) is still checked.
+     */
     public static boolean allow(@Nullable List<Acl> acl, int permission, List<Identity> identities, boolean enforced) {
         return acl == null || !enforced && !Users.isAccountAcl(acl) || allow(acl, permission, identities);
     }

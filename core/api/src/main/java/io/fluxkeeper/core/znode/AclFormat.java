@@ -7,9 +7,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * ACLs as text: {@code SCHEME:ID:PERMISSIONS}, separated by commas, as in ZooKeeper's command line. A comma is part of
- * the id unless it follows the permissions or precedes a known scheme. An identity that this rule would split
- * incorrectly is written as a JSON string: {@code "sasl:a:r,b":cdrwa}.
+ * Formats and parses ACLs as comma-separated {@code SCHEME:ID:PERMISSIONS} entries, as in ZooKeeper's command line. An
+ * id may contain commas, so a comma separates entries only if it follows the permissions or precedes a known scheme. If
+ * this rule would split an id, the identity is written as a JSON string: {@code "sasl:a:r,b":cdrwa}.
  */
 public final class AclFormat {
     private static final Pattern KNOWN_SCHEME = Pattern.compile("\\s*+(world|auth|digest|ip|sasl|user|x509):");

@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates the ACLs that clients send, and expands the {@code auth} scheme in them. */
 public final class Acls {
-    /** The scheme that stands for all authenticated identities of the client that sets the ACL. */
+    /**
+     * A placeholder scheme. When a client sets an ACL, an {@code auth} entry is replaced by one entry for each of the
+     * client's authenticated identities.
+     */
     private static final String AUTH = "auth";
 
     private Acls() {}

@@ -24,13 +24,19 @@ public record Identity(String scheme, String id) {
         }
     }
 
-    /** Masks the hash of a {@code digest} identity, which would allow offline password guessing. */
+    /**
+     * Returns a copy in which the password hash of a {@code digest} identity is masked. An attacker who saw the hash
+     * could guess the password offline.
+     */
     public Identity withoutSecret() {
         int colon = id.indexOf(':');
         return scheme.equals("digest") && colon >= 0 ? new Identity(scheme, id.substring(0, colon + 1) + "x") : this;
     }
 
-    /** Rejects unpaired surrogates: UTF-8 cannot encode them, so the stored identity would differ. */
+    /**
+     * Whether the string has no unpaired surrogates. UTF-8 cannot encode an unpaired surrogate, so an identity with one
+     * would change when it is stored.
+     */
     private static boolean isText(String text) {
         return text.codePoints().noneMatch(c -> c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE);
     }

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.ListIterator;
 import org.jspecify.annotations.Nullable;
 
-/** A long ACL kept in its encoded form, which takes a sixth of the heap that its objects would. Immutable. */
+/**
+ * An immutable list that stores a long ACL as encoded bytes. The bytes take a sixth of the heap that the same ACL would
+ * take as {@link Acl} objects.
+ */
 public final class PackedAcl extends AbstractList<Acl> {
     /** ACLs with up to this many entries are not packed, because objects are faster to check. */
     private static final int UNPACKED_ENTRIES_MAX = 8;
@@ -22,7 +25,10 @@ public final class PackedAcl extends AbstractList<Acl> {
 
     private record Unpacked(byte[] encoded, List<Acl> acl) {}
 
-    /** A one-entry cache: a request reads an ACL several times, and neighbouring znodes usually have equal ACLs. */
+    /**
+     * Caches the most recently decoded ACL. One entry is enough, because a request reads the same ACL several times,
+     * and neighbouring znodes usually have equal ACLs.
+     */
     private static volatile @Nullable Unpacked lastUnpacked;
 
     private final byte[] encoded;

@@ -23,7 +23,7 @@ public record PasswordHash(int iterations, byte[] salt, byte[] hash) {
         }
         if (salt.length == 0 || hash.length != HASH_BYTES) {
             throw new IllegalArgumentException(
-                    "a password hash must have a non-empty salt and be " + HASH_BYTES + " bytes long");
+                    "a password hash must be " + HASH_BYTES + " bytes long, and its salt must not be empty");
         }
     }
 

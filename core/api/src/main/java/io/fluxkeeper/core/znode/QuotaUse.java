@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  * @param bytes the total size of their data
  */
 public record QuotaUse(long count, long bytes) {
-    /** The placeholder that clients write to the {@link QuotaPaths#use} znode. Reads return the actual usage. */
+    /**
+     * A zero usage, which clients write as a placeholder when they create the usage znode ({@link QuotaPaths#use}).
+     * Reading that znode returns the actual usage, not the placeholder.
+     */
     public static final QuotaUse NOTHING = new QuotaUse(0, 0);
 
     private static final Pattern FORMAT = Pattern.compile("count=(\\d{1,18}),bytes=(\\d{1,18})");

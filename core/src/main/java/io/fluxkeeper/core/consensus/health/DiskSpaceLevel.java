@@ -8,6 +8,9 @@ public enum DiskSpaceLevel {
      * entries.
      */
     LOW,
-    /** So low that the peer also stops accepting its leader's entries, because it could not restart on a full disk. */
+    /**
+     * The disk is almost full. The peer also stops accepting its leader's entries, because the peer needs some free
+     * space to be able to restart.
+     */
     NONE
 }

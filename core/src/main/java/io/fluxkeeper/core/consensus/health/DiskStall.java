@@ -37,8 +37,8 @@ final class DiskStall {
         storeBehindTicks += storeBehind ? 1 : 0;
         long waited = Math.max(pendingTicks, storeBehindTicks);
         if (reason == null) {
-            // While the store is behind, the replica withholds the journal's acknowledgements. The journal then looks
-            // stalled too, so blame the store and use its longer timeout.
+            // While the store is behind, the replica does not report durable journal batches, so the journal looks
+            // stalled too. In that case, report the store as the cause and use the store's longer timeout.
             if (waited > (storeBehind ? (long) STORE_TIMEOUTS * timeoutTicks : timeoutTicks)) {
                 reason = storeBehind ? STORE : JOURNAL;
                 healthyTicks = 0;

@@ -24,7 +24,10 @@ public final class PeerHealth {
      */
     private static final int STARVED_REPORTS = 5;
 
-    /** A leader that stepped down for slowness counts as slow for this many disk timeouts, to prevent flapping. */
+    /**
+     * After a leader steps down because it is slow, it keeps reporting itself as slow for this many times
+     * {@code diskStallTicks}. This keeps leadership from moving straight back to it.
+     */
     private static final int COOLDOWN_TIMEOUTS = 100;
 
     private final LinkedPeer peer;

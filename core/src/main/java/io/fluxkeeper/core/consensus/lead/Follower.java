@@ -30,7 +30,10 @@ public abstract class Follower {
         heardAt = now;
     }
 
-    /** Whether the follower is serving, which requires all entries that the leader had when the follower joined. */
+    /**
+     * Whether the follower is serving. A follower starts serving only after it has received all entries that the leader
+     * had when the follower joined.
+     */
     protected abstract boolean isServing();
 
     public final PeerId id() {
@@ -117,7 +120,8 @@ public abstract class Follower {
     // ---- promotion of a learner to voter
 
     /**
-     * Schedules this learner's promotion for when a quorum has responded to the given ping round.
+     * Schedules this learner's promotion to voter. The leader promotes the learner once a quorum has responded to the
+     * given ping round.
      *
      * @param round the first ping round that starts after this learner has caught up
      */

@@ -21,8 +21,9 @@ final class JointConsensus {
     private final LeaderRole<?> leading;
     private int proposedCount;
     /**
-     * The configuration waiting to be committed, or null. {@link #from} is where the log ended when this leader first
-     * saw that configuration.
+     * The proposed configuration that this leader is waiting to commit, or null. When the leader first sees the
+     * proposal, it saves the end of its log in {@link #from}. A quorum must persist the log up to that position before
+     * the commit.
      */
     private @Nullable VoterSet awaited;
 
@@ -62,8 +63,8 @@ final class JointConsensus {
 
     /**
      * Whether every new voter has caught up. A lagging voter would raise the quorum size without helping to reach a
-     * quorum. The check is skipped if there is no stored member list, because the operator then restarts the peers one
-     * by one with a new {@code --ensemble}.
+     * quorum. Without a stored member list, this method always returns true: the operator then changes the members by
+     * restarting the peers one by one with a new {@code --ensemble}, so some new voters may not be ready yet.
      */
     private boolean areReady(SortedSet<PeerId> desired, SortedSet<PeerId> current) {
         return !peer.ensemble.hasMemberList()

@@ -45,7 +45,10 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
 
     // ---- hooks for the algorithm
 
-    /** The token that ties a message to this leadership and to the follower's current session. */
+    /**
+     * Returns the token that this follower's messages must carry. The token identifies both this leadership and the
+     * follower's current session, so the leader can ignore messages from older sessions.
+     */
     protected abstract Object sessionOf(F follower);
 
     /** The epoch or ballot of this leadership. */
@@ -197,7 +200,10 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         }
     }
 
-    /** A promoted learner reports its new status once that is durable. Only then does it count as a voter. */
+    /**
+     * Starts counting a promoted learner as a voter. The leader waits for this status report, because the learner sends
+     * it only after the promotion is durable on the learner's disk.
+     */
     @Override
     public final void onMembershipStatus(PeerId from) {
         F follower = followers.get(from);
@@ -216,7 +222,10 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
 
     // ---- quorums
 
-    /** The highest value that a quorum has reached, using {@code own} for this peer; -1 if there is no quorum. */
+    /**
+     * Returns the highest value that every peer of some quorum has reached or exceeded; -1 if there is no quorum. The
+     * function {@code value} gives each follower's value, and {@code own} is the leader's value.
+     */
     public final long quorumHighest(ToLongFunction<? super F> value, long own) {
         return peer.voterTracker.quorum().highest(voter -> {
             if (voter.equals(peer.self())) {
@@ -248,7 +257,10 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         return quorumHighest(follower -> holds.test(follower) ? 1 : 0, 1) == 1;
     }
 
-    /** The latest tick such that this leader has heard from a quorum (itself included) since that tick. */
+    /**
+     * The most recent tick at which this leader is known to have had contact with a quorum: every peer of some quorum
+     * (counting the leader) was heard from at or after that tick.
+     */
     @Override
     public final long quorumHeardAt() {
         return quorumHighest(Follower::heardAt, peer.now());
@@ -348,8 +360,8 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     }
 
     private void transferIfSlow() {
-        // Measure the followers alone. Unless they form a quorum without this peer, a transfer gains nothing: the
-        // successor would still have to wait for this peer.
+        // Find the zxid that a quorum has acknowledged without counting this leader. If the followers cannot form a
+        // quorum on their own, a leader transfer does not help: the successor would still have to wait for this peer.
         long acked = quorumHighest(each -> each.isServing() ? each.acked().value() : Quorum.NONE, Quorum.NONE);
         slowDisk.tick(peer.log().last(), peer.log().lastDurable(), acked);
         if (acked < 0 || !slowDisk.isSlow() && !health.isStarved()) {

@@ -75,8 +75,9 @@ final class LeaderTransfer<F extends Follower> {
     }
 
     /**
-     * Picks a voter that has the whole log and knows that it is committed. Prefers one with free disk space, then one
-     * that is not slow, then the highest id, which wins ties in an election.
+     * Picks a voter that has acknowledged the leader's whole log and knows that all of it is committed. Among those
+     * voters, free disk space matters most, then not being slow. The highest id breaks a tie, as it does in an
+     * election.
      */
     private @Nullable F successor() {
         Zxid last = peer.log().last();

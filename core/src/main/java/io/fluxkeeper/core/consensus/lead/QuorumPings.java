@@ -5,8 +5,9 @@ import io.fluxkeeper.core.consensus.LinkedPeer;
 
 /**
  * Confirms leadership with rounds of pings (heartbeats). If a quorum responds to a round, no newer leader existed when
- * the round started: a newer leader would need a promise from one of the responders, and a peer that has made such a
- * promise no longer responds. Read indexes and the promotion of learners rely on this.
+ * the round started. The reason is that a newer leader needs a promise from at least one peer of that quorum, and such
+ * a peer would have stopped responding to this leader. Read indexes and the promotion of learners rely on this
+ * guarantee.
  */
 public final class QuorumPings {
     private final LinkedPeer peer;

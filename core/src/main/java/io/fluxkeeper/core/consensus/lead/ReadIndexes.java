@@ -41,7 +41,7 @@ public final class ReadIndexes {
         waiting.clear();
     }
 
-    /** Completes the requests up to this round, to which a quorum has responded. */
+    /** A quorum has responded to this round: completes the requests of that round and earlier ones. */
     public void confirm(long round, Consumer<Effect> effects) {
         while (!inFlight.isEmpty() && inFlight.getFirst().round() <= round) {
             Read read = inFlight.removeFirst().read();

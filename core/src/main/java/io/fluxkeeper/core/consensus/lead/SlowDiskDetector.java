@@ -4,16 +4,20 @@ import io.fluxkeeper.core.Zxid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that a leader persists much more slowly than its followers. It samples one entry at a time, and measures how
- * long the leader and a quorum of followers each take to persist that entry. Both times are in the leader's ticks, and
- * the followers' time includes the network. A busy leader, or slow disks on all peers, therefore cause no false alarm.
+ * Detects that a leader persists much more slowly than its followers. The detector samples one entry at a time, and
+ * measures how long the leader and a quorum of followers each take to persist that entry. It compares the two times,
+ * both counted in the leader's ticks; the followers' time includes the network. A busy leader or slow disks on all
+ * peers increase both times, and so cause no false alarm.
  */
 final class SlowDiskDetector {
 
     /** A sample is slow if the leader took this many times as long as the followers. */
     private static final int SLOWDOWN_MIN = 4;
 
-    /** A sample counts as slow only if it also exceeds this fraction (1/12) of the disk timeout: 250 ms by default. */
+    /**
+     * A sample never counts as slow if the leader took less than the disk timeout divided by this number. That minimum
+     * is 250 ms by default.
+     */
     private static final int TIMEOUT_DIVISOR = 12;
 
     /** The disk counts as slow once consecutive slow samples add up to this many disk timeouts: 6 s by default. */

@@ -29,7 +29,10 @@ public interface BroadcastLog {
     /** Whether this batch and all earlier ones are durable. */
     boolean isDurable(long batch);
 
-    /** The last entry that is durable locally: the leader's own acknowledgement in a commit quorum. */
+    /**
+     * The last entry that is durable on this peer's disk. A leader counts this position as its own acknowledgement when
+     * it checks for a commit quorum.
+     */
     Zxid lastDurable();
 
     /** The highest epoch or ballot that this peer has promised. */

@@ -66,7 +66,10 @@ public final class DeliveryCursor {
         effects.emit(new Effect.Deliver(entry));
     }
 
-    /** Tells the host to install a snapshot, and moves the cursor to its zxid. Its journal record must be durable. */
+    /**
+     * Tells the host to install a snapshot, and moves the cursor to the snapshot's zxid. Call this only after the
+     * snapshot's {@link DurableRecord.SnapshotInstalled} record is durable.
+     */
     public void install(Input.SnapshotFetched snapshot, Effects effects) {
         effects.emit(Effect.InstallSnapshot.of(snapshot));
         position = snapshot.zxid();

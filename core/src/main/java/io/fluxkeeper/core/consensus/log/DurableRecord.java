@@ -7,7 +7,7 @@ import io.fluxkeeper.core.consensus.membership.PersistedMembership;
 /** A record that consensus writes to the journal. Batches are atomic, and later records supersede earlier ones. */
 public sealed interface DurableRecord {
     /**
-     * Zab's hard state: f.p and f.a in the paper.
+     * The two epochs that Zab must persist: ZooKeeper's acceptedEpoch and currentEpoch (f.p and f.a in the Zab paper).
      *
      * @param accepted the highest epoch that this peer has promised
      * @param current the epoch of the last leader that this peer synchronized with
@@ -39,7 +39,8 @@ public sealed interface DurableRecord {
     }
 
     /**
-     * Multi-Paxos: for every slot up to {@code last}, the last accepted value was chosen and becomes a log entry.
+     * Multi-Paxos: all slots up to {@code last} are decided. In each of these slots, the value that this peer accepted
+     * last is the chosen value, and it becomes a log entry.
      *
      * @param chain the chain hash at {@code last}
      */
@@ -59,7 +60,10 @@ public sealed interface DurableRecord {
      */
     record SnapshotInstalled(String file, Zxid zxid, long chain, long digest) implements DurableRecord {}
 
-    /** This peer's membership state. It goes to a separate file, which is made durable before the batch. */
+    /**
+     * This peer's membership state. The host writes the state to a separate file, and makes that file durable before
+     * the journal batch that this record belongs to.
+     */
     record MembershipUpdate(PersistedMembership memory) implements DurableRecord {}
 
     /** A change of this peer's {@link Membership} status. */

@@ -7,7 +7,10 @@ import io.fluxkeeper.core.binary.MalformedBytesException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Serializes consecutive entries. Only the first entry's previous zxid is written; the others are implied. */
+/**
+ * Serializes consecutive log entries. Each entry knows its predecessor's zxid, but that zxid is written only for the
+ * first entry; the reader takes the others from the preceding entry.
+ */
 public final class EntryCodec {
     /** The size of an entry's fixed fields: the zxid, the chain hash and the payload length. */
     private static final int ENTRY_BYTES_MIN = 20;

@@ -21,12 +21,15 @@ public final class InMemoryLog {
     /** The maximum size of a packed block, not counting its last entry. */
     private static final long BLOCK_BYTES_MAX = 64 << 10;
 
-    /** A block holds at most a quarter of the retention limits, so that dropping one never empties a small log. */
+    /**
+     * The log is trimmed one block at a time. A block holds at most a quarter of the entries or bytes that the log may
+     * retain, so that trimming does not empty a log with small retention limits.
+     */
     private static final int BLOCKS_MIN = 4;
 
     /**
-     * A payload that is stored only in the journal counts toward the retention limits with one eighth of its size. Such
-     * a payload takes no heap, but counting a fraction bounds the disk space that the log retains.
+     * If a payload is stored only in the journal, one eighth of its size counts toward the retention limits. Such a
+     * payload takes no heap, but if it did not count at all, the log could retain too much disk space.
      */
     private static final int BLOB_SIZE_DIVISOR = 8;
 
@@ -120,7 +123,10 @@ public final class InMemoryLog {
         return at == null ? null : at.zxid;
     }
 
-    /** The entries after {@code position}, which must be in this log: up to {@code bytesMax}, but at least one. */
+    /**
+     * Returns the entries after {@code position}, up to a total size of {@code bytesMax}. The first entry is returned
+     * even if it is larger. The position must be in this log.
+     */
     public List<ReplicatedEntry> after(Zxid position, long bytesMax) {
         List<ReplicatedEntry> found = new ArrayList<>();
         long[] bytes = {0};
@@ -143,7 +149,10 @@ public final class InMemoryLog {
         return found;
     }
 
-    /** The cumulative size of the log up to and including {@code position}. Subtract two offsets to get a size. */
+    /**
+     * The cumulative size of the log up to and including {@code position}. The difference between two such offsets is
+     * the size of the entries between the two positions.
+     */
     public long offsetOf(Zxid position) {
         Cursor at = at(position);
         return at == null ? base.endOffset : at.endOffset;
