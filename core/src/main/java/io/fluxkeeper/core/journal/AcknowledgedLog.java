@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reconstructs where a damaged journal ended. The peer cannot have acknowledged anything beyond that point. The
- * {@link SyncMarker} records the end of the log as of one batch. Batches up to that one may be damaged, but all fsynced
- * batches after it must be intact.
+ * {@link SyncMarker} names a batch and records where the log ended after that batch. The reconstruction therefore
+ * tolerates damage in that batch and earlier ones, but needs every later fsynced batch to be intact.
  */
 public final class AcknowledgedLog {
 
@@ -58,8 +58,9 @@ public final class AcknowledgedLog {
         SegmentStart start = body == null ? null : body.start();
         long previous = start == null ? header.number() - 1 : start.previousNumber();
         boolean extendsState = header.number() > covered;
-        // The sync marker can be stale, because it is not fsynced after every batch. The segments right after its batch
-        // may then have been trimmed. That gap is harmless: the first remaining segment repeats the whole hard state.
+        // The sync marker can be stale, because it is not fsynced after every batch. Trimming may then have deleted the
+        // batches between the marker's batch and the first remaining segment. That gap is harmless, because every
+        // segment starts with a full copy of the hard state.
         boolean follows = previous == covered || start != null && lastIntact == 0 && !lostBatches;
         if (extendsState && (body == null || !follows)) {
             lostBatches |= lastIntact == 0;
@@ -100,8 +101,9 @@ public final class AcknowledgedLog {
     }
 
     /**
-     * Whether this is a voter's journal, and its end is known. The sync marker is not fsynced after every batch, so if
-     * the segments end before the marker's batch, later batches may be missing too.
+     * Whether the journal belongs to a voter, and the end of its log could be reconstructed. The end is unknown if the
+     * segments stop before the batch that the sync marker names. The marker can be stale, so any number of later
+     * batches may then be missing too.
      */
     public boolean isEndKnown() {
         return slot != null

@@ -68,9 +68,10 @@ record BatchBody(@Nullable SegmentStart start, List<DurableRecord> records) {
     }
 
     /**
-     * Skips a record. If the record has a payload, stops just before the payload's length field.
+     * Advances the reader past one record. If the record has a payload, the reader instead stops just before the
+     * payload's length field.
      *
-     * @return the payload's zxid; null if the record has no payload
+     * @return the zxid of the entry or slot that the payload belongs to; null if the record has no payload
      */
     static @Nullable Zxid skipToPayload(BinaryReader in) {
         int tag = in.readByte();

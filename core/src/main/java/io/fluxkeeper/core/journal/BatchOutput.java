@@ -42,7 +42,10 @@ final class BatchOutput {
         this.segment = segment;
     }
 
-    /** Whether a batch of this size still fits. A damaged segment accepts no batches, so that it can be trimmed. */
+    /**
+     * Whether a batch of this size still fits in the segment. Always false for a damaged segment, so that the journal
+     * starts a new segment and can later trim the damaged one.
+     */
     boolean fits(long bytes) {
         return segment.fits(chunk.size() + bytes) && !values.isDamagedSegment();
     }

@@ -19,8 +19,8 @@ public final class BlobFile {
     private final Extents extents = new Extents();
 
     /**
-     * Whether the file has been a journal segment since startup. If so, it may hold the only copy of payloads that the
-     * in-memory log refers to.
+     * Whether the file has been a journal segment at any time since startup. If so, the file may hold the only copy of
+     * a payload, because the in-memory log keeps only references to large payloads.
      */
     final boolean wasSegment;
 
@@ -71,7 +71,10 @@ public final class BlobFile {
         return deleted || vanished;
     }
 
-    /** Detects external deletion. Holds the lock, because the peer itself may be renaming or deleting the file. */
+    /**
+     * Returns true the first time that the file is found to have been deleted externally. The method is synchronized,
+     * so that it does not mistake the peer's own rename or deletion for an external one.
+     */
     synchronized boolean hasJustVanished() throws IOException {
         if (isGone() || files.list().contains(name)) {
             return false;
@@ -95,8 +98,8 @@ public final class BlobFile {
     }
 
     /**
-     * The indexes in {@code sorted} of the blobs that this file may contain. Only reading a blob confirms that it is
-     * here.
+     * Returns the list positions of those blobs in {@code sorted} that this file may contain. A match is not certain
+     * until the blob has been read and its checksum verified.
      */
     public BitSet mayContain(List<BlobRef> sorted) {
         return queryExtents(known -> known.among(sorted));
@@ -122,7 +125,7 @@ public final class BlobFile {
             }
             return open.readInto(offset, into);
         } catch (IOException unreadable) {
-            return false; // a bad sector or a deleted file is repaired like a checksum mismatch
+            return false; // the caller repairs a bad sector or a deleted file as it does a checksum mismatch
         }
     }
 

@@ -14,9 +14,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Locates blobs by reference. Their locations are not persisted: startup rebuilds the index by scanning the files, so
- * moving a blob changes no state. Thread-safe: the journal adds and retires segments, the store's thread moves blobs
- * during compaction, and any thread that may block on disk I/O can read.
+ * Finds the file and offset of a blob (a large value) from its reference. Locations are not persisted; startup rebuilds
+ * them by scanning the files. Moving a blob therefore requires no update to the stored state. Thread-safe: the journal
+ * adds and retires segments, the store's thread moves blobs during compaction, and any thread that may block on disk
+ * I/O can read.
  */
 public final class BlobFiles implements Closeable {
     static final String PREFIX = "values-";
@@ -51,8 +52,8 @@ public final class BlobFiles implements Closeable {
     private long deletions;
 
     /**
-     * Whether the state or the log may refer to blobs. While this is false, trimmed segments are always deleted, as in
-     * older releases.
+     * Whether the state or the log may refer to blobs. While this is false, nothing can need the payloads in a trimmed
+     * segment, so trimming deletes the segment, as older releases do.
      */
     private volatile boolean inUse;
 

@@ -16,7 +16,8 @@ public final class BlobHolds {
     private Zxid historyBase = Zxid.ZERO;
 
     /**
-     * Protects the currently needed blobs up to {@code zxid} until {@link #release}.
+     * Keeps compaction from deleting any blob that is needed now and was written at or before {@code zxid}. The
+     * protection lasts until {@link #release}.
      *
      * @return the hold's id
      */
@@ -35,8 +36,9 @@ public final class BlobHolds {
     }
 
     /**
-     * Returns a predicate that is true for the files that the in-memory log or an existing hold needs. It ignores holds
-     * created after this call, because those readers see a newer state.
+     * Returns a predicate that tests whether the in-memory log or an existing hold needs a file. The predicate ignores
+     * holds created after this call. Their readers see a newer state, and so cannot need a blob that was already
+     * unreferenced at the time of this call.
      */
     public synchronized Predicate<BlobFile> neededByCurrentReaders() {
         long present = last;

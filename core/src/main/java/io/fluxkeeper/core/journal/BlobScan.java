@@ -63,7 +63,7 @@ final class BlobScan {
                     BatchBody.addTo(found, zxid, length, position);
                 }
             } catch (MalformedBytesException damaged) {
-                return; // blobs in the rest of the batch are reported missing when they are needed
+                return; // skip the rest of the batch; a later read of its blobs reports them as missing
             }
         }
     }

@@ -27,8 +27,8 @@ public final class DamagedBlobs {
     }
 
     /**
-     * Records a failed read. The listener is notified of repeated failures too, so that blobs with waiting readers are
-     * fetched first.
+     * Records a failed read. The listener is notified even if the blob is already known to be damaged. A repeated
+     * failure shows that a reader is waiting for the blob, so the repair can fetch that blob first.
      */
     public synchronized BlobCondition unreadable(BlobRef ref) {
         if (conditionOf(ref) != BlobCondition.LOST) {

@@ -8,9 +8,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of a damaged journal, made at the startup that found the damage and demoted the peer to a learner. The copy
- * shows what the peer had acknowledged, and has entries that other peers may need. The copied files have a name prefix;
- * this class presents them as a file system under their original names.
+ * A copy of a damaged journal. A peer makes the copy when it finds the damage at startup and becomes a learner. The
+ * copy shows what the peer had acknowledged, and has entries that other peers may need. The copied files have a name
+ * prefix; this class presents them as a file system under their original names.
  */
 public final class DamagedJournal implements FileSystemPort {
 

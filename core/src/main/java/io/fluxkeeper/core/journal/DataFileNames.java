@@ -11,7 +11,10 @@ final class DataFileNames {
         return name.endsWith(SUFFIX) || name.endsWith(OLD_SUFFIX);
     }
 
-    /** The name without its suffix, which identifies a file while it is being renamed. */
+    /**
+     * Returns the name without its suffix. This part identifies a file even while the file is being renamed from the
+     * old suffix to the new one.
+     */
     static String stemOf(String name) {
         return name.substring(0, name.lastIndexOf('.'));
     }

@@ -57,7 +57,10 @@ final class Extents {
         return count == 0 ? 0 : zxid(count - 1);
     }
 
-    /** The blob's possible file offsets, newest first. A Multi-Paxos slot may have been written with several values. */
+    /**
+     * The file offsets at which the blob may be stored, newest first. There can be several, because Multi-Paxos may
+     * write different values for the same slot.
+     */
     List<Long> offsetsOf(BlobRef ref) {
         if (ref.zxid() < lowest() || ref.zxid() > highest()) {
             return List.of();
@@ -71,7 +74,7 @@ final class Extents {
         return offsets;
     }
 
-    /** The indexes in {@code sorted} of the blobs that this file may contain. */
+    /** Returns the list positions of those blobs in {@code sorted} that this file may contain. */
     BitSet among(List<BlobRef> sorted) {
         BitSet found = new BitSet();
         for (int i = 0; i < count; i++) {

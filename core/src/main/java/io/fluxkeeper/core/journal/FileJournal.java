@@ -31,8 +31,8 @@ public final class FileJournal implements Journal {
     private BatchOutput output;
     private HardState state;
     /**
-     * The format of new batches. It never decreases: a release that cannot read an earlier batch must not start on the
-     * later ones.
+     * The format of new batches. It never decreases. Otherwise, once the batches in the higher format were trimmed, an
+     * older release could start on a directory whose data it does not understand.
      */
     private int format;
 
@@ -120,8 +120,9 @@ public final class FileJournal implements Journal {
     }
 
     /**
-     * Renames the data files to the new suffix once the format allows it. Fsyncs the sync marker first: the marker
-     * makes older releases reject the directory, which would otherwise look to them as if it had no journal.
+     * Renames the data files to the new suffix once the format allows it. An older release does not recognize the
+     * renamed files, and would conclude that the journal is lost. This method therefore first fsyncs the sync marker,
+     * whose new format makes an older release reject the directory.
      */
     private void renameFilesOnce() throws IOException {
         if (format >= SemanticsVersion.DATA_SUFFIX && !blobs.suffix().equals(DataFileNames.SUFFIX)) {
@@ -303,8 +304,8 @@ public final class FileJournal implements Journal {
 
     /**
      * Fsyncs the recovered batches before anything depends on them: a process that died before its fsync may have left
-     * them only in the page cache. Also fsyncs the sync marker's newest slot, because the next write overwrites the
-     * other slot, which may be the only durable one.
+     * them only in the page cache. The sync marker's newest slot may not be durable either. This method fsyncs that
+     * slot too, because the next marker write overwrites the older slot, and a crash could then leave no valid slot.
      */
     private void makeDurable(JournalContents contents) throws IOException {
         if (!contents.segments().isEmpty()) {
@@ -352,11 +353,11 @@ public final class FileJournal implements Journal {
 
     /**
      * The index of the first segment that trimming must keep. A crash during trimming may leave some earlier segments
-     * behind; {@link JournalReader} skips any that cannot start a journal.
+     * behind; {@link JournalReader} skips those that depend on a deleted segment.
      *
-     * <p>Trimming always keeps the active segment and any segment that a later truncation reaches back into. It also
-     * keeps segments with votes that are not yet recorded as decided, because without them the journal would appear to
-     * end before the checkpoint.
+     * <p>Trimming always keeps the active segment. If a later record truncates the log to a position in an earlier
+     * segment, trimming keeps that earlier segment. Trimming also keeps segments with Multi-Paxos votes that are not
+     * yet recorded as decided, because without those votes the journal would appear to end before the checkpoint.
      */
     private int firstToKeep(Zxid zxid) {
         int keepFrom = 0;

@@ -14,11 +14,12 @@ public interface Journal extends AutoCloseable {
     void append(List<JournalBatch> batches) throws IOException;
 
     /**
-     * Called when there has been nothing to append for a while. Brings the commit position and the last durable batch
-     * number in the sync marker up to date.
+     * Called when there has been nothing to append for a while. Updates the commit position and the number of the last
+     * durable batch in the sync marker.
      *
-     * @param committed must not exceed what this peer has applied. Under Multi-Paxos, a later slot may be decided while
-     *     the journal still holds an older vote for it, which the next startup would mistake for the decision
+     * @param committed the commit position to record; must not exceed what this peer has applied. Under Multi-Paxos, a
+     *     slot that is not applied yet may be decided while the journal still holds an older vote for it. If the
+     *     recorded position covered that slot, the next startup would mistake the old vote for the decided value
      */
     void idle(Zxid committed) throws IOException;
 

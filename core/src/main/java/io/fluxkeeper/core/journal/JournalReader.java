@@ -28,8 +28,9 @@ final class JournalReader {
     private final List<ReplicatedEntry> entries = new ArrayList<>();
     private final AcceptedTail accepted = new AcceptedTail();
     /**
-     * Multi-Paxos: decided values up to the base. Their predecessors were trimmed, so they can become entries only once
-     * the checkpoint supplies the chain hash to start from.
+     * Multi-Paxos: the decided values at or before {@link #base}. An entry's chain hash depends on the previous entry,
+     * and trimming has deleted the entries before these values. The values can therefore become entries only after the
+     * checkpoint has supplied a chain hash to start from.
      */
     private final AcceptedTail beforeBase = new AcceptedTail();
 
@@ -69,11 +70,11 @@ final class JournalReader {
     }
 
     /**
-     * Reads the journal from one segment on. Trimming deletes the oldest segments one by one, so a crash can leave
-     * segments that depend on a deleted one and cannot start a journal. Skipping them loses nothing; the caller checks
-     * that the checkpoint reaches the start of the remaining journal.
+     * Reads the journal, starting at segment {@code first}. Trimming deletes the oldest segments one by one, so a crash
+     * can leave behind segments that are unusable without a deleted one. Skipping these leftovers loses nothing, and
+     * the caller checks that there is no gap between the checkpoint and the remaining journal.
      *
-     * @param first the index of the segment to start at; earlier ones are known to be such leftovers
+     * @param first the index of the segment to start at; earlier segments are known to be leftovers
      * @return null if segment {@code first} is a leftover too
      */
     private @Nullable JournalContents readFrom(List<String> names, int first) throws IOException {
@@ -177,7 +178,7 @@ final class JournalReader {
 
     private Segment begin(String name, @Nullable SegmentStart start) throws IOException {
         if (start == null) {
-            throw new IOException("journal segment " + name + " lacks its initial hard state record");
+            throw new IOException("journal segment " + name + " does not start with a hard state record");
         }
         if (segments.isEmpty() || start.reset()) {
             entries.clear();
@@ -187,7 +188,8 @@ final class JournalReader {
             baseChain = start.state().chain();
             startsAfterDeletedSegment = !start.state().chainKnown();
         } else if (start.state().last().isAfter(state.last()) && !accepted.isEmpty()) {
-            // An earlier recovery found more decided slots than the records show.
+            // The recovery that started this segment knew of more decided slots than the Decided records show. It
+            // stored the last decided slot in the segment's initial hard state, so decide the slots up to that one.
             decide(start.state().last(), start.state().chain());
         } else if (!start.state().last().equals(state.last())) {
             throw new IOException("journal segment " + name + " starts at zxid "

@@ -115,7 +115,10 @@ public final class JournalRecovery {
         return read(files, self, alone, acceptLoss, formatMax, applied -> null);
     }
 
-    /** Like the overload above, but the peer keeps its vote despite damage if a checkpoint covers the whole journal. */
+    /**
+     * Reads a data directory's journal. If the journal is damaged but one of {@code checkpoints} contains all of its
+     * transactions, the peer restarts from that checkpoint and keeps its vote.
+     */
     public static JournalRecovery read(
             FileSystemPort files,
             PeerId self,
@@ -198,7 +201,10 @@ public final class JournalRecovery {
         return reset ? state.chain() : baseChain;
     }
 
-    /** Extends the log back to a checkpoint before {@link #base}, if the decided values in between are available. */
+    /**
+     * Multi-Paxos: moves the start of the log back from {@link #base} to an earlier checkpoint. Does nothing unless the
+     * journal still has the decided values of all slots in between.
+     */
     public void extendBackTo(Zxid applied, long chain) {
         List<ReplicatedEntry> between = contents.beforeBase().chained(applied, chain, base);
         if (!reset && between != null && leadsTo(baseChain, between)) {
@@ -427,9 +433,9 @@ public final class JournalRecovery {
     }
 
     /**
-     * Takes the commit position from the sync marker, the only place where an idle peer records it. Ignores a marker
-     * slot whose batch is unreadable. That slot describes entries that are lost, and the older value that survives at
-     * its commit position may never have been decided.
+     * Takes the commit position from the sync marker, because an idle peer records the position only there. If the
+     * batch that a marker slot names is unreadable, that marker slot is ignored. Its commit position may cover
+     * Multi-Paxos votes that were lost with the batch, and recovery would then treat older, surviving votes as decided.
      */
     private void applySyncMarkerCommitPosition() {
         for (SyncMarker.Slot slot : slots) {
@@ -472,10 +478,10 @@ public final class JournalRecovery {
     }
 
     /**
-     * Recovers from journal damage without losing the vote, if possible. The sync marker records the peer's promises
-     * and the journal's end, so no acknowledged write is lost if a checkpoint reaches that end. The marker is not
-     * fsynced after every batch, so it is trusted only if no segment shows a later batch and the header of the marker's
-     * batch is readable.
+     * Tries to recover from journal damage without losing the vote. The sync marker records the peer's promises and
+     * where the journal ended. If a checkpoint reaches that end, the peer has lost no acknowledged write. The marker
+     * can be stale, because it is not fsynced after every batch. This method therefore trusts the marker only if the
+     * batch that it names has a readable header and no segment shows a later batch.
      */
     private boolean restartAtCheckpoint(String damage, Checkpoints checkpoints) throws IOException {
         SyncMarker.Slot slot = newestSlot();

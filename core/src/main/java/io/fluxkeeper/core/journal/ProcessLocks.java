@@ -20,9 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProcessLocks {
     /**
-     * The held locks, keyed by file identity rather than path. The map also keeps each channel from being garbage
-     * collected and closed, which would let the file system reuse a deleted file's identity. Synchronize on the map,
-     * because peers in one process start on separate threads.
+     * The locks that this process holds, keyed by file identity (inode) rather than path. The map also keeps each
+     * channel reachable. If the garbage collector closed the channel of a deleted file, the file system could give its
+     * inode to a new file, which would then appear to be locked. Synchronize on the map, because peers in one process
+     * start on separate threads.
      */
     private static final Map<Object, FileChannel> HELD = new HashMap<>();
 
@@ -56,7 +57,7 @@ final class ProcessLocks {
 
     private static void release(Object identity, FileChannel channel) throws IOException {
         synchronized (HELD) {
-            if (channel.isOpen()) { // on a second close, the lock may have a new owner
+            if (channel.isOpen()) { // a repeated release must not remove the entry of the lock's next owner
                 HELD.remove(identity);
                 channel.close();
             }

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 final class SyncMarker implements AutoCloseable {
     static final String NAME = "journal.state";
     /**
-     * The newest marker format. It makes older releases reject a directory whose segments have the new suffix, rather
-     * than assume that the journal is lost.
+     * The newest marker format, written once segments have the new file suffix. An older release does not recognize
+     * such segments and would assume that the journal is lost. The unknown marker format makes that release reject the
+     * directory instead.
      */
     static final int FORMAT = 2;
 
@@ -34,14 +35,20 @@ final class SyncMarker implements AutoCloseable {
     private static final int MAGIC = 0x464b4a53;
     private static final int SLOT_BYTES = 80;
 
-    /** The slot size in format 2, which adds the highest zxid and a checksum over that zxid and the slot. */
+    /**
+     * The slot size in format 2. That format appends two fields to the slot: the highest zxid, and a checksum that
+     * covers both the original slot and that zxid.
+     */
     private static final int EXTENDED_BYTES = SLOT_BYTES + Long.BYTES + Integer.BYTES;
 
     private final FileSystemPort.OpenFile file;
     private final PeerId self;
     private final BinaryWriter encoded = new BinaryWriter(EXTENDED_BYTES);
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(EXTENDED_BYTES);
-    /** Serializes fsyncs, because only one of two concurrent fsyncs might report a failure. */
+    /**
+     * Serializes fsyncs. If two fsyncs ran concurrently, the kernel might report a write error to only one of them, and
+     * the other would appear to succeed.
+     */
     private final Object forcing = new Object();
 
     /** This field and the following ones are guarded by {@code this}. */
@@ -208,8 +215,9 @@ final class SyncMarker implements AutoCloseable {
     }
 
     /**
-     * Switches to the other slot after an fsync. Does not switch if the slot was rewritten during the fsync: that slot
-     * may be torn, so the other slot must stay untouched.
+     * After an fsync, directs later writes to the other slot. If the current slot was rewritten during the fsync,
+     * writes stay on the current slot. A crash could still tear that slot, so the other slot must remain intact as a
+     * fallback.
      */
     private synchronized void forced(long written) {
         if (written == sequence) {

@@ -25,7 +25,10 @@ public record MemoryBudgets(long heap) {
     /** The budget for past ACLs, which watches must check. */
     public static final long ACL_HISTORY = 4 * MIB;
 
-    /** The budget for the child names that paginated listings record so that all their pages reflect the same zxid. */
+    /**
+     * The budget for paginated listings. A listing records child names so that all of its pages show the children as of
+     * the same zxid.
+     */
     public static final long PINNED_NAMES = 6 * MIB;
 
     /** MVStore's page cache. */
@@ -37,7 +40,10 @@ public record MemoryBudgets(long heap) {
     /** Classes, threads and fixed buffers of an idle peer. */
     private static final long BASELINE = 16 * MIB;
 
-    /** Subtracted from the tree's budget to cover the budgets that do not shrink with the heap. */
+    /**
+     * This amount is subtracted from the tree's share of the heap. It leaves room for the budgets that have a fixed or
+     * minimum size, however small the heap is.
+     */
     private static final long TREE_DEDUCTION = 64 * MIB;
 
     /**
@@ -92,7 +98,10 @@ public record MemoryBudgets(long heap) {
         return Math.max(8 * MIB, heap / 32);
     }
 
-    /** The budget for recorded replies, while the semantics version is too old to evict them. */
+    /**
+     * The budget for the replies that are recorded for retried writes. It applies only while the ensemble runs a
+     * semantics version that cannot evict recorded replies.
+     */
     public long unevictedReplies() {
         return Math.max(RECORDED_REPLIES, heap / 64);
     }
@@ -142,7 +151,10 @@ public record MemoryBudgets(long heap) {
         return Math.min(32 * MIB, heap / 16);
     }
 
-    /** The log history budget during a snapshot transfer. Clients cannot trigger one, so {@link #all} omits it. */
+    /**
+     * The budget for log entries retained during a snapshot transfer. {@link #all} omits this budget, because clients
+     * cannot trigger a snapshot transfer.
+     */
     public long historyDuringTransfer() {
         return Math.min(256 * MIB, heap / 4);
     }
@@ -175,7 +187,7 @@ public record MemoryBudgets(long heap) {
         all.put("recorded replies", RECORDED_REPLIES);
         all.put("watches", watches());
         all.put("connections", connections());
-        all.put("requests", 2 * requests()); // once decoded, and once as a transaction
+        all.put("requests", 2 * requests()); // a request is held both decoded and as a transaction
         all.put("ZooKeeper events", events());
         all.put("authentication", 2 * authentication());
         all.put("audit log", 4 * auditBacklog());

@@ -42,9 +42,8 @@ public final class DirectoryRepair {
     /**
      * Prepares a repair.
      *
-     * @param stores the state files without blobs, which are repaired separately
-     * @return the repair, if this peer has lost its vote through damage and still knows its last acknowledged entry;
-     *     otherwise null
+     * @param stores the state files, opened without their blobs; blobs are repaired separately
+     * @return null unless this peer has lost its vote through damage and still knows its last acknowledged entry
      */
     public static @Nullable DirectoryRepair of(
             FileSystemPort files, StateStores stores, PeerId self, Algorithm algorithm) throws IOException {

@@ -25,11 +25,14 @@ final class LogRebuild {
     private final StateMeta checkpoint;
 
     private final Map<Zxid, ReplicatedEntry> entries = new HashMap<>();
-    /** Multi-Paxos: the highest vote per slot. Once a value is chosen, every higher ballot has that value. */
+    /**
+     * Multi-Paxos: for each slot, the vote with the highest ballot. Once a value is chosen for a slot, all votes with
+     * higher ballots are for that same value.
+     */
     private final Map<Zxid, DurableRecord.Accepted> highestVotes = new HashMap<>();
     /**
-     * Multi-Paxos: any peer's votes under the ballot that this peer had promised. This peer may safely adopt them in
-     * place of its own lost votes.
+     * Multi-Paxos: the votes that any peer cast under the ballot that this peer had promised. This peer can safely use
+     * them in place of its own lost votes, because its promise would have allowed it to accept the same proposals.
      */
     private final Map<Zxid, DurableRecord.Accepted> promisedBallotVotes = new HashMap<>();
 
@@ -105,9 +108,10 @@ final class LogRebuild {
     }
 
     /**
-     * Handles a checkpoint that is newer than the last acknowledged entry. Returns an empty log if the checkpoint
-     * descends from that entry, and null otherwise. Also returns null if the checkpoint is from a later epoch or ballot
-     * than this peer had joined, because {@code --accept-loss} may have started that epoch or ballot.
+     * Handles a checkpoint that is newer than this peer's last acknowledged entry. If the checkpoint's history includes
+     * that entry, no further entries are needed, and the result is an empty list. Otherwise the result is null. The
+     * result is also null if the checkpoint is from an epoch or ballot later than any that this peer joined, because an
+     * unsafe recovery ({@code --accept-loss}) may have started that epoch or ballot.
      */
     private @Nullable List<ReplicatedEntry> noEntriesIfDescendant() {
         Zxid applied = checkpoint.applied();
@@ -154,8 +158,9 @@ final class LogRebuild {
     }
 
     /**
-     * Multi-Paxos: adds a vote for each slot in which the peer may have voted, either the peer's own vote or one at
-     * least as new. Returns false if a slot has neither.
+     * Multi-Paxos: adds a vote for each undecided slot in which this peer may have voted. Uses this peer's own vote if
+     * it survived, and otherwise any peer's vote under the ballot that this peer had promised. Returns false if a slot
+     * has neither.
      */
     private boolean addVotes(Zxid decided, Zxid highestVote, List<DurableRecord> records) {
         for (Zxid slot = AcceptedTail.next(decided); !slot.isAfter(highestVote); slot = AcceptedTail.next(slot)) {

@@ -106,8 +106,8 @@ public final class LossyRepair {
     }
 
     /**
-     * Rebuilds any candidate's checkpoint completely, however old it is. Only if that fails does it settle for the
-     * intact rows of the newest checkpoint.
+     * Tries each candidate in turn, and returns the first one whose checkpoint can be rebuilt completely, even if that
+     * checkpoint is old. If none can be rebuilt, returns the newest checkpoint with only its intact rows.
      */
     private Salvaged salvage(List<Candidate> candidates, List<StateCopy> copies, int version) throws IOException {
         for (Candidate candidate : candidates) {
@@ -123,9 +123,10 @@ public final class LossyRepair {
     }
 
     /**
-     * Returns the rows of {@code base}, with gaps filled from other copies. Gaps in znodes and settings may be filled
-     * from a different checkpoint, but are then still reported, because those rows may be stale or incomplete. The
-     * other tables use only copies of the same checkpoint, because sessions must match their recorded replies.
+     * Returns the rows of {@code base}, with unreadable ranges (gaps) filled from other copies. In the znode and
+     * settings tables, a copy of a different checkpoint may fill a gap. Such a gap is still reported as a loss, because
+     * the substituted rows may be stale or incomplete. The other tables use only copies of the same checkpoint, because
+     * sessions must match their recorded replies.
      */
     private static PartialState.Rows rowsOf(StateCopy base, List<StateCopy> copies) {
         List<StateCopy> others = new ArrayList<>(copies);

@@ -70,9 +70,9 @@ public final class RepairResponder {
     }
 
     /**
-     * The state files that a repair may read: the current file, and the files that recovery set aside. The latter are
-     * offered only if there is a complete {@link DamagedJournal}. Otherwise their content may be wrong, not just
-     * damaged.
+     * The state files that a repair may read: the current file, and the files that recovery set aside. The set-aside
+     * files are offered only if there is a complete {@link DamagedJournal}. Without that journal copy, even the
+     * readable rows of a set-aside file may hold wrong data.
      */
     private List<String> offeredStates(StateStore inUse) throws IOException {
         if (damagedState == null) {

@@ -65,9 +65,9 @@ public final class RepairResult {
      * Appends the repaired state, log and voter status to the stopped peer's journal as one batch. To the ensemble, the
      * peer then appears merely to have been down.
      *
-     * @return false if the directory is locked, or if the peer has advanced since it lost its vote; the latter also
-     *     rules out further repairs from the damaged journal. The journal is then unchanged, and the next startup
-     *     deletes the new state file
+     * @return false if the directory is locked, or if the peer has advanced since it lost its vote. In both cases the
+     *     journal is unchanged, and the next startup deletes the new state file. If the peer has advanced, no further
+     *     repair can use the damaged journal
      */
     public boolean install(JournalSettings settings) throws IOException {
         try (Closeable lock = files.tryLock(PeerRecovery.LOCK_FILE)) {
@@ -106,8 +106,8 @@ public final class RepairResult {
 
     /**
      * Multi-Paxos: whether the restored votes match the decisions that the peer has learned since it lost its vote. The
-     * journal keeps the commit position of those decisions, so startup would mistake a restored vote for a different
-     * value for the decided one.
+     * journal's commit position still covers those decided slots. If a restored vote for such a slot had a different
+     * value, the next startup would wrongly treat that value as decided.
      */
     private boolean votesAgreeWith(JournalRecovery found) {
         long chain = state.chain();

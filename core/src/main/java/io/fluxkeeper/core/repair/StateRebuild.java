@@ -23,7 +23,10 @@ final class StateRebuild {
     /** The most combinations of candidates to try. */
     private static final int COMBINATIONS_MAX = 1_024;
 
-    /** A linked list of the gaps filled so far, each with the order of copies to pass to {@link StateCopy#merge}. */
+    /**
+     * One way to fill the gaps handled so far, as a linked list with one node per gap. Each node holds the order in
+     * which {@link StateCopy#merge} should try the copies for its gap.
+     */
     private record Choice(
             RowPage.Range gap,
             List<StateCopy> order,
@@ -92,7 +95,8 @@ final class StateRebuild {
 
     /**
      * The ways to fill one gap, keyed by the digest of the resulting rows. Each copy is tried as the first source in
-     * turn. A result that still has gaps counts too, because those gaps may contain no rows.
+     * turn. A result is kept even if parts of the range remain unreadable, because those parts may have contained no
+     * rows.
      */
     private Map<Long, List<StateCopy>> candidates(RowPage.Range gap) throws IOException {
         Map<Long, List<StateCopy>> candidates = new LinkedHashMap<>();

@@ -8,8 +8,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how far the in-memory log can be trimmed. The log must reach back to the last checkpoint, to the snapshot of
- * every running snapshot transfer, and to every follower that is still catching up after a snapshot.
+ * Decides how far the in-memory log can be trimmed. The log must keep every entry after the last checkpoint, every
+ * entry after a snapshot that is being transferred, and every entry not yet sent to a follower that is catching up
+ * after a snapshot.
  */
 public final class LogRetention {
     /** The bytes retained for reconnecting followers while disk space is low. */
@@ -79,7 +80,8 @@ public final class LogRetention {
     }
 
     /**
-     * Whether the log retained for snapshot transfers has exceeded its size limit, so the transfers must be aborted.
+     * Whether the running snapshot transfers must be aborted, because the log retained for them has exceeded its size
+     * limit.
      */
     public boolean isOutrun() {
         return throttle.isOutrun(bytesPinned());
@@ -112,7 +114,10 @@ public final class LogRetention {
         trim();
     }
 
-    /** Retains less of the log while disk space is low, because retained entries keep deleted blobs on disk. */
+    /**
+     * Retains less of the log while disk space is low. A blob (a large payload) cannot be deleted from disk while a
+     * retained entry refers to it, even if the tree no longer needs the blob.
+     */
     public void diskLow(boolean low) {
         diskLow = low;
     }
@@ -124,7 +129,10 @@ public final class LogRetention {
         history.trim(unneeded, keeps ? entriesKept : 0, keeps ? kept : 0);
     }
 
-    /** Drops the log up to the unreadable entry as soon as a checkpoint covers it. */
+    /**
+     * Records that this entry's payload is unreadable. Once a checkpoint covers the entry, trimming drops the entry
+     * instead of keeping it for lagging followers.
+     */
     public void entryLost(Zxid zxid) {
         lostEntry = Zxid.max(lostEntry, zxid);
         trim();

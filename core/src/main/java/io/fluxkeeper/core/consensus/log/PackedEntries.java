@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores delivered entries in serialized form, many per byte array. Other peers rarely need these entries. As separate
- * objects they would be numerous and medium-lived, the most expensive case for a garbage collector. Large payloads that
- * the journal retains are stored as blob references.
+ * objects, the entries would survive a few young collections and then die, which is the most expensive case for a
+ * garbage collector. If the journal retains a large payload, this class stores only a reference to it.
  */
 final class PackedEntries {
     /**
@@ -46,7 +46,10 @@ final class PackedEntries {
         keptAfter = after;
     }
 
-    /** The size of the payloads after {@code position} that are only in the journal, rounded up to whole blocks. */
+    /**
+     * The total size of the payloads after {@code position} that are stored in the journal but not in memory. The block
+     * that contains {@code position} counts in full.
+     */
     long blobBytesAfter(Zxid position) {
         int index = blockAfter(position);
         return index == blocks.size() ? 0 : blobBytes - blocks.get(index).namedBefore;
@@ -65,7 +68,10 @@ final class PackedEntries {
         return blocks.isEmpty() ? base : blocks.get(blocks.size() - 1).end;
     }
 
-    /** The last entry at or before {@code position}, or {@code base}. The position must not be before the base. */
+    /**
+     * Returns the position of the last entry at or before {@code position}, or {@code base} if there is no such entry.
+     * {@code position} must not be before {@code base}.
+     */
     InMemoryLog.Cursor at(Zxid position, InMemoryLog.Cursor base) {
         int index = blockAfter(position);
         InMemoryLog.Cursor at = index == 0 ? base : blocks.get(index - 1).end;

@@ -1,15 +1,15 @@
 package io.fluxkeeper.core.consensus.log;
 
 /**
- * Throttles writes while a leader retains its log for snapshot transfers. A transfer is aborted (<em>outrun</em>) when
- * the retained log reaches its size limit. At the same write rate every retry would be outrun too, so the leader
- * throttles writes during retries. Only a few retries are throttled, so that a slow peer cannot slow the ensemble
- * forever.
+ * Throttles writes while a leader retains its log for snapshot transfers. The leader aborts a transfer when the
+ * retained log exceeds its size limit; the transfer is then said to be <em>outrun</em>. If clients kept writing at the
+ * same rate, every retry would fail in the same way, so the leader throttles writes during retries. Only a few retries
+ * are throttled, so that a slow peer cannot slow the ensemble forever.
  */
 final class SnapshotThrottle {
     /**
-     * During the first throttled transfer, the log takes at least this many ticks to grow from half of its limit to the
-     * limit. The time doubles with each retry.
+     * Sets the write rate during the first throttled transfer: the retained log may use up the second half of its size
+     * limit in no fewer than this many ticks. The number of ticks doubles with each retry.
      */
     static final int SLOW_TICKS = 200;
 

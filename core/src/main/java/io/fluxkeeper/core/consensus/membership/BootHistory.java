@@ -14,11 +14,15 @@ import java.util.List;
 public record BootHistory(long newest, long votesSince, List<Integer> nonces) {
     public static final BootHistory NONE = new BootHistory(0, 0, List.of());
 
-    /** The number of boots recorded. An older boot that another peer remembers cannot be verified. */
+    /**
+     * The number of boots that the history keeps. If another peer reports an older boot, this peer cannot check it and
+     * assumes that no rollback happened.
+     */
     private static final int KEPT = 16;
 
     /**
-     * A peer that regains its vote skips this many boot numbers, so that it reuses none from before it lost its data.
+     * A peer that regains its vote skips this many boot numbers. The peer may have lost the record of its earlier boots
+     * along with its data, and must not use their numbers again.
      */
     private static final long NEW_VOTE_STEP = 1_000;
 
@@ -46,7 +50,10 @@ public record BootHistory(long newest, long votesSince, List<Integer> nonces) {
         return new Boot(newest, nonces.isEmpty() ? 0 : nonces.get(0));
     }
 
-    /** Whether a boot that another peer saw is missing from this history. Ignores boots before {@link #votesSince}. */
+    /**
+     * Whether another peer saw a boot that this history lacks, which means that the data directory was cloned or rolled
+     * back. Always false for boots before {@link #votesSince}.
+     */
     public boolean isMissing(Boot seen) {
         if (seen.number() < votesSince) {
             return false;

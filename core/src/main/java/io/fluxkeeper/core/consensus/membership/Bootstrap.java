@@ -138,9 +138,9 @@ public final class Bootstrap {
     }
 
     /**
-     * Explains the deadlock in which too many peers are learners: only a leader can promote them to voters, but no
-     * leader can be elected without their votes. Empty if a quorum may still vote. Peers that have not reported their
-     * status count as voters.
+     * Returns a message for the operator if too many peers are learners to elect a leader; otherwise an empty string.
+     * This is a deadlock, because only a leader can promote learners to voters. A peer that has not reported its status
+     * is assumed to be a voter.
      */
     private String missingVotes(Quorum quorum, Supplier<String> newestPeerNote) {
         List<PeerId> learners = quorum.voters().stream().filter(this::isLearner).toList();
@@ -193,7 +193,10 @@ public final class Bootstrap {
         advance(callbacks);
     }
 
-    /** Ends the wait for peers that are not founders. */
+    /**
+     * Called when the peers that are not founders have had enough time to report an existing ensemble. The bootstrap
+     * may now proceed without hearing from them.
+     */
     public void onWaitElapsed(Callbacks callbacks) {
         if (!waited) {
             waited = true;
@@ -297,7 +300,10 @@ public final class Bootstrap {
         return backups;
     }
 
-    /** The latest restore among the founders; null if all are empty. */
+    /**
+     * Of the backups that the founders were restored from, returns the one restored most recently; null if no founder
+     * was restored from a backup.
+     */
     private @Nullable InitialState foundersBackup() {
         return backups().entrySet().stream()
                 .filter(backup -> founders.contains(backup.getKey()))

@@ -21,8 +21,8 @@ public final class ContinuityCheck {
      * @param isSafe tests the epoch or ballot that proposed a configuration; see {@link RolePeer#precedesAnyLoss}
      */
     public static boolean isUnbroken(LinkedPeer peer, LongPredicate isSafe) {
-        // A peer whose forced configuration was overruled has lost its vote, and may hold the only copy of the writes
-        // made under that configuration.
+        // This peer may be a non-voter because its forced configuration (from unsafe recovery) was overruled. In that
+        // case it may hold the only copy of the writes made under that configuration.
         if (!peer.bootstrap.isVoter() || !isOrdinary(peer.voterTracker.members(), isSafe)) {
             return false;
         }

@@ -4,9 +4,10 @@ import io.fluxkeeper.core.PeerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks reports of a second process that uses this peer's id. A newly started peer that gets such a report stays out
- * of elections for a while; otherwise, clones of two data directories could elect a leader while the real ensemble is
- * serving. A serving peer that has been up for a while carries on, since the other process may be the clone.
+ * Tracks reports that a second process is using this peer's id. If this peer has just started or is not serving, it
+ * stays out of elections for a while after a report. Otherwise, clones of two data directories could elect a second
+ * leader while the real ensemble is serving. If this peer is serving and has been up for a while, it ignores the
+ * report, because the other process may be the clone.
  */
 public final class DuplicateIdGuard {
     private final int timeoutTicks;

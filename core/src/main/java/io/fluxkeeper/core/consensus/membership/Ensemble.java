@@ -66,14 +66,18 @@ public final class Ensemble {
         addresses = Collections.unmodifiableNavigableMap(new TreeMap<>(allMembers));
     }
 
-    /** Records whether this peer runs at its address in the member list. A clone of its data directory does not. */
+    /**
+     * Records whether this peer runs at the address that the member list gives for it. A process started elsewhere on a
+     * clone of the data directory has a different address.
+     */
     public void setAtListedAddress(boolean atListedAddress) {
         this.atListedAddress = atListedAddress;
     }
 
     /**
-     * Whether this peer cannot reach any other peer. Either it knows no other peer, or it knows them only from the
-     * member list and must not contact them because it is not running at its listed address.
+     * Whether this peer has no other peer to contact. That is the case if it knows no other peer. It is also the case
+     * if {@code --ensemble} names only this peer and this peer is not running at its listed address, because it must
+     * then not contact the peers in the member list.
      */
     boolean isIsolated() {
         return others().isEmpty() || startedWith.size() == 1 && !atListedAddress;

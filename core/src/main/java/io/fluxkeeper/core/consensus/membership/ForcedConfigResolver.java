@@ -34,8 +34,9 @@ record ForcedConfigResolver(PeerId self, JointConfig ours, boolean serves, long 
     }
 
     /**
-     * Whether our configuration is forced and obsolete. It is obsolete if the sender serves under an ordinary
-     * configuration, or if the sender forced our configuration and has since abandoned it.
+     * Whether this peer should drop its forced configuration in favor of the sender's configuration. It should if the
+     * sender is serving under an ordinary configuration. It also should if the sender is the peer that forced the
+     * configuration, and the sender has since switched to another one.
      */
     private boolean isOursObsolete(PeerId from, MembershipState peerState, JointConfig theirs) {
         VoterSet committed = ours.committed();
@@ -47,10 +48,10 @@ record ForcedConfigResolver(PeerId self, JointConfig ours, boolean serves, long 
     }
 
     /**
-     * Whether to trust a report of a forced configuration. A second-hand report may be stale, because the configuration
-     * may have been overruled since. A report is therefore trusted in two cases only: it comes from the peer that
-     * forced the configuration, or that peer has gained a majority of followers and started a membership change to make
-     * them voters.
+     * Whether to trust the sender's report of a forced configuration. If the sender did not force the configuration
+     * itself, the report may be stale, because the configuration may have been overruled since. A report is therefore
+     * trusted in two cases only. Either the sender is the peer that forced the configuration, or the report shows that
+     * the forcing peer has gained a majority of followers and has started a membership change to make them voters.
      */
     private boolean isCredible(PeerId from, MembershipState peerState, JointConfig theirs) {
         VoterSet forced = theirs.committed();
@@ -62,7 +63,10 @@ record ForcedConfigResolver(PeerId self, JointConfig ours, boolean serves, long 
                 : !theirs.proposed().isEmpty() && forced.leadership() > promised;
     }
 
-    /** Whether this peer created or followed a forced configuration that {@code next} does not descend from. */
+    /**
+     * Whether adopting {@code next} would overrule a forced configuration that this peer created or followed. It would
+     * unless {@code next} has the same committed configuration, or a newer one that is not forced.
+     */
     boolean isOverruledBy(JointConfig next) {
         VoterSet forced = ours.committed();
         if (!forced.isForced() || !forced.peers().contains(self) && promised < forced.leadership()) {

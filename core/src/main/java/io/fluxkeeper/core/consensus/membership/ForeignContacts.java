@@ -7,9 +7,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks peers of other ensembles whose connections to or from this peer were recently rejected. A peer <em>claims</em>
- * this peer if it connects without being in this peer's configuration: the other ensemble then lists this peer's id and
- * address as a member. Confined to the replica's thread.
+ * Tracks recently rejected connections between this peer and peers of other ensembles. A foreign peer <em>claims</em>
+ * this peer if it connects although this peer's configuration does not list it. Such a connection shows that the other
+ * ensemble lists this peer's id and address as one of its members. Confined to the replica's thread.
  */
 public final class ForeignContacts {
     private record Contact(long ensembleId, boolean claims, long expiresAt) {}
@@ -63,7 +63,10 @@ public final class ForeignContacts {
                 : "waiting briefly for connections from an existing ensemble before starting a new one";
     }
 
-    /** Explains why the only voter of an ensemble stops serving while another ensemble claims it. */
+    /**
+     * Returns the message for a sole voter that has stopped serving because peers of another ensemble list it as their
+     * member.
+     */
     public String whySuspended() {
         return claim() + ", but its data belongs to another ensemble, so it has stopped serving. To rejoin, move its"
                 + " data directory away and restart it with all members in --ensemble. To keep its data, stop those"

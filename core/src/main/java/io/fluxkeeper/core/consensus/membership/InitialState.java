@@ -6,12 +6,12 @@ import io.fluxkeeper.core.consensus.log.RecoveredLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identifies the restored backup that an ensemble is bootstrapped from. It is encoded in the ensemble id, so that
- * founders without the backup persist it too, along with their membership. Such ids are even and have bit 62 set; all
- * other ids are odd or small.
+ * Identifies the restored backup that an ensemble is bootstrapped from. This record is encoded in the ensemble id.
+ * Every founder persists that id, so even a founder that lacks the backup remembers which backup the ensemble starts
+ * from. An id that encodes a backup is even and has bit 62 set; all other ids are odd or small.
  *
  * @param fingerprint identifies the backup
- * @param epoch the epoch of the last entry that the restore wrote, which depends on the time of the restore
+ * @param epoch the epoch of the last entry that the restore wrote; a later restore has a higher epoch
  */
 public record InitialState(int fingerprint, long epoch) {
     private static final long RESTORED = 1L << 62;

@@ -7,8 +7,9 @@ public enum Lineage {
     /** The snapshot lacks changes that were committed here, so it must not be installed. */
     LACKS_CHANGES,
     /**
-     * The snapshot's change log does not reach back to this peer's last change, but the snapshot's tree matches this
-     * peer's latest changes. That is sufficient if the ensemble cannot have lost committed changes.
+     * The snapshot's change log starts after this peer's last change, so it cannot prove that the snapshot includes
+     * that change. However, the snapshot's tree matches this peer's latest changes. This weaker evidence is sufficient
+     * if the ensemble cannot have lost committed changes.
      */
     CONSISTENT,
     /**

@@ -16,15 +16,15 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A peer's membership state. It is the first message on a link's {@code LOG} channel and is resent whenever it changes,
- * so it arrives before any promise or acknowledgement that depends on it. All of its content is durable at the sender.
- * Early releases do not support this message.
+ * A peer's membership state. A peer sends this message first on a link's {@code LOG} channel, and again whenever the
+ * state changes. The receiver therefore has the state before any promise or acknowledgement that depends on it. The
+ * sender has made the whole content durable. Early releases do not support this message.
  *
  * @param boots the sender's boot history
  * @param votes whether the sender is a voter
  * @param receiverBoot the receiver's latest boot that the sender has seen; null if none
  * @param members the sender's voting configuration; null if it knows none
- * @param desiredVoters the sender's desired voters
+ * @param desiredVoters the peers that should be voters, according to the sender's member list or {@code --ensemble}
  * @param promised the highest epoch or ballot that the sender has promised
  * @param serves whether the sender is part of an established quorum
  * @param position the end of the sender's log when it sent this message

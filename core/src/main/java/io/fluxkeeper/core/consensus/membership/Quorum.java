@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Quorum {
     /**
-     * Means "unknown" in {@link #highest}: passed for a voter without a value, and returned if no quorum has a value.
+     * Stands for an unknown value in {@link #highest}. The caller supplies it for a voter whose value is unknown, and
+     * the method returns it if the voters with known values are not a quorum.
      */
     public static final long NONE = -1;
 

@@ -7,10 +7,10 @@ import io.fluxkeeper.core.consensus.log.LogPosition;
 import java.util.Map;
 
 /**
- * Unsafe recovery ({@code --accept-loss}). It starts when this peer or a connected one was started with the flag, and
- * no leader appears within a timeout. The connected peer with the newest data then forces a configuration with itself
- * as the only voter. A peer without data forces one only if it can reach no other peer. No peer forces one while a
- * connected peer is serving.
+ * Unsafe recovery ({@code --accept-loss}). Recovery starts when this peer or a connected peer was started with the
+ * flag, and no leader appears within a timeout. The connected peer with the newest data then forces a configuration
+ * with itself as the only voter. A peer without data does so only if it has no other peer to contact. Recovery never
+ * starts while a connected peer is serving.
  */
 public final class UnsafeRecovery {
     private final LinkedPeer peer;
@@ -75,7 +75,8 @@ public final class UnsafeRecovery {
     }
 
     /**
-     * A closing clause for a message, naming the connected peer whose data would survive; empty if no peer has data.
+     * Returns a clause to append to a message for the operator. The clause names the peer whose data would survive an
+     * unsafe recovery. Empty if neither this peer nor a connected peer has data.
      */
     public String newestPeerNote() {
         Holder best = newest();

@@ -69,8 +69,8 @@ public final class VoterTracker {
     }
 
     /**
-     * Whether the given peer's vote may count. It may not if that peer's boot history lacks the last boot seen here,
-     * which means that its data directory was cloned or rolled back.
+     * Whether the given peer's vote may count. Returns false if that peer's boot history lacks the boot in which this
+     * peer last saw it, because its data directory must then have been cloned or rolled back.
      */
     public boolean trusts(PeerId peer) {
         MembershipState peerState = received.get(peer);
@@ -79,8 +79,9 @@ public final class VoterTracker {
     }
 
     /**
-     * Whether this peer may follow the given peer. False if their committed configurations differ and either is forced.
-     * Null until the given peer has sent its configuration.
+     * Whether this peer may follow the given peer. Returns false if the two peers have different committed
+     * configurations and at least one of those was forced by unsafe recovery. Returns null until the given peer has
+     * sent its configuration.
      */
     public @Nullable Boolean mayLead(PeerId peer) {
         MembershipState peerState = received.get(peer);
@@ -145,7 +146,10 @@ public final class VoterTracker {
         return received;
     }
 
-    /** Builds the {@link MembershipState} for a peer. Only the receiver's last seen boot differs between receivers. */
+    /**
+     * Builds the {@link MembershipState} to send to a peer. All peers get the same message, except for the field that
+     * tells the receiver in which boot this peer last saw it.
+     */
     public MembershipState stateFor(
             PeerId peer, boolean votes, long promised, boolean serves, LogPosition position, boolean acceptsLoss) {
         return new MembershipState(

@@ -20,8 +20,8 @@ final class Acceptor {
 
     /**
      * Phase 1b. A non-voting peer does not promise, because it may have forgotten its earlier promises. A peer with a
-     * live leader does not promise either, except in a leader transfer. Otherwise a candidate that is cut off only from
-     * the leader would depose that leader again and again.
+     * live leader does not promise either, except in a leader transfer. Without this second rule, a candidate that can
+     * reach the followers but not the leader would depose the leader again and again.
      *
      * @return whether this peer has promised the ballot
      */

@@ -34,8 +34,9 @@ final class Learner {
         peer.log.decide(last, ballot);
         OptionalLong ours = peer.log.history().chainAt(last);
         if (ours.isPresent() && ours.getAsLong() != chain && !peer.bootstrap.isVoter()) {
-            // After an unsafe recovery, a non-voter can join before the leader has decided enough slots to notice that
-            // their logs diverge. The leader will notice when this peer rejoins.
+            // After an unsafe recovery, a non-voter's log may differ from the leader's. The leader cannot detect this
+            // at the join if it has not yet decided as many slots as the non-voter. Return an error, so that this peer
+            // rejoins and the leader compares the logs again.
             return "this peer's log differs from the leader's at or before " + last;
         }
         Invariant.check(

@@ -24,7 +24,10 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
     private final Acceptor acceptor;
     private final Learner learner;
 
-    /** Heartbeats held back until their sender's configuration arrives. */
+    /**
+     * Heartbeats that arrived before their sender's voting configuration. They are handled once the configuration
+     * arrives, because it determines whether this peer may follow the sender.
+     */
     private final Map<PeerId, PaxosMessage.Heartbeat> early = new TreeMap<>();
 
     /**

@@ -5,8 +5,8 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.lead.Follower;
 
 /**
- * The leader's view of a Multi-Paxos follower. Every slot that the follower has acknowledged is durable there, either
- * as decided or as accepted under this leader's ballot.
+ * The leader's view of a Multi-Paxos follower. When the follower acknowledges a slot, it has durably stored either the
+ * slot's decided value or the value that this leader proposed.
  */
 final class PaxosFollower extends Follower {
     final PaxosFollowerSession session;

@@ -12,7 +12,10 @@ import io.fluxkeeper.core.consensus.membership.Lineage;
  * not count in quorums.
  */
 final class PaxosFollowing implements PaxosRole {
-    /** After this many consecutive offers of a snapshot no newer than its own log, the follower assumes divergence. */
+    /**
+     * The follower assumes that the logs have diverged if the leader offers more than this many snapshots in a row that
+     * are no newer than the follower's log.
+     */
     private static final int OLDER_SNAPSHOTS_MAX = 5;
 
     private final PaxosPeer peer;
@@ -47,8 +50,8 @@ final class PaxosFollowing implements PaxosRole {
         /** The leader has confirmed that this follower has caught up. */
         SERVING,
         /**
-         * Backing off after a failure. Lasts until the next retry or, if the logs have diverged, until the leader
-         * changes.
+         * The follower is backing off after a failure. It stays in this phase until the next retry. If its log has
+         * diverged from the leader's, it stays until the leader changes.
          */
         RESTING
     }

@@ -220,7 +220,10 @@ final class PaxosLeading extends LeaderRole<PaxosFollower> implements PaxosRole 
                 : null;
     }
 
-    /** After a leader transfer, waits long enough for another peer to win the election. */
+    /**
+     * Starts an election. During a leader transfer, this peer delays its own candidacy long enough for another peer to
+     * win.
+     */
     @Override
     protected void stepDown(String reason) {
         peer.startElectionAfter(isTransferringLeadership() ? peer.longTimeout() : peer.shortTimeout(), reason);

@@ -200,7 +200,10 @@ final class PaxosLog implements BroadcastLog {
         runEnd = decided();
     }
 
-    /** The ballot of the last accepted value; 0 if there was none in the journal at startup, and none since. */
+    /**
+     * The ballot under which this peer last accepted a value. 0 if the journal held no undecided value at startup and
+     * this peer has accepted no value since.
+     */
     long lastAcceptedBallot() {
         return lastAcceptedBallot;
     }
@@ -242,8 +245,8 @@ final class PaxosLog implements BroadcastLog {
     // ---- the learner
 
     /**
-     * Marks the slots up to {@code last} as decided. Their local values must have been accepted under the deciding
-     * ballot, because a value from an older ballot may differ from the chosen one.
+     * Marks the slots up to {@code last} as decided. This peer must have accepted its value for each of these slots
+     * under {@code ballot}, because a value accepted under an older ballot may differ from the chosen one.
      */
     void decide(Zxid last, Ballot ballot) {
         if (!last.isAfter(decided())) {
@@ -300,7 +303,8 @@ final class PaxosLog implements BroadcastLog {
         undelivered.clear();
         durability.forgetSlots();
         persist(new DurableRecord.SnapshotInstalled(state.file(), state.zxid(), state.chain(), state.digest()));
-        // SnapshotInstalled invalidates all earlier records, so rewrite the votes: an acceptor must never forget one.
+        // A SnapshotInstalled record invalidates all earlier journal records. Write the accepted values for later slots
+        // again, because an acceptor must never forget a value that it has accepted.
         tail.all().forEach(this::put);
         durability.installs(batch, state);
         decidedWritten = decided();
@@ -368,7 +372,7 @@ final class PaxosLog implements BroadcastLog {
 
     private void persist(DurableRecord record) {
         long batch = openBatch();
-        Invariant.check(!isDurable(batch), "journal batch %d was reported durable while still open", batch);
+        Invariant.check(!isDurable(batch), "journal batch %d was reported durable before it was complete", batch);
         effects.emit(new Effect.Persist(record));
         durability.written(batch);
     }
@@ -389,7 +393,10 @@ final class PaxosLog implements BroadcastLog {
                 && durability.isSlotDurable(undelivered.getFirst().zxid());
     }
 
-    /** Delivers leftover entries within the remaining budget, then resets the budget for the next input batch. */
+    /**
+     * Delivers pending entries until the delivery budget of this input batch is used up, then resets the budget for the
+     * next input batch.
+     */
     @Override
     public void endOfBatch() {
         deliver();

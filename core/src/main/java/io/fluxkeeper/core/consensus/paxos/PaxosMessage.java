@@ -26,8 +26,9 @@ public sealed interface PaxosMessage extends PeerMessage {
     void handledBy(PeerId from, Handler role);
 
     /**
-     * When this message may be sent. The default, DURABLE, is for messages that must still hold after the sender
-     * crashes. NOW is for those that make no claim about the sender's disk: requests, proposed values and decisions.
+     * When this message may be sent. With DURABLE, the default, the message waits until the sender's journal records
+     * are durable, because its content must remain true after a crash. With NOW, the message is sent immediately. NOW
+     * suits requests, proposed values and decisions, which make no claim about the sender's disk.
      */
     default When when() {
         return When.DURABLE;
@@ -190,7 +191,8 @@ public sealed interface PaxosMessage extends PeerMessage {
     }
 
     /**
-     * Starts a snapshot transfer to a peer that cannot catch up from the log. For a candidate, the session number is 0.
+     * Starts a snapshot transfer to a peer that cannot catch up from the log. If the receiver is a candidate rather
+     * than a follower, {@code session} holds the candidate's ballot and a join count of 0.
      */
     record Snap(PaxosFollowerSession session, long transfer, Zxid zxid, long chain, long digest)
             implements PaxosMessage {
@@ -302,8 +304,8 @@ public sealed interface PaxosMessage extends PeerMessage {
     }
 
     /**
-     * Promotes a learner to voter. Sent once the learner has caught up and a quorum of other peers has then confirmed
-     * the leader.
+     * Promotes a learner to voter. The leader first waits for the learner to catch up, then confirms with a quorum of
+     * other peers that it is still the leader, and only then sends this message.
      */
     record Admit(PaxosFollowerSession session) implements PaxosMessage {
         @Override

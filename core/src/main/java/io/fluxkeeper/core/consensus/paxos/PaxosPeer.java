@@ -121,8 +121,8 @@ final class PaxosPeer extends LinkedPeer {
     }
 
     /**
-     * A ballot that this peer has never used. It is higher than the peer's promise, and the peer durably promises every
-     * ballot before using it.
+     * Returns a ballot that this peer has never used. The peer durably promises every ballot before using it, so any
+     * ballot above its current promise must be unused.
      */
     Ballot unusedBallot() {
         return Ballot.max(seen, log.promised()).nextOf(self());

@@ -73,8 +73,9 @@ final class PaxosSnapshotTransfers {
     }
 
     /**
-     * Handles the host's release of a snapshot. Aborts the transfer only if the snapshot was never pinned; otherwise
-     * the log stays retained for the receiver.
+     * Called when the replica has released a snapshot. If the snapshot was never pinned, the replica could not open it,
+     * so the transfer is aborted. Otherwise the log stays retained, because the receiver may still need the entries
+     * after the snapshot.
      */
     void released(long transfer) {
         Map.Entry<PeerId, OutgoingSnapshot> found = of(transfer);

@@ -321,7 +321,10 @@ final class Proposer implements PaxosRole {
         sendPrepare(other, from);
     }
 
-    /** Discards the peer's promise, because its disk may have been wiped by the time it reconnects. */
+    /**
+     * Discards the disconnected peer's promise. That peer may come back with a wiped disk, and would then no longer
+     * honor the promise.
+     */
     @Override
     public void linkDown(PeerId other) {
         reports.remove(other);

@@ -17,13 +17,14 @@ final class Replication {
     }
 
     /**
-     * Starts replicating to a follower. Decided slots are proposed like any others, which is safe because only the
-     * chosen value can ever be proposed for a decided slot.
+     * Starts replicating to a follower. The leader sends slots that are already decided as ordinary proposals. This is
+     * safe, because the leader proposes exactly the value that was chosen for each such slot.
      */
     void begin(PaxosFollower follower) {
         boolean known = peer.log.valuesAfter(follower.sent(), 0) != null;
         boolean tooMuch = peer.log.history().bytesAfter(follower.sent()) > peer.limits.diffBytesMax();
-        // Do not send a second snapshot in a row: the follower would lag just as far after installing it.
+        // A follower that has just installed a snapshot catches up from the log, however far it lags. A second snapshot
+        // would not help, because the follower would fall just as far behind while installing it.
         if (!known || tooMuch && !peer.snapshots.hasInstalled(follower.id(), follower.sent())) {
             startSnapshotTransfer(follower);
         } else {

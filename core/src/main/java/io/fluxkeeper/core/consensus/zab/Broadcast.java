@@ -14,7 +14,10 @@ final class Broadcast {
     private final ZabLeading leading;
     /** The new epoch; 0 until discovery is done. */
     private long epoch;
-    /** The journal batch with the leader's new currentEpoch. Once durable, it counts as the leader's ACK-NEWLEADER. */
+    /**
+     * The journal batch that records the leader's new currentEpoch. Once this batch is durable, the leader counts
+     * itself as having acknowledged NEWLEADER.
+     */
     private long epochBatch;
     /** The end of the leader's log at the start of the epoch. */
     private Zxid initialLast = Zxid.ZERO;

@@ -48,9 +48,10 @@ final class Discovery {
     }
 
     /**
-     * Restarts the election if a quorum has joined but cannot complete discovery. A follower that promised this epoch
-     * and then lost its link before its ACKEPOCH arrived can only repeat the promise, and a repeated promise does not
-     * count. With too many such followers, discovery would wait forever for a quorum.
+     * Restarts the election if a quorum has joined but cannot complete discovery. A follower may promise this epoch and
+     * lose its link before its ACKEPOCH reaches the leader. After reconnecting, the follower can only repeat the
+     * promise, and a repeated promise does not count toward the quorum. With too many such followers, discovery would
+     * wait forever.
      */
     private void restartIfStuck() {
         if (!done && leading.isQuorum(follower -> true) && !leading.isQuorum(this::canCount)) {

@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 final class FastLeaderElection implements ZabRole {
     private final ZabPeer peer;
 
-    /** Whether this peer is slow, and lets any peer with the same history win. */
+    /**
+     * Whether this peer should lose the election to any peer with an equally up-to-date log. Set when this peer is
+     * slow.
+     */
     private final boolean yields;
     /** This peer's initial vote: itself, or the successor after a leader transfer. */
     private PeerId firstChoice;
@@ -133,8 +136,8 @@ final class FastLeaderElection implements ZabRole {
         } else if (candidate.compareTo(vote) > 0) {
             adopt(candidate);
         } else if (candidate.compareTo(vote) < 0) {
-            // The sender may have dropped our better vote because it was not LOOKING yet. Respond now, so that it need
-            // not wait for the next resend.
+            // Our vote is better than the sender's. The sender may have dropped our vote, if it arrived before the
+            // sender was LOOKING. Send it again now, so that the sender need not wait for the periodic resend.
             peer.send(from, vote());
         }
         votes.put(from, candidate);
@@ -194,7 +197,10 @@ final class FastLeaderElection implements ZabRole {
         }
     }
 
-    /** Whether a peer already follows this candidate in the current round, which still counts as its vote. */
+    /**
+     * Whether the vote comes from a peer that elected candidate {@code id} in the current round and already follows it.
+     * Such a peer still counts as voting for the candidate.
+     */
     private boolean stillVotesFor(PeerId id, Vote theirVote) {
         Candidate candidate = theirVote.candidate();
         return theirVote.role() == Role.FOLLOWING
@@ -238,7 +244,8 @@ final class FastLeaderElection implements ZabRole {
             agreeing.add(peer.self());
         }
         if (peer.voterTracker.quorum().isReachedBy(agreeing)) {
-            // Adopt the leader's round, so that its next LOOKING vote is recognized as newer.
+            // Adopt the round in which the leader was elected. If the leader later votes in a higher round, this peer
+            // can then tell that the leader has stepped down.
             peer.round = leadersOwn.round();
             peer.follow(leader);
             return true;

@@ -62,8 +62,9 @@ final class FollowerSynchronization {
     }
 
     /**
-     * Sends TruncRefused, offering the nearest earlier entry as the truncation point. Offers none if that entry
-     * precedes the log's base or the commit position.
+     * Sends TruncRefused, and proposes this peer's nearest earlier entry as the truncation point instead. The message
+     * proposes no entry if the log no longer reaches back that far, or if truncating there would remove committed
+     * entries.
      */
     private void refuse(ZabMessage.Trunc trunc) {
         Zxid held = history().floor(trunc.to());
@@ -144,8 +145,9 @@ final class FollowerSynchronization {
     }
 
     /**
-     * Reports progress to the leader. The first report is always sent, because it also confirms a TRUNC. Reports stop
-     * after NEWLEADER, so that the leader sends at most one more window of entries to stage.
+     * Reports to the leader which entries have arrived. The first report is sent even if no entry has arrived, because
+     * it also confirms a TRUNC. Reports stop after NEWLEADER. The leader's send window then stops advancing, so this
+     * peer has to stage at most one more window of entries.
      */
     void sendProgress(ZabFollowerSession session) {
         if (stage != null

@@ -65,7 +65,8 @@ final class Synchronization {
     }
 
     /**
-     * The follower lacks the proposed truncation point. Retries from the earlier position that the follower reported.
+     * Handles a follower's report that it lacks the entry that TRUNC named. Sends a new TRUNC based on the earlier
+     * entry that the follower reported, or falls back to a snapshot.
      */
     void truncRefused(ZabFollower follower, ZabMessage.TruncRefused refused) {
         if (follower.phase != Phase.TRUNC_OFFERED) {
@@ -100,7 +101,8 @@ final class Synchronization {
     // ---- snapshot transfer
 
     private void startSnapshotTransfer(ZabFollower follower) {
-        // The id is unique in the ensemble, because only one leader per epoch gets this far.
+        // The transfer id includes the epoch. That makes it unique in the ensemble, because at most one leader per
+        // epoch completes discovery.
         follower.transfer = Zxid.of(leading.epoch(), ++transfers).value();
         follower.transferSince = peer.now();
         follower.phase = Phase.STATE_ORDERED;
@@ -131,8 +133,9 @@ final class Synchronization {
     }
 
     /**
-     * Handles the host's release of a snapshot. Drops the follower only if the snapshot was never pinned; otherwise the
-     * log stays retained for the follower.
+     * Called when the replica has released a snapshot. If the snapshot was never pinned, the replica could not open it,
+     * so the leader drops the follower. Otherwise the log stays retained, because the follower may still need the
+     * entries after the snapshot.
      */
     void snapshotReleased(long transfer) {
         ZabFollower follower = byTransfer(transfer);
@@ -142,8 +145,9 @@ final class Synchronization {
     }
 
     /**
-     * Called when the follower has acknowledged NEWLEADER. After a snapshot transfer, the log stays retained for the
-     * follower, because the writes made during the installation may exceed normal retention.
+     * Called when the follower has acknowledged NEWLEADER. After a snapshot transfer, the leader keeps retaining the
+     * log for the follower. Clients may have written more during the transfer than the leader normally retains, and the
+     * follower still needs those entries.
      */
     void synced(ZabFollower follower) {
         peer.log.retention().snapshotReceived(follower.transfer, follower.id(), follower.sent());

@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The role of a Zab follower, from FOLLOWERINFO on. Learners and observers use it too, but do not count in quorums. */
 final class ZabFollowing implements ZabRole {
-    /** After this many consecutive offers of a snapshot older than its own state, the follower assumes divergence. */
+    /**
+     * The follower assumes that the logs have diverged if the leader offers more than this many snapshots in a row that
+     * are older than the follower's state.
+     */
     private static final int OLDER_SNAPSHOTS_MAX = 5;
 
     private final ZabPeer peer;
@@ -52,8 +55,8 @@ final class ZabFollowing implements ZabRole {
         /** UPTODATE received. */
         SERVING,
         /**
-         * Backing off after a failure. Lasts until the next retry or, if the logs have diverged, until the leader
-         * changes.
+         * The follower is backing off after a failure. It stays in this phase until the next retry. If its log has
+         * diverged from the leader's, it stays until the leader changes.
          */
         RESTING
     }
@@ -124,7 +127,8 @@ final class ZabFollowing implements ZabRole {
                     + ", but this peer has already promised epoch " + peer.log.acceptedEpoch());
             return;
         }
-        // A repeated promise must not count, because the first may have gone to another leader with the same epoch.
+        // If this peer has already promised this epoch, that promise may have gone to another prospective leader. A
+        // repeated promise must not count toward the quorum, or two leaders could win the same epoch.
         boolean counts = epoch > peer.log.acceptedEpoch();
         if (counts) {
             peer.log.promise(epoch);
@@ -420,8 +424,8 @@ final class ZabFollowing implements ZabRole {
 
     /**
      * Starts an election after the leader has stepped down. In a leader transfer, the old leader votes for its
-     * successor, which has the whole log and free disk space. This peer votes for the successor too if this peer is low
-     * on disk space, or would otherwise win only by its higher id.
+     * successor, which has the whole log and free disk space. This peer also votes for the successor if its own disk is
+     * low, or if its higher id would otherwise beat the successor.
      */
     private void leaderLeft(@Nullable Candidate successor) {
         String note = "leader " + leader + " has stepped down";

@@ -68,9 +68,10 @@ public record ZabLimits(
     }
 
     /**
-     * The maximum size of a DIFF; a follower that lags by more gets a snapshot. The limit leaves room in the follower's
-     * staging area for the entries that follow NEWLEADER. The follower holds the whole DIFF in memory until it is in
-     * the journal, so the limit is also at most half of {@code historyBytesPinnedMax}, which scales with the heap.
+     * The maximum size of a DIFF; a follower that lags by more gets a snapshot. Two limits apply. First, the follower's
+     * staging area must fit the DIFF and the entries that follow NEWLEADER. Second, the follower holds the whole DIFF
+     * on its heap until the DIFF is in the journal. A DIFF may therefore take at most half of
+     * {@code historyBytesPinnedMax}, a limit that scales with the heap size.
      */
     long diffBytesMax() {
         return Math.min(stageBytesMax - 2L * windowBytes, historyBytesPinnedMax / 2);

@@ -37,7 +37,10 @@ final class ZabLog implements BroadcastLog {
     private long acceptedEpoch;
     /** Persistent; f.a in the paper: the epoch of the last leader that this peer synchronized with. */
     private long currentEpoch;
-    /** The commit position. It is not hard state: the journal records it only as a hint, and the leader resends it. */
+    /**
+     * The commit position. This peer can safely forget it in a crash, because the leader sends it again. The journal
+     * records it only as a hint.
+     */
     private Zxid committed;
     /** The last durable entry. A truncation lowers it immediately, before the truncation itself is durable. */
     private Zxid durable;
@@ -166,7 +169,10 @@ final class ZabLog implements BroadcastLog {
         persist(new DurableRecord.Epochs(acceptedEpoch, currentEpoch));
     }
 
-    /** Records the leader's new currentEpoch. Its initial history is already in the journal, before this record. */
+    /**
+     * Records the leader's new currentEpoch. The leader's log, which becomes the epoch's initial history, is already in
+     * the journal, so the epoch cannot become durable before that history.
+     */
     void lead(long epoch) {
         Invariant.check(epoch == acceptedEpoch, "cannot lead epoch %d: the promised epoch is %d", epoch, acceptedEpoch);
         currentEpoch = epoch;
@@ -239,9 +245,9 @@ final class ZabLog implements BroadcastLog {
     }
 
     /**
-     * Lowers the durable position, and the positions of pending batches, to a truncation point. The replacement entries
-     * can have lower zxids than the truncated ones, so a batch written before the truncation could otherwise mark them
-     * as durable too early.
+     * Lowers the durable position to a truncation point, and does the same for the position of each pending batch. The
+     * entries that replace the truncated ones can have lower zxids. If a pending batch kept its old, higher position,
+     * its fsync would mark the replacement entries as durable although they are in a later batch.
      */
     private void limitDurable(Zxid position) {
         durable = Zxid.min(durable, position);
@@ -258,7 +264,7 @@ final class ZabLog implements BroadcastLog {
 
     private void persist(DurableRecord record) {
         long batch = openBatch();
-        Invariant.check(batch > durableBatch, "journal batch %d was reported durable while still open", batch);
+        Invariant.check(batch > durableBatch, "journal batch %d was reported durable before it was complete", batch);
         effects.emit(new Effect.Persist(record));
         long since = tick;
         if (!marks.isEmpty() && marks.getLast().batch() == batch) {
@@ -306,7 +312,10 @@ final class ZabLog implements BroadcastLog {
         return installs.isEmpty() && Zxid.min(committed, durable).isAfter(delivered());
     }
 
-    /** Delivers leftover entries within the remaining budget, then resets the budget for the next input batch. */
+    /**
+     * Delivers pending entries until the delivery budget of this input batch is used up, then resets the budget for the
+     * next input batch.
+     */
     @Override
     public void endOfBatch() {
         deliver();

@@ -175,7 +175,10 @@ public sealed interface ZabMessage extends PeerMessage {
         }
     }
 
-    /** Ends the initial history at {@code last}. The follower must persist it atomically with the new epoch. */
+    /**
+     * Tells the follower that the new epoch's initial history ends at {@code last}. The follower must persist that
+     * history and the new epoch in one atomic step.
+     */
     record NewLeader(ZabFollowerSession session, Zxid last, long chain) implements ZabMessage {
         @Override
         public void handledBy(PeerId from, Handler role) {
@@ -254,8 +257,8 @@ public sealed interface ZabMessage extends PeerMessage {
     }
 
     /**
-     * Promotes a learner to voter. Sent once the learner has caught up and a quorum of other peers has then confirmed
-     * the leader.
+     * Promotes a learner to voter. The leader first waits for the learner to catch up, then confirms with a quorum of
+     * other peers that it is still the leader, and only then sends this message.
      */
     record Admit(ZabFollowerSession session) implements ZabMessage {
         @Override

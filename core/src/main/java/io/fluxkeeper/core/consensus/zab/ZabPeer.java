@@ -23,7 +23,7 @@ final class ZabPeer extends LinkedPeer {
 
     private static final int EPOCHS_SKIPPED_MAX = 255;
 
-    /** The bit offset in the random {@code freshEnsembleId} from which {@link #epochsSkipped} is taken. */
+    /** {@link #epochsSkipped} takes its random bits from {@code freshEnsembleId}, starting at this bit. */
     private static final int RANDOM_BITS_AT = 40;
 
     /** The number of epochs that unsafe recovery skips, to get ahead of any epoch that other peers may be in. */
@@ -39,7 +39,10 @@ final class ZabPeer extends LinkedPeer {
     /** The highest epoch reported by any peer. A new epoch must be higher, or that peer could not join it. */
     long epochSeen;
 
-    /** How many epochs this process skips when it first leads. Scaled down as the remaining epochs run out. */
+    /**
+     * The random number of epochs that this process skips when it first leads. {@link #nextEpoch} skips proportionally
+     * fewer as the epoch approaches its maximum.
+     */
     private final int epochsSkipped;
 
     /** Whether this process has already skipped epochs. */
