@@ -21,9 +21,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Applies committed log entries to the state machine in order, and notifies the processors. Entries committed in one
- * input batch are applied in the next. The batch's peer messages and journal records go out first, so the other peers
- * and the disk work in parallel with this peer.
+ * Applies committed log entries to the state machine in order, and notifies the processors. An entry that commits
+ * during one input batch is applied at the end of the next batch. This delay lets the first batch's peer messages and
+ * journal records go out early, so the other peers and the disk can work while this peer applies the entry.
  */
 final class Applier {
 

@@ -31,8 +31,9 @@ final class Checkpointer {
     private Zxid flushedZxid;
 
     /**
-     * The metadata of the last flushed state. Null if change log blocks must not be flushed ahead of the rows, for
-     * example because older releases would treat such blocks as corruption.
+     * The metadata of the last flushed state, needed to flush full change log blocks earlier than the dirty rows. Null
+     * while such an early flush is not allowed: before the current state's first flush, and under a semantics version
+     * whose releases would treat the early blocks as corruption.
      */
     private @Nullable StateMeta flushedMeta;
 
@@ -81,8 +82,8 @@ final class Checkpointer {
     }
 
     /**
-     * Flushes before a snapshot is sent. A stale checkpoint would leave the receiver far behind, or be no newer than
-     * the receiver's own state.
+     * Flushes the dirty rows before a snapshot is sent, if there are many. The snapshot is read from the checkpoint, so
+     * without this flush it could leave the receiver far behind, or be no newer than the receiver's own state.
      */
     void flushForSnapshot(List<ReplicaEffect> effects) {
         if (context.state.dirtyRowCount() > bounds.fewRows()) {

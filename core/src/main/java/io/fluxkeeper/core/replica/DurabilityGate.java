@@ -76,7 +76,8 @@ public final class DurabilityGate {
     }
 
     /**
-     * Handles a failed blob read by closing each link whose queued messages may contain the blob that was not loaded.
+     * Handles a failed blob read. A queued message that waits for this read or a later one may contain the blob that
+     * could not be loaded, so every link with such a message is closed.
      */
     void failed(long read, List<ReplicaEffect> effects) {
         new TreeMap<>(links).forEach((peer, queues) -> {

@@ -96,8 +96,8 @@ public final class Replica {
     private List<ReplicaEffect> effects = List.of();
     private @Nullable Zxid trimmable;
     /**
-     * The zxid of the newest checkpoint. In case it proves damaged, the journal is trimmed only up to the checkpoint
-     * before it.
+     * The zxid of the newest checkpoint. The journal is trimmed only up to the previous checkpoint, so that the peer
+     * can still recover if the newest one turns out to be damaged.
      */
     private @Nullable Zxid stored;
 
@@ -118,7 +118,10 @@ public final class Replica {
         this(config, broadcast, state, lastBatch, versionNeeded, WatchBudget.ofDefaultSize());
     }
 
-    /** @param watchBudget shared with the host, which charges the watches of the native port */
+    /**
+     * @param watchBudget the memory budget for watches. The host shares this object, and charges the watches of
+     *     native-protocol clients to it
+     */
     public Replica(
             ReplicaConfig config,
             AtomicBroadcast broadcast,
@@ -430,7 +433,7 @@ public final class Replica {
                 && before.epoch() == next.epoch()
                 && before.link() == next.link();
         if (!sameTerm) {
-            applier.executeSlice(effects); // otherwise, committed writes would fail with "leader lost"
+            applier.executeSlice(effects); // apply committed writes first, or they fail with "leader lost"
         }
         context.status = next;
         effects.add(new ReplicaEffect.StatusChanged(next));

@@ -96,8 +96,9 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
     }
 
     /**
-     * Rejects a member list that gives a running peer a wrong address. The check is skipped for a client that may not
-     * change the members, so that the client gets the permission error instead.
+     * Rejects a write to the member list that gives a running peer a wrong address, and returns whether the write was
+     * rejected. If the client is not allowed to change the members, this check is skipped, so that the later permission
+     * check rejects the write instead.
      */
     private boolean rejectsAddresses(
             Caller caller, @Nullable WriteStamp stamp, @Nullable Attachment attachment, List<Operation> operations) {
@@ -256,7 +257,8 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
         return !context.shuttingDown;
     }
 
-    // Requests from the FIFO queues. They were admitted on arrival, so they proceed even during shutdown.
+    // The FIFO queues of ZooKeeper clients call the methods below. These methods do not check for shutdown, because the
+    // queue already checked when the request arrived.
 
     public void open(Caller caller, ClientRequest.OpenSession request, byte[] freshPassword) {
         writes.open(caller, request, freshPassword);
@@ -306,8 +308,9 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
     // Checks shared by all requests.
 
     /**
-     * Answers a sequenced write at once if it is a retry of an applied write, or if this peer is shutting down, and
-     * returns whether it did. Retries are checked first: an applied write must never be reported as not applied.
+     * Answers a sequenced write without logging it, and returns whether an answer was sent. A retry of an applied write
+     * gets its recorded reply, and any other write is rejected if this peer is shutting down. The retry check comes
+     * first, because the shutdown error would wrongly tell the client that an applied write was not applied.
      */
     private boolean answerEarly(long connection, ReplyHandle handle, WriteStamp stamp) {
         boolean throttled = repeats.isThrottled(connection);

@@ -97,7 +97,10 @@ public final class DirectoryCheck {
         }
     }
 
-    /** Checks that the journal reaches back to the checkpoint, which is useless without the transactions after it. */
+    /**
+     * Checks that there is no gap between the checkpoint and the start of the journal. Recovery needs every transaction
+     * that follows the checkpoint.
+     */
     private static Result checkJournalCoverage(String detail, StateStore store, JournalRecovery journal) {
         journal.extendBackTo(store.meta().applied(), store.meta().chain());
         boolean gap = journal.base().isAfter(store.meta().applied());

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Scrubs a running peer's disk: reads the checkpoint, its blobs and the journal, in short steps on the store's thread.
- * Damaged blobs are queued to be fetched from other peers, and a damaged journal segment is left to be trimmed. The
- * host sets the pace.
+ * Damaged blobs are queued to be fetched from other peers. A damaged journal segment is not repaired, because normal
+ * journal trimming removes it later. The host sets the pace by how often it calls {@link #step}.
  */
 public final class Scrubber {
     private static final int STEP_BYTES = 256 << 10;

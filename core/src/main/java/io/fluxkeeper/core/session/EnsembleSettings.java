@@ -37,7 +37,10 @@ public record EnsembleSettings(
         int changeLogCountMax,
         int changeLogBytesMax,
         SortedMap<String, Long> added) {
-    /** The settings of a new ensemble. They must never change: replaying a complete journal starts from them. */
+    /**
+     * The settings of a new ensemble. These values must never change between releases: a peer that replays a complete
+     * journal starts from them, and must reach the same state as the original run.
+     */
     public static final EnsembleSettings DEFAULT = founding();
 
     /** ZooKeeper's defaults, which its clients expect. */
@@ -180,8 +183,8 @@ public record EnsembleSettings(
     }
 
     /**
-     * Returns null if this release can use a state with these settings; otherwise the reason, as a phrase that starts
-     * with "has".
+     * Checks whether this release can use a state with these settings. Returns null if it can. Otherwise returns the
+     * reason as a phrase that starts with "has", which the caller appends to the name of the state.
      *
      * @param known the newest semantics version that this release supports
      */

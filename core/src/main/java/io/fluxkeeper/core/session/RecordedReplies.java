@@ -20,7 +20,8 @@ import java.util.zip.Inflater;
  */
 public final class RecordedReplies {
     /**
-     * This constant and the next determine which replies are evicted: changing either needs a new semantics version.
+     * The overhead charged per reply. This constant and {@link #UNCHARGED_BYTES_MAX} determine which replies are
+     * evicted. All peers must evict the same replies, so changing either value needs a new semantics version.
      */
     private static final int BYTES_PER_REPLY = 32;
 
@@ -41,7 +42,8 @@ public final class RecordedReplies {
     private static final byte PACKED = -1;
 
     /**
-     * Only replies of at least this size are packed. An error reply for a path within the current limits is smaller.
+     * Only replies of at least this size are packed. With the current limits on path length, an error reply never
+     * reaches this size, so only replies from earlier releases are packed.
      */
     private static final int PACKED_BYTES_MIN = 256 << 10;
 
@@ -50,8 +52,8 @@ public final class RecordedReplies {
     private RecordedReplies() {}
 
     /**
-     * The bytes that a session's replies count against the total limit; 0 for a small reply table, which is never
-     * evicted.
+     * Returns how many bytes a session's replies count against {@code replyBytesTotalMax}. A small reply table counts
+     * as 0 bytes and is never evicted.
      */
     static long charge(long replies, long bytes) {
         long total = bytes + replies * BYTES_PER_REPLY;

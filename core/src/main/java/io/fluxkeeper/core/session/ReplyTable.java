@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A session's encoded replies for the consecutive cxids {@code first} to {@code last}, in a ring buffer indexed by
- * cxid. The reply to every applied write is recorded, and acknowledged replies are dropped from the front. Only a later
- * write can acknowledge a reply, so the last reply always stays, and its stored row records the session's last cxid.
+ * cxid. The reply to every applied write is recorded, and acknowledged replies are dropped from the front. A client
+ * acknowledges a reply only as part of a later write, so the newest reply is always kept. After a restart, the
+ * session's last cxid is recovered from that reply's stored row.
  */
 final class ReplyTable {
     private static final int CAPACITY_MIN = 8;

@@ -9,13 +9,17 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 
 /**
- * The replicated record of a client's session. A write does not change it: only the leader tracks session expiry, and
- * the last cxid is in the {@link ReplyTable}. Immutable; owns its array.
+ * The replicated record of a client's session. A client's write does not change this record, because the expiry timer
+ * lives only on the leader and the last cxid is kept in the {@link ReplyTable}. Immutable; the caller must not modify
+ * the array.
  *
- * @param generation the zxid of the entry that last attached the session; writes from an earlier one are rejected
- * @param passwordHash a hash of the password, which only the client and, briefly, its peer know
+ * @param generation the zxid of the entry that last attached the session; writes that carry an earlier generation are
+ *     rejected
+ * @param passwordHash a hash of the password. Only the client knows the password itself, and the client's peer sees it
+ *     briefly
  * @param windowMax the most unacknowledged writes, fixed when the session is opened
- * @param replyBytesMax the size of unacknowledged replies that fills the window, fixed when the session is opened
+ * @param replyBytesMax the size of unacknowledged replies at which writes fail with {@code WINDOW_FULL}, fixed when the
+ *     session is opened
  */
 public record Session(
         SessionId id, long generation, int timeoutMillis, byte[] passwordHash, int windowMax, int replyBytesMax) {

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SessionTable {
     /**
-     * Smaller replies do not count as dirty bytes: most are acknowledged before a flush, and their total is bounded.
+     * Only replies of at least this size count as dirty bytes. Smaller replies can be ignored: most are acknowledged
+     * and dropped before the next flush, and their total size is bounded.
      */
     private static final int LARGE_REPLY_BYTES = 256 << 10;
 
@@ -52,8 +53,9 @@ public final class SessionTable {
     private final List<LiveSession> dirtySessions = new ArrayList<>();
 
     /**
-     * Receives each changed row and returns its hash, which the table keeps. Replies are reported twice: immediately
-     * for the digest, and later by {@link #flushReplyRows} for the store.
+     * Receives each changed row and returns the row's hash, which the table keeps. A change to the replies is reported
+     * twice. {@code replyAdded} and {@code replyRemoved} are called at once, to update the digest.
+     * {@code replyRowAdded} and {@code replyRowRemoved} are called at the next flush, to update the store.
      */
     public interface Sink {
         /**
@@ -249,7 +251,8 @@ public final class SessionTable {
 
     /**
      * Enforces {@link EnsembleSettings#replyBytesTotalMax} by evicting the replies of the sessions that wrote least
-     * recently. Each eviction scans every session, so it frees a quarter of the limit at once.
+     * recently. Finding those sessions takes a scan of all sessions. To keep such scans rare, eviction continues until
+     * the total is down to three quarters of the limit.
      */
     public void evictReplies(Sink sink) {
         if (replyBytes <= replyBytesTotalMax) {
@@ -274,7 +277,10 @@ public final class SessionTable {
         }
     }
 
-    /** Evicts a session's replies. The last reply becomes a marker, because its row records the session's last cxid. */
+    /**
+     * Evicts a session's replies. The last reply is replaced by an eviction marker rather than removed, because its
+     * stored row is the only record of the session's last cxid.
+     */
     private void evict(LiveSession session, Sink sink) {
         ReplyTable replies = session.replies;
         replyBytes -= replies.charge();
@@ -416,7 +422,7 @@ public final class SessionTable {
         return encoded == null ? null : WriteReplyCodec.decode(encoded);
     }
 
-    /** Also used for a wrong password, so that guessing does not reveal whether the session exists. */
+    /** A wrong password gets this error too, so that a client cannot find out which sessions exist by guessing. */
     private static Refused sessionExpired(Zxid zxid, SessionId id) {
         return Refused.of(
                 zxid,

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state and log entries that {@code --accept-loss} can salvage from a standalone peer's damaged state file and
- * journal. A member of an ensemble salvages after startup instead, so that it can also use the other peers' copies
- * ({@code LossyRepair}).
+ * journal. Members of an ensemble do not use this class. They salvage their data after startup ({@code LossyRepair}),
+ * when they can also use the other peers' copies.
  *
  * @param entries the log entries after the state; their chain hashes are not valid
  */
@@ -56,8 +56,8 @@ record DamagedHistory(PartialState.Written state, List<ReplicatedEntry> entries)
     }
 
     /**
-     * Returns the consecutive log entries after the state. Includes Multi-Paxos entries that are accepted but not yet
-     * chosen, since a peer that continues alone would choose them.
+     * Returns the consecutive log entries after the state. Under Multi-Paxos, this includes entries that are accepted
+     * but not yet chosen: this peer is now the only voter, so its own vote is enough to choose them.
      */
     private static List<ReplicatedEntry> entriesAfter(StateMeta state, FileSystemPort files, PeerId self)
             throws IOException {

@@ -3,8 +3,9 @@ package io.fluxkeeper.core.state;
 import io.fluxkeeper.core.binary.BinaryWriter;
 
 /**
- * An encoded transaction that has not been proposed yet. The leader writes the timestamp into the array, and the log
- * keeps that array without copying it. {@code take} therefore transfers ownership, and later calls return a copy.
+ * An encoded transaction that has not been proposed yet. The leader writes the timestamp into the byte array, and the
+ * log keeps that array without copying it. The first call of {@code take} therefore hands the array over to the caller.
+ * Each later call, for a resubmission, returns a copy.
  */
 public final class EncodedTransaction {
     private byte[] bytes;

@@ -39,7 +39,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies one transaction in two steps: computes its {@link Outcome} without side effects, then installs it. */
 final class Execution implements Transaction.Handler<Execution.Outcome> {
-    /** Omits the exception's details: they differ between peers, and the reply is part of the replicated state. */
+    /**
+     * The message of a {@code SYSTEM_ERROR} reply. The reply is part of the replicated state and must be identical on
+     * all peers, so the message omits the exception's details, which can differ between peers.
+     */
     private static final String DEFECT = "a defect of the server met this request; nothing was applied";
 
     /** An empty placeholder: only the peer that received the request knows the session's password. */

@@ -3,8 +3,9 @@ package io.fluxkeeper.core.state;
 import io.fluxkeeper.core.SemanticsVersion;
 
 /**
- * Computes transaction timestamps from the leader's clock. Timestamps do not follow a small step back. If the clock is
- * far behind the log, an earlier clock is assumed to have been wrong, and timestamps follow the current one.
+ * Computes transaction timestamps from the leader's clock. If the clock is slightly behind the last timestamp, that
+ * timestamp is reused, so time does not go backward. If the clock is far behind, the last timestamp is assumed to come
+ * from a wrong clock, and timestamps jump back to the current clock.
  */
 public final class LogTime {
     /** How far the leader's clock may be behind the log before the log's time is considered wrong. */

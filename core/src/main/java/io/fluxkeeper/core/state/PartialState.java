@@ -36,7 +36,10 @@ public final class PartialState {
 
     private static final int PAGE_BYTES = 256 << 10;
     private static final int LOSSES_NAMED_MAX = 10;
-    /** The first entry of the new change log refers to this znode, which always exists and never holds a blob. */
+    /**
+     * The salvaged state gets a new change log, whose first entry must name some znode. This znode is used because it
+     * always exists and never holds a blob.
+     */
     private static final ZnodePath MARKER = ZnodePath.of("/zookeeper/config");
 
     private static final List<StateTable> OF_SESSIONS =

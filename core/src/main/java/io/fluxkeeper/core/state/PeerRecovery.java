@@ -227,8 +227,9 @@ public final class PeerRecovery {
     }
 
     /**
-     * Refuses to start on a damaged restore, which would bootstrap an ensemble without the backup's data. A restored
-     * directory is the only kind that has an accepted epoch but no membership.
+     * Refuses to start if the directory was restored from a backup and is damaged. Starting would bootstrap a new
+     * ensemble without the backup's data. A restored directory is recognized by having an accepted epoch but no
+     * membership, which no other directory has.
      */
     private void refuseDamagedRestore() throws DataDirectoryException {
         if (journal.membership() == Membership.NONE
@@ -311,7 +312,8 @@ public final class PeerRecovery {
     }
 
     /**
-     * Finds the checkpoint at that zxid from metadata alone. If its rows later prove damaged, the peer loses its vote.
+     * Finds the checkpoint at that zxid by reading only the metadata of each state file. The rows are not verified
+     * here. If they turn out to be damaged when the state is loaded, the peer loses its vote.
      */
     private static JournalRecovery.@Nullable Checkpoint checkpointAt(Zxid applied, StateDirectory stores)
             throws IOException {

@@ -17,8 +17,9 @@ public final class ReadAllowance {
     private int left;
 
     /**
-     * The limit for the next listing. A listing is found too large only after scanning that many bytes of names, so
-     * each such rejection halves the limit. All rejected listings together then cost at most twice {@link #bytesMax}.
+     * The size limit for the next listing. Rejecting a listing as too large still costs a scan of this many bytes of
+     * names. Each rejection therefore halves the limit, so that all rejected listings together scan at most twice
+     * {@link #bytesMax}.
      */
     private int listingBytesMax;
 
@@ -39,7 +40,8 @@ public final class ReadAllowance {
             listingBytesMax /= 2;
         }
         long bytes = reply.readBytes();
-        // An ACL, and the first name of a listing, are read regardless of the limit.
+        // The read above can exceed its limit, because an ACL and the first name of a listing are always returned. So
+        // check the size again here, unless the allowance is still unused.
         if (left < bytesMax && bytes > Math.max(left, ALWAYS_RETURNED_BYTES)) {
             return ServerReply.Refused.of(
                     state.applied(),

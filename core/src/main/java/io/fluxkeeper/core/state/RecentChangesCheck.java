@@ -12,9 +12,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks whether a snapshot's tree could have evolved from this peer's tree. If the snapshot lacks any of this peer's
- * changes, it also lacks the latest ones, so only recently changed znodes are compared. Each of these znodes must be
- * unchanged in the snapshot, or have a stat that a later change explains.
+ * Checks whether a snapshot's tree could have evolved from this peer's tree. Changes are applied in order, so a
+ * snapshot that lacks any of this peer's changes also lacks the latest ones. It is therefore enough to compare the
+ * znodes that this peer changed recently. In the snapshot, each of these znodes must either be unchanged, or differ
+ * only in ways that a later transaction could have caused.
  */
 final class RecentChangesCheck {
 
@@ -81,7 +82,8 @@ final class RecentChangesCheck {
         boolean dataContinues = after.mzxid().isAfter(ownApplied)
                 ? after.version() - before.version() > 0
                 : after.mzxid().equals(before.mzxid()) && after.mtime() == before.mtime();
-        // cversion counts child creates plus deletes; numChildren is creates minus deletes.
+        // cversion counts child creates plus deletes, and numChildren is creates minus deletes. The growth of cversion
+        // minus the growth of numChildren is therefore twice the number of deletes.
         int deletes = ((after.cversion() - before.cversion()) - (after.numChildren() - before.numChildren())) / 2;
         boolean childrenContinue = deletes >= childrenGone
                 && (after.pzxid().isAfter(ownApplied) || after.pzxid().equals(before.pzxid()));

@@ -26,8 +26,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a state from stored rows and validates each one; {@link #finish} throws the first error. If the overall digest
- * matches, a row in an unknown format is attributed to another release rather than to corruption.
+ * Builds a state from stored rows and validates each row. Errors are deferred: {@link #finish} throws the first one. A
+ * row in an unknown format may be corrupt, or may have been written by another release. If the state's digest matches,
+ * the rows are intact, so the error is reported as an unsupported version.
  */
 final class StateLoader implements StateMachine.Loader {
     private final ZnodeTree tree = ZnodeTree.toRestore();
@@ -60,7 +61,10 @@ final class StateLoader implements StateMachine.Loader {
 
     private record Reply(SessionId session, long cxid, byte[] encoded, long hash) {}
 
-    /** The zxid to look up in the change log for the lineage check; zero for none. */
+    /**
+     * The zxid of this peer's last change, when a snapshot is being loaded; otherwise zero. The snapshot's change log
+     * is searched for this zxid, to check that the snapshot continues this peer's history.
+     */
     private final Zxid mark;
 
     StateLoader(EnsembleSettings founding, int supportedVersion, Zxid mark) {

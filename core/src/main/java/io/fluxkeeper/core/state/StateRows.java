@@ -201,7 +201,10 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
         }
     }
 
-    /** Records the growing block's row change. Blocks are append-only, so the store can write the bytes later. */
+    /**
+     * Records the row change for the growing block. The bytes are not copied: a block is append-only, so its first
+     * {@code length} bytes are still the same when the store writes them later.
+     */
     private void blockGrown() {
         ChangeBlock block = growing;
         if (block == null) {

@@ -240,8 +240,10 @@ final class StateSelection {
     }
 
     /**
-     * Discards the journal's entries. If only the journal is damaged, or loss is accepted, the history restarts at the
-     * newest intact checkpoint, which may be newer than any other peer's data. Otherwise the history restarts empty.
+     * Discards the journal's entries and chooses a new starting state. If only the journal is damaged, or
+     * {@code --accept-loss} is given, the peer restarts from its newest intact checkpoint. That checkpoint is worth
+     * keeping because it may be newer than any other peer's data. In all other cases the peer restarts with an empty
+     * state.
      */
     private StateStore resetHistory(String reason, boolean journalAtFault) throws IOException {
         closeStore();
@@ -283,8 +285,9 @@ final class StateSelection {
     }
 
     /**
-     * Whether this peer may continue from that state. Under Zab, a snapshot that was received but never installed may
-     * be from an epoch that this peer has not joined.
+     * Whether this peer may continue from that state file. The file may be a snapshot that was received but never
+     * installed. Under Zab, such a snapshot can be from an epoch that this peer has not joined, and must then not be
+     * used.
      */
     private boolean fitsEpochs(StateMeta meta) {
         return journal.ensembleId() != 0
@@ -305,8 +308,8 @@ final class StateSelection {
     }
 
     /**
-     * The name of the state file that this startup has abandoned; empty for none. If the journal is damaged or an
-     * earlier startup was interrupted, this may not be the file that the journal named.
+     * The name of the state file that this startup has stopped using; empty for none. Usually this is the file that the
+     * journal named. It can be another file if the journal is damaged or an earlier startup was interrupted.
      */
     String abandonedFile(StateStore opened) throws IOException {
         List<String> others = new ArrayList<>(stores.names());

@@ -102,7 +102,8 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
             List<Identity> identities)
             implements Body {
         /**
-         * Downgrades the write for that semantics version: without container support, a container becomes persistent.
+         * Returns a form of this write that the given semantics version supports. If the version has no container
+         * znodes, the write creates persistent znodes instead.
          */
         public Write knownTo(int semanticsVersion) {
             if (semanticsVersion >= SemanticsVersion.CONTAINERS
@@ -250,7 +251,10 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
             changes = Collections.unmodifiableSortedMap(new TreeMap<>(changes));
         }
 
-        /** The minimum semantics version in effect after this transaction. */
+        /**
+         * The semantics version that a peer must support to apply this transaction: the version that the transaction
+         * sets, but at least {@link SemanticsVersion#CHANGEABLE_SETTINGS}.
+         */
         public int semanticsVersion() {
             long version = changes.getOrDefault(SemanticsVersion.SETTING, (long) SemanticsVersion.CHANGEABLE_SETTINGS);
             return (int) Math.min(Integer.MAX_VALUE, Math.max(SemanticsVersion.CHANGEABLE_SETTINGS, version));

@@ -18,9 +18,10 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads blobs from disk without blocking the replica. A response is built immediately from the current state, with
- * empty arrays for uncached blobs, and is sent once the host has filled them. Repeating the read after the load would
- * be wrong: a ZooKeeper client could see writes that it sent after the read.
+ * Loads blobs from disk without blocking the replica. A response is built immediately from the current state, with an
+ * unfilled array for each uncached blob, and is sent once the host has filled those arrays. Building the response after
+ * the load would be wrong: the state may have changed by then, so a ZooKeeper client's read could show writes that the
+ * client sent later.
  */
 public final class BlobLoader implements ReplicaProcessor {
     /** While this many bytes are being read from disk, responses and streams that might need more blobs wait. */
@@ -43,10 +44,13 @@ public final class BlobLoader implements ReplicaProcessor {
     private final HeldEffects connections;
     private final HeldEffects subscriptions;
 
-    /** The number of the blob read that all output to clients must wait for. */
+    /** The number of a blob read, set by {@link #holdAll}. All output to clients is held until that read completes. */
     private long awaitedByAll;
 
-    /** The last log entry reported to the host as trimmed from memory; null until large values are stored as blobs. */
+    /**
+     * The zxid up to which the broadcast has dropped log entries from memory, as last reported to the host. Null until
+     * the semantics version stores large values as blobs.
+     */
     private @Nullable Zxid lastTrimmed;
 
     public BlobLoader(ReplicaContext context, Consumer<ReplicaEffect> out) {

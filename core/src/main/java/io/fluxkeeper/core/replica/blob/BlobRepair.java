@@ -30,10 +30,13 @@ import java.util.function.Consumer;
 public final class BlobRepair implements ReplicaProcessor {
     static final int FETCH_VALUES_MAX = 256;
 
-    /** A fetch ends with the blob that reaches this size. */
+    /** The size limit for one fetch. The last blob of a fetch may take the total above the limit. */
     static final int FETCH_BYTES_MAX = 8 << 20;
 
-    /** While a member is disconnected, no blob is declared lost until the links have been stable for this long. */
+    /**
+     * If some member is disconnected, blobs are declared lost only after no link has come up or gone down for this
+     * long. The wait gives that member time to reconnect and supply the blobs.
+     */
     static final int ABSENT_PEER_WAIT_MILLIS = 5_000;
 
     /** How often connected peers are asked again for lost blobs, since they may have repaired their copies. */
@@ -106,7 +109,8 @@ public final class BlobRepair implements ReplicaProcessor {
     }
 
     /**
-     * A snapshot marks the blobs that its sender had lost. Replaces those marks with the blobs that this peer has lost.
+     * An installed snapshot marks blobs as lost according to the sender's disk. This peer may have lost different
+     * blobs, so it replaces those marks with its own set of lost blobs.
      */
     @Override
     public void stateReplaced() {
@@ -153,8 +157,9 @@ public final class BlobRepair implements ReplicaProcessor {
     }
 
     /**
-     * Whether the damaged blobs may be declared lost: all peers are connected, or a quorum is and the links are stable.
-     * Without a quorum this peer serves no clients, so waiting for more peers costs nothing.
+     * Whether enough peers were asked to declare the damaged blobs lost. Either all peers must be connected, or a
+     * quorum must be connected and no link may have changed recently. With fewer peers than a quorum, this peer serves
+     * no clients anyway, so waiting for more peers costs nothing.
      */
     private boolean hasQueriedEnoughPeers() {
         if (links.keySet().containsAll(context.config.ensemble().others())) {
@@ -168,8 +173,8 @@ public final class BlobRepair implements ReplicaProcessor {
     }
 
     /**
-     * Declares the damaged blobs lost. The host then reports each blob's condition, since a blob may just have been
-     * repaired.
+     * Declares the damaged blobs lost. The host may have repaired one of them in the meantime, so the host responds by
+     * reporting each blob's actual condition to {@link #checked}.
      */
     private void declareLost() {
         Set<BlobRef> names = new TreeSet<>(damaged);

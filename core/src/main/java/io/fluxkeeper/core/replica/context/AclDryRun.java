@@ -24,7 +24,10 @@ import java.util.stream.Collectors;
  * it would hide, so that an operator can see the effect before enabling it.
  */
 public final class AclDryRun {
-    /** The most distinct denials (by client, permission and path) to remember. Further ones are reported as repeats. */
+    /**
+     * The most distinct denials (by client, permission and path) to remember. Once the limit is reached, a new denial
+     * is reported as if it had been seen before.
+     */
     static final int REPORTED_MAX = 1_000;
 
     /** The most characters to log of each client identity. */
@@ -57,7 +60,10 @@ public final class AclDryRun {
         }
     }
 
-    /** Checks each listed child: with enforcement, a listing shows only the name of a child the client may not read. */
+    /**
+     * Checks READ permission on each listed child. With ACLs enforced, the listing would omit the data and stat of each
+     * child that the client may not read, and show only that child's name.
+     */
     private void checkListing(ClientRequest.ListChildren list, List<Identity> identities) {
         ZnodeTree tree = context.state.tree();
         if (tree.get(list.path().value()) == null) {
@@ -71,7 +77,10 @@ public final class AclDryRun {
         }
     }
 
-    /** Checks a watch when it is registered, since the znode may never change during the dry run. */
+    /**
+     * Checks READ permission when a watch is registered. Checking only the watch's events would miss the denial if the
+     * znode never changes during the dry run.
+     */
     public void checkWatch(String path, List<Identity> identities) {
         if (!context.state.enforcesAcls()) {
             check(path, Acl.READ, identities);

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Authorizes administrative actions on all ports. Operators may perform every action. Other clients may perform some
- * while the ensemble is open, which means that it has no users, no enforced restriction on the root znode, and no
- * configured access restrictions. The peer that the client is connected to decides, before anything is logged.
+ * actions, but only while the ensemble is open. An ensemble is open if it has no users, no enforced ACL restricts the
+ * root znode, and this peer's configuration does not restrict access. The peer that the client is connected to makes
+ * the decision before the request enters the log.
  */
 public final class OperatorPolicy {
     private static final String EXPOSED_PEER_PORT = "access control is in use, but the peer port accepts connections"
@@ -107,7 +108,7 @@ public final class OperatorPolicy {
         if (current.enforcesAcls() && root != null && !isOpen(root.acl())) {
             return "the ACL of / is restricted";
         }
-        return local.restricted() ? "this peer has access.super or access.required" : null;
+        return local.restricted() ? "this peer is configured with access.super or access.required" : null;
     }
 
     private @Nullable String whyAccessControlled() {

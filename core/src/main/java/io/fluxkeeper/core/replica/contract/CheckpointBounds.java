@@ -3,13 +3,14 @@ package io.fluxkeeper.core.replica.contract;
 import io.fluxkeeper.core.memory.MemoryBudgets;
 
 /**
- * Checkpointing thresholds: how much a replica buffers before it flushes to the store. A buffered row can change again
- * at no extra cost.
+ * Checkpointing thresholds: how much a replica buffers before it flushes to the store. Buffering saves work, because a
+ * row that changes several times between two flushes is written only once.
  *
- * @param fewRows up to this many dirty rows are flushed twice a second; more wait for ten seconds
- * @param rowsMax this many dirty rows are flushed immediately, since a larger flush would block the replica
+ * @param fewRows with at most this many dirty rows, the replica flushes twice a second; with more, every ten seconds
+ * @param rowsMax the number of dirty rows that triggers a flush, since a larger flush would block the replica
  * @param bytesMax the size of dirty rows and change log that triggers a flush
- * @param loggedBytesMax the size of unflushed transactions that triggers a flush; recovery holds them in the heap
+ * @param loggedBytesMax the size of unflushed transactions that triggers a flush. After a crash, recovery must hold all
+ *     of these transactions in the heap
  */
 public record CheckpointBounds(int fewRows, int rowsMax, long bytesMax, long loggedBytesMax) {
     public static final CheckpointBounds DEFAULT = new CheckpointBounds(

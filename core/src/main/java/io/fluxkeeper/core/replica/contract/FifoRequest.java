@@ -14,7 +14,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A request from a ZooKeeper client, which relies on FIFO order and assigns no exactly-once sequence numbers. */
+/**
+ * A request from a ZooKeeper client. Such a client expects its requests to be handled in FIFO order. Unlike a native
+ * client, it does not number its writes for exactly-once execution.
+ */
 public sealed interface FifoRequest {
     /** The largest request that a peer can be configured to accept, and therefore the largest value. */
     int BYTES_MAX = 64 << 20;
@@ -26,7 +29,7 @@ public sealed interface FifoRequest {
      */
     <P> void handledBy(Handler<P> handler, P pending);
 
-    /** Returns the equivalent request under that semantics version. */
+    /** Returns a form of this request that the given semantics version supports; usually the request itself. */
     default FifoRequest knownTo(int semanticsVersion) {
         return this;
     }
@@ -143,7 +146,10 @@ public sealed interface FifoRequest {
             operations = List.copyOf(operations);
         }
 
-        /** Before {@link SemanticsVersion#ACCESS_CONTROL}, a client may only set the ACL that a znode already has. */
+        /**
+         * Versions before {@link SemanticsVersion#ACCESS_CONTROL} cannot change ACLs. For those versions, a single
+         * setACL becomes a {@link KeepAcl}, which succeeds only if the znode already has the requested ACL.
+         */
         @Override
         public FifoRequest knownTo(int semanticsVersion) {
             return semanticsVersion < SemanticsVersion.ACCESS_CONTROL
@@ -228,7 +234,7 @@ public sealed interface FifoRequest {
 
         @Override
         public boolean mayBeLarge(Predicate<ClientRequest.ReadRequest> read) {
-            return true; // a descendant count is small but costly, and is throttled in the same way
+            return true; // counting descendants is costly, so it waits like a large response
         }
     }
 

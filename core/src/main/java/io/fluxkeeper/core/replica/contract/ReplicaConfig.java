@@ -7,13 +7,13 @@ import io.fluxkeeper.core.memory.MemoryBudgets;
  * The fixed configuration of a replica.
  *
  * @param ensemble the configured peers
- * @param incarnation unique among all runs of this peer. A write accepted by an earlier run may still be applied, and
- *     its reply must not go to a client of this run
+ * @param incarnation a number that differs for each run of this peer. A write that an earlier run accepted may be
+ *     applied after a restart, and this number keeps the write's reply from going to a client of the new run
  * @param tickMillis the length of a tick, used to convert session timeouts and flush intervals
  * @param bounds the limits on the replica's queues
  * @param version the software version, shown in the status
  * @param upgradesNewEnsemble whether the first leader of a new ensemble raises the semantics version to the newest that
- *     all peers support; a new ensemble has no data that an older release must read
+ *     all peers support. This is safe because a new ensemble has no data that an older release must read
  * @param checkpoints when dirty rows are flushed to the store
  * @param access this peer's access control settings
  */

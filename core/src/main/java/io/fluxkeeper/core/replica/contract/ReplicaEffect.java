@@ -165,9 +165,9 @@ public sealed interface ReplicaEffect {
     }
 
     /**
-     * Load a blob. The host must protect the blob from compaction at once, fill the array after all earlier reads, and
-     * then report {@code BlobsRead}. If the blob is damaged, wait for its repair. If the blob is lost, report
-     * {@code ReadFailed}.
+     * Load a blob into the given array. The host must at once protect the blob from compaction. It must perform blob
+     * reads in order, and report {@code BlobsRead} when this array is filled. If the blob is damaged, the host waits
+     * for the repair. If the blob is lost, the host reports {@code ReadFailed}.
      */
     record ReadBlob(long number, BlobRef name, byte[] into) implements ReplicaEffect {
         @Override
@@ -196,7 +196,10 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** Tell compaction that no {@link ReadBlob} will request a whole log entry up to this zxid again. */
+    /**
+     * The log entries up to this zxid have been dropped from memory, so no {@link ReadBlob} will request one of them as
+     * a whole again. Pass this zxid on to compaction.
+     */
     record EntriesForgotten(Zxid upTo) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -239,7 +242,8 @@ public sealed interface ReplicaEffect {
     /**
      * Perform a step of a snapshot transfer.
      *
-     * @param lastChange the last change in the current state, against which a fetched snapshot is compared
+     * @param lastChange the zxid of the last change in this peer's current state. A fetched snapshot is checked for
+     *     that change, to find out whether the snapshot continues this peer's history
      */
     record StateTransfer(Effect.SnapshotStep step, Zxid lastChange) implements ReplicaEffect {
         @Override
@@ -315,7 +319,9 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** Log a warning: this peer rejects requests because a budget of the replicated state is full. */
+    /**
+     * Log a warning that this peer is rejecting requests, because the replicated state has reached one of its limits.
+     */
     record LimitReached(String message) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -336,9 +342,10 @@ public sealed interface ReplicaEffect {
     }
 
     /**
-     * From now on, connect only to these peers. This peer may or may not be among them.
+     * From now on, connect only to these peers. The map may include this peer itself.
      *
-     * @param peers each peer's address as {@code HOST:PORT}; empty to keep the current address of a leaving peer
+     * @param peers each peer's address as {@code HOST:PORT}. An empty string means that the host keeps the address it
+     *     already has, as for a peer that is leaving the ensemble
      */
     record PeersWanted(SortedMap<PeerId, String> peers) implements ReplicaEffect {
         public PeersWanted {

@@ -197,7 +197,8 @@ public sealed interface ReplicaInput {
     /**
      * Watch items have been written to the socket.
      *
-     * @param bytes their {@link io.fluxkeeper.core.protocol.ItemSize}; 0 reports progress within a large item
+     * @param bytes the size of those items, as counted by {@link io.fluxkeeper.core.protocol.ItemSize}. A value of 0
+     *     means that part of a large item was written, which shows that the client is still reading
      */
     record ItemsSent(long connection, long bytes) implements ReplicaInput {
         @Override
@@ -217,7 +218,8 @@ public sealed interface ReplicaInput {
     /**
      * A connection with a peer of another ensemble was rejected.
      *
-     * @param claims whether the foreign peer dialed this peer without being in this peer's configuration
+     * @param claims true if the foreign peer opened the connection, although this peer's configuration does not list
+     *     the foreign peer
      */
     record ForeignPeer(PeerId peer, long ensembleId, boolean claims) implements ReplicaInput {
         @Override
@@ -242,7 +244,10 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** The store has committed the change log blocks that were flushed ahead of the rows, up to this zxid. */
+    /**
+     * The store has committed the change log blocks up to this zxid. These are the full blocks that the replica flushed
+     * early, without the other dirty rows.
+     */
     record StoredAhead(Zxid upTo) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {

@@ -87,8 +87,9 @@ public sealed interface ReplicaMessage extends PeerMessage {
     }
 
     /**
-     * Leader to follower: acknowledges a {@link Touches}. The follower answers the reported heartbeats once it has
-     * applied {@code upTo}, and so knows whether their sessions were still alive.
+     * Leader to follower: acknowledges a {@link Touches}. The leader may already have proposed the expiry of a reported
+     * session. The follower therefore applies the log up to {@code upTo} before it answers the heartbeats, so that each
+     * answer says correctly whether the session is still alive.
      *
      * @param upTo the end of the leader's log when the leader renewed the sessions
      */

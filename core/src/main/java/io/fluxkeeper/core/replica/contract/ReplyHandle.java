@@ -8,7 +8,8 @@ public interface ReplyHandle {
     /**
      * Receives the request's single reply. Called on the replica's thread, so it must not block.
      *
-     * @param applied the newest zxid that the client may be shown; a ZooKeeper client has been sent all events up to it
+     * @param applied the newest zxid that the client may be shown. If the client is a ZooKeeper client, all of its
+     *     watch events up to this zxid have already been sent
      */
     void deliver(ServerReply reply, Zxid applied);
 }

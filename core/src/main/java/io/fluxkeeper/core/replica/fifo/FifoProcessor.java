@@ -125,7 +125,10 @@ public final class FifoProcessor
         }
     }
 
-    /** Sends the connection's pending watch events first, since the reply could reveal their changes. */
+    /**
+     * Sends the connection's pending watch events, and then the reply. A client must receive a watch event before any
+     * reply that shows the change behind the event.
+     */
     private void reply(QueuedRequest pending, ServerReply reply) {
         events.flush(pending.queue.connection);
         context.output.replyInOrder(pending.queue.connection, pending.input.handle(), reply, context.state.applied());
@@ -316,7 +319,7 @@ public final class FifoProcessor
         ServerReply answer = queue.removeHead();
         if (answer instanceof ServerReply.SessionOpened opened) {
             if (isFromAnotherHistory(head, opened)) {
-                end(queue, "the client has seen a newer zxid, from another ensemble or from before a restore");
+                end(queue, "the client has seen a newer zxid: it used another ensemble, or a backup was restored");
                 return;
             }
             bySession.put(queue.session(), queue);
@@ -326,8 +329,9 @@ public final class FifoProcessor
     }
 
     /**
-     * Whether the client has already seen the zxid that attached its session, or a later one. Such a zxid must come
-     * from a different history, such as another ensemble's.
+     * Whether the last zxid that the client has seen is at or after the zxid that opened or attached its session. That
+     * transaction was logged after the client connected, so the client cannot have seen it in this history. The
+     * client's zxid must come from another history, such as another ensemble's.
      */
     private static boolean isFromAnotherHistory(QueuedRequest pending, ServerReply.SessionOpened opened) {
         return pending.input.request() instanceof FifoRequest.Connect connect
@@ -342,8 +346,8 @@ public final class FifoProcessor
     }
 
     /**
-     * Closes the connection of a session that ended without its client closing it. Called after the transaction's reply
-     * has been sent.
+     * If the transaction ended a session, closes that session's connection, unless the client itself asked to close the
+     * session. Called after the transaction's reply has been sent.
      */
     public void executed(Applied applied) {
         SessionId ended = applied.ended();

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The requests of one ZooKeeper connection in arrival order, and the cxids assigned to its session's writes. */
 public final class FifoQueue {
-    /** A queued request. Other processors see it as the caller and deliver the reply to it. */
+    /**
+     * A queued request. It also acts as the {@link Caller} and the reply handle that other processors are given, so
+     * their reply comes back to this queue.
+     */
     public static final class QueuedRequest extends InternalReplyHandle implements Caller {
         final FifoQueue queue;
         final ReplicaInput.FifoRequested input;

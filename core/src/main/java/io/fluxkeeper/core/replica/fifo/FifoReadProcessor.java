@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the ZooKeeper requests that need no log entry, using the current state and the connection's watches. A watch
- * that exceeds the memory budget is rejected. ZooKeeper clients ignore errors from {@code setWatches}, so in that case
- * the connection is closed instead: the client must not rely on a watch that was never registered.
+ * that exceeds the memory budget is rejected with an error. If the watch is part of a {@code setWatches} request, the
+ * connection is closed instead. ZooKeeper clients ignore errors from that request, and would rely on a watch that was
+ * never registered.
  */
 final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
     /** The size limit for a listing or a multi-read. ZooKeeper has none, and its clients accept 1 to 4 MiB. */
@@ -90,8 +91,8 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
     }
 
     /**
-     * On a znode that the client may not read, a watch is always reported as found. Otherwise the client could tell
-     * from a missing one-shot watch that the znode has changed.
+     * If the client may not read the znode, the reply always says that the watch was found. A one-shot watch disappears
+     * when it fires, so a truthful "not found" would tell the client that the znode has changed.
      */
     @Override
     public ServerReply findWatches(FifoQueue queue, FifoRequest.FindWatches request) {

@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reconciles the three sources of a peer's address: the stored member list, this peer's {@code --ensemble}, and the
- * announcements of connected peers. A copied data directory contains the member list of the original ensemble. Stored
- * addresses are therefore used only if this peer, or a connected peer, runs at its listed address. Addresses are
- * {@code HOST:PEERPORT:CLIENTPORT}.
+ * announcements of connected peers. In a copied data directory, the stored list still points to the peers of the
+ * original ensemble. The list is therefore trusted only if this peer, or a connected peer, really runs at the address
+ * that the list gives for it. Addresses are {@code HOST:PEERPORT:CLIENTPORT}.
  */
 final class AddressBook {
     private static final Pattern HOST_AND_PORTS =
@@ -76,10 +76,11 @@ final class AddressBook {
     }
 
     /**
-     * Where to dial a peer; null if no usable address is known.
+     * Returns the address at which to dial a peer; null if no usable address is known. A trusted member list and
+     * {@code --ensemble} may give different addresses. The list is the first choice if this peer runs at its own listed
+     * address, and the second choice otherwise.
      *
-     * @param fallback whether to try the second choice, if the list and {@code --ensemble} disagree and both may be
-     *     used
+     * @param fallback whether to return the second choice
      */
     @Nullable String dialAddress(PeerId peer, @Nullable MemberList list, boolean fallback) {
         String flag = configured.get(peer);
@@ -91,8 +92,9 @@ final class AddressBook {
     }
 
     /**
-     * The address of a peer to give to clients; null if unknown. An untrusted list's addresses are not given out,
-     * because they could send the clients of a copied ensemble to the original one.
+     * The address of a peer to give to clients; null if unknown. If the member list is not trusted, the address comes
+     * from {@code --ensemble}. Such a list may come from a copied data directory, and would then send clients to the
+     * original ensemble.
      */
     @Nullable String clientAddress(PeerId peer, @Nullable MemberList list) {
         if (list == null) {
@@ -143,7 +145,8 @@ final class AddressBook {
     }
 
     /**
-     * The real addresses of the peers that do not run at their listed address, among this peer and the connected peers.
+     * Finds the peers that run at an address other than their listed one, and returns their real addresses. Only this
+     * peer and the connected peers are checked.
      */
     private SortedMap<PeerId, String> misplacedIn(MemberList list) {
         SortedMap<PeerId, String> running = new TreeMap<>();
@@ -160,8 +163,8 @@ final class AddressBook {
     }
 
     /**
-     * Whether the addresses have the same ports and at least one host is a DNS name. Names are not resolved here, since
-     * that would block the replica.
+     * Whether the two addresses could refer to the same endpoint: their ports are equal and at least one host is a DNS
+     * name. Names are not resolved here, since a DNS lookup would block the replica.
      */
     private static boolean mayBeAliases(String one, String other) {
         Matcher first = HOST_AND_PORTS.matcher(one);

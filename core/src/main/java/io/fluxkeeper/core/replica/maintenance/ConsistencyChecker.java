@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConsistencyChecker implements ReplicaProcessor {
     static final int INTERVAL = 128;
-    /** How many digests to keep. A follower that is further behind or ahead is not compared. */
+    /**
+     * How many recent digests to keep. If a follower is more than this many intervals behind or ahead of the leader,
+     * the follower's digests are not compared.
+     */
     private static final int KEPT_MAX = 64;
 
     /** @param link the link on which the digest arrived */

@@ -96,7 +96,7 @@ public final class FeatureVersionGate {
             SortedMap<String, Long> changes = new TreeMap<>(Map.of(SemanticsVersion.SETTING, (long) newest));
             if (newest >= SemanticsVersion.ACCESS_CONTROL) {
                 changes.put(
-                        SettingDefinition.ENFORCE_ACLS, 1L); // no client of a new ensemble relies on unenforced ACLs
+                        SettingDefinition.ENFORCE_ACLS, 1L); // safe: a new ensemble has no existing clients to break
             }
             Transaction.Body raise = new Transaction.ChangeSettings(changes);
             bootstrapping = sequencer.propose(
@@ -110,7 +110,10 @@ public final class FeatureVersionGate {
         need(context.state.semanticsVersion(), gate, effects);
     }
 
-    /** Raises the required version for a record about to be journaled, before any message about it is sent. */
+    /**
+     * Raises the required semantics version if a record about to be journaled needs a newer one. Call before any
+     * message about the record is sent, so that peers too old for the record are disconnected first.
+     */
     public void logged(DurableRecord record, DurabilityGate gate, List<ReplicaEffect> effects) {
         byte[] payload = record instanceof DurableRecord.Append append
                 ? append.entry().payload()
@@ -133,7 +136,10 @@ public final class FeatureVersionGate {
         });
     }
 
-    /** Reports the required version to the host, which can then reject old peers in the handshake, with a reason. */
+    /**
+     * Reports the required semantics version to the host. The host can then reject a peer that is too old during the
+     * handshake, and tell that peer why.
+     */
     public void endOfBatch(List<ReplicaEffect> effects) {
         if (reported != needed) {
             reported = needed;
@@ -192,8 +198,8 @@ public final class FeatureVersionGate {
     }
 
     /**
-     * Blocks the upgrade that enables quotas if any quota already exists, so that an old, unenforced quota does not
-     * suddenly reject writes.
+     * Returns an error if the upgrade would start enforcing quotas while a quota already exists. That quota has never
+     * been enforced, and could suddenly cause writes to be rejected.
      */
     private @Nullable String checkDormantQuotas(int currentVersion, int version) {
         String limited = context.state.tree().quotas().anyPath();

@@ -35,10 +35,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MembershipProcessor implements ReplicaProcessor {
 
-    /** How long a peer without a leader dials one of two possible addresses before it tries the other. */
+    /**
+     * The member list and {@code --ensemble} may give different addresses for a peer. While this peer has no leader, it
+     * alternates between the two addresses at this interval.
+     */
     private static final int ADDRESS_TURN_MILLIS = 3_000;
 
-    /** How long to remember a rejected connection with another ensemble; several times the longest redial delay. */
+    /**
+     * How long to remember that a connection with a peer of another ensemble was rejected. This is several times the
+     * longest redial delay, so the warning stays in place while the attempts continue.
+     */
     private static final int FOREIGN_CONTACT_MILLIS = 10_000;
 
     private final ReplicaContext context;
@@ -215,10 +221,10 @@ public final class MembershipProcessor implements ReplicaProcessor {
     }
 
     /**
-     * Returns the peers to connect to, with their addresses. A leaving voter stays connected until the membership
-     * change commits, and a leaving leader until its leader transfer ends; both keep the address that the host already
-     * has. While this peer is not serving, it may have missed membership changes, so it also tries the peers in its
-     * {@code --ensemble}.
+     * Returns the peers to connect to, with their addresses. A voter that is being removed stays in the result until
+     * the membership change commits. A leader that is being removed stays until its leader transfer ends. Both get an
+     * empty address, which tells the host to keep the address it already has. While this peer is not serving, it may
+     * have missed membership changes, so the result also includes the peers in its {@code --ensemble}.
      */
     private SortedMap<PeerId, String> links(LinkInputs known) {
         TreeSet<PeerId> peers = new TreeSet<>();

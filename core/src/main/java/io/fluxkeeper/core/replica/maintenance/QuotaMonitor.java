@@ -20,7 +20,7 @@ public final class QuotaMonitor implements ReplicaProcessor {
     /** The interval between repeated warnings about the same quota. */
     static final int REPEAT_MILLIS = 600_000;
 
-    /** The most warnings per interval. The metric still counts every quota. */
+    /** The most warnings to log per repeat interval. The metric for exceeded quotas is not subject to this limit. */
     static final int WARNINGS_MAX = 100;
 
     private static final int SCAN_INTERVAL_MILLIS = 1_000;

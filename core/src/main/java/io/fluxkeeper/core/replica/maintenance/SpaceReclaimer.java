@@ -8,15 +8,16 @@ import io.fluxkeeper.core.state.EncodedTransaction;
 import io.fluxkeeper.core.state.Transaction;
 
 /**
- * On the leader, ensures that deletes free disk space while the disks are full. The change log keeps the values of
- * deleted znodes on disk, and those values age out only with new writes. The leader therefore proposes truncating the
- * change log.
+ * On the leader, ensures that deletes free disk space while the disks are full. A delete alone frees nothing, because
+ * the change log still keeps the deleted znode's value on disk. Normally new writes push old changes out of the change
+ * log, but full disks reject those writes. The leader therefore proposes truncating the change log.
  */
 public final class SpaceReclaimer implements ReplicaProcessor {
 
     /**
-     * The number of truncations after a delete. Several are needed, because the journal is trimmed one checkpoint late,
-     * and only a transaction triggers a checkpoint.
+     * How many truncations to propose after a delete. The journal is trimmed only up to the previous checkpoint, so
+     * freeing the space takes several checkpoints. A checkpoint happens only after a new transaction, and the repeated
+     * truncations provide those transactions.
      */
     private static final int TRUNCATIONS = 3;
 

@@ -49,7 +49,10 @@ public final class PinnedListings {
     /** The lifetime of a pin. After that, its next page fails with {@code PIN_ENDED}. */
     static final int PIN_MILLIS_MAX = 60_000;
 
-    /** The most net child creations and deletions per pin. Beyond that, its next page fails with {@code PIN_ENDED}. */
+    /**
+     * The most created and deleted children that one pin records; a creation and a deletion of the same name cancel
+     * out. Above this limit the pin is dropped, and the listing's next page fails with {@code PIN_ENDED}.
+     */
     static final int PIN_CHANGES_MAX = 50_000;
 
     private static final class Pin {
@@ -113,7 +116,10 @@ public final class PinnedListings {
         }
     }
 
-    /** Drops all pinned listings, because the changes that an installed snapshot skips are unknown. */
+    /**
+     * Drops all pinned listings. A pin must record every creation and deletion of a child, but a snapshot replaces the
+     * state without reporting the individual changes.
+     */
     void stateReplaced() {
         byId.clear();
         byPath.clear();

@@ -145,7 +145,8 @@ public final class ReadProcessor implements ReplicaProcessor {
     @Override
     public void connectionClosed(long connection) {
         pins.connectionClosed(connection);
-        // Drop all of the connection's reads: the host no longer counts them against its memory budget.
+        // Drop all of the connection's waiting reads. The host stops counting their memory when the connection closes,
+        // so keeping them would use memory that no budget covers.
         waiting.connectionClosed(connection);
         if (awaitingByConnection.remove(connection) != null) {
             asked.values().removeIf(read -> read.from().connection() == connection);
@@ -299,7 +300,10 @@ public final class ReadProcessor implements ReplicaProcessor {
         }
     }
 
-    /** Answers a read that waited for the response budget. The state can only have become fresher since. */
+    /**
+     * Answers a read that waited for the response budget. The state was already fresh enough for the read before the
+     * wait, so freshness is not checked again.
+     */
     private void answerLate(Caller from, ReadRequest request) {
         if (context.mayRead()) {
             answerNow(from, request);

@@ -16,11 +16,12 @@ import java.util.Set;
 
 /**
  * Applies back-pressure to reads by limiting unread response bytes, per connection and in total. A large response is
- * built only when the budget has room; until then its request waits here, which takes almost no memory. Responses are
- * thus built only as fast as clients read them. Small responses and responses to writes never wait.
+ * built only when the budget has room. Until then the request waits here, and a waiting request takes almost no memory.
+ * Responses are thus built only as fast as clients read them. Small responses and responses to writes never wait.
  *
- * <p>Part of the budget is a reserve ({@link FairShare}). It serves responses of a few KiB, such as the child list of a
- * lock znode, on connections that have read their earlier responses.
+ * <p>Part of the budget is a reserve ({@link FairShare}) for connections that have few unread bytes. Such a connection
+ * can still get a response of a few KiB, such as the child list of a lock znode, when large responses have used up the
+ * rest of the budget.
  */
 public final class ResponseBudget implements ReplicaProcessor {
     /** A connection with this many unread bytes must read some before it gets another large response. */
@@ -52,7 +53,10 @@ public final class ResponseBudget implements ReplicaProcessor {
 
     private long bytes;
 
-    /** The part of {@link #bytes} held by connections that have few enough unread bytes to use the reserve. */
+    /**
+     * The total unread bytes of the connections that are eligible for the reserve. A connection is eligible while it
+     * has few unread bytes. This total is included in {@link #bytes}.
+     */
     private long smallHoldings;
 
     private int waiting;
@@ -91,8 +95,8 @@ public final class ResponseBudget implements ReplicaProcessor {
         ConnectionAccount account = connections.get(connection);
         long held = account == null ? 0 : account.bytes;
         long wanted = FairShare.reserveEligibleMax(max) - held;
-        // The last large response may have exceeded the unreserved budget, since its size was not known in advance. Do
-        // not count that excess against the reserve.
+        // The size of a response is unknown until it is built, so the last large response may have overshot the
+        // unreserved part of the budget. Leave that overshoot out, so that it does not use up the reserve.
         long used = Math.min(bytes - smallHoldings, FairShare.unreserved(max)) + smallHoldings;
         return wanted <= 0
                 || !values.hasCapacity()

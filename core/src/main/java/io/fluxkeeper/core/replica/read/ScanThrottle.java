@@ -50,8 +50,8 @@ final class ScanThrottle {
     }
 
     /**
-     * Whether a read was rejected for a large value rather than a large listing. That rejection is cheap, and the
-     * client's following reads of the value's parts must not be throttled.
+     * Whether a read was rejected for a large value rather than a large listing. Rejecting a large value needs no scan,
+     * so the connection is not charged. A charge would also slow down the client when it then reads the value in parts.
      */
     private boolean isAboutValue(ServerReply.Refused refused) {
         String path = refused.path();
@@ -64,7 +64,8 @@ final class ScanThrottle {
     }
 
     /**
-     * Starts the next tick, carrying over each connection's excess.
+     * Gives each connection a new tick's allowance. If a connection scanned more than its allowance, the excess counts
+     * against the new tick.
      *
      * @return the connections that were throttled
      */

@@ -106,7 +106,10 @@ final class WaitingReads {
         }
     }
 
-    /** Rechecks all sessions, since a snapshot may contain writes that were never applied here individually. */
+    /**
+     * Rechecks the waiting reads of all sessions. A snapshot may contain the writes that those reads wait for, and
+     * {@link #executed} is not called for writes that arrive in a snapshot.
+     */
     void stateReplaced(StateMachine state, Consumer<WaitingRead> ready) {
         List.copyOf(bySession.keySet()).forEach(session -> executed(session, state, ready));
     }

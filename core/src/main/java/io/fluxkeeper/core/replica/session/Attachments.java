@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Maps sessions to this peer's connections, and tracks which sessions were active since the last report to the leader.
- * Not replicated: a session is attached here if the log entry that attached it originated here.
+ * This mapping is not replicated. A session is attached at the peer that received the client's latest successful
+ * request to open or attach the session.
  */
 public final class Attachments {
     /** A session attached at this peer. */

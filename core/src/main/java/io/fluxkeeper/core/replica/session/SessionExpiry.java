@@ -63,10 +63,12 @@ final class SessionExpiry {
     }
 
     /**
-     * Returns the sessions whose deadline passed before {@code heardTick}, earliest first. Each session is returned
-     * again on every tick until its expiry is proposed ({@link #touch}), and one timeout later if it is still alive.
+     * Returns the sessions whose deadline passed before {@code heardTick}, earliest first. A session is returned again
+     * on every tick until the caller proposes its expiry and calls {@link #touch}. If the session still exists one
+     * timeout after that call, it is returned again.
      *
-     * @param heardTick the tick up to which the leader has heard from a quorum, and so knows which sessions were active
+     * @param heardTick the tick up to which the leader has heard from a quorum. The leader does not know which sessions
+     *     were active after that tick
      */
     List<SessionId> due(long tick, long heardTick) {
         List<SessionId> due = new ArrayList<>();

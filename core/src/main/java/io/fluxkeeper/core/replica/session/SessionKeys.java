@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 /**
  * Derives the key that is logged in place of a session's password. The key is a hash of the password and the session's
  * owner, so nobody else can take the session over even with the password. The owner is the user that opened the session
- * or, without a user, the client certificate. If there is neither, the key is a hash of the password alone: ZooKeeper
- * clients authenticate only after they have a session.
+ * or, without a user, the client certificate. A session may have no owner, for example because a ZooKeeper client
+ * authenticates only after opening its session. The key is then a hash of the password alone.
  */
 public final class SessionKeys {
     private static final String CERTIFICATE = "x509";
@@ -33,7 +33,10 @@ public final class SessionKeys {
                 .orElseGet(() -> ofPassword(password));
     }
 
-    /** All candidate keys for an existing session, concatenated, since this peer does not know who opened it. */
+    /**
+     * Returns the keys to try when a client attaches an existing session, concatenated. This peer does not know who
+     * owns the session, so there is one key for the password alone and one for each identity that could be the owner.
+     */
     public static byte[] toAttach(byte[] password, List<Identity> identities, int semanticsVersion) {
         ByteArrayOutputStream keys = new ByteArrayOutputStream();
         keys.writeBytes(ofPassword(password));
@@ -43,8 +46,9 @@ public final class SessionKeys {
 
     /**
      * The identities that may own a session, users first. Certificates are included only from
-     * {@link SemanticsVersion#USERS} on, because older peers accept only one key. Users are always included: a user can
-     * exist only once every peer supports users, even if this peer has not applied the upgrade yet.
+     * {@link SemanticsVersion#USERS} on, because older peers accept only one key per request. Users need no version
+     * check: a user can be created only after every peer supports users. That holds even if this peer has not applied
+     * the version upgrade yet.
      */
     private static Stream<Identity> owners(List<Identity> identities, int semanticsVersion) {
         Stream<Identity> users = withScheme(identities, Users.SCHEME);

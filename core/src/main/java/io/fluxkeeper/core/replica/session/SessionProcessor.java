@@ -26,11 +26,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Handles heartbeats and session expiry. A heartbeat is answered only after the leader has <em>counted</em> it (renewed
- * the session) and a quorum has then confirmed the leadership. Any later leader restarts the full timeout after that
- * point, so the client never considers its session alive for longer than the ensemble does.
+ * the session) and a quorum has then confirmed the leadership. The confirmation proves that any later leader takes over
+ * after the renewal, and a new leader restarts every session's full timeout. The client therefore never considers its
+ * session alive for longer than the ensemble does.
  *
- * <p>The session's expiry may already be in flight when the heartbeat arrives. The response therefore waits until this
- * peer has applied everything the leader had logged at the time, and then says whether the session is alive.
+ * <p>The leader may already have proposed the session's expiry when the heartbeat arrives. The response therefore waits
+ * until this peer has applied everything that the leader had logged when it counted the heartbeat. The response then
+ * says whether the session is alive.
  */
 public final class SessionProcessor implements ReplicaProcessor {
     /**
@@ -113,7 +115,10 @@ public final class SessionProcessor implements ReplicaProcessor {
         rejectLateHeartbeats();
     }
 
-    /** On the leader: expires sessions only after the whole batch, since a queued input may still renew a session. */
+    /**
+     * On the leader: checks for expired sessions. The check runs at the end of the batch rather than in {@link #tick},
+     * because a later input in the same batch may still renew a session.
+     */
     @Override
     public void endOfBatch() {
         if (ticked && context.isLeading()) {
@@ -181,7 +186,10 @@ public final class SessionProcessor implements ReplicaProcessor {
         }
     }
 
-    /** Requeues all unanswered heartbeats, and marks all sessions as active, for the report to the next leader. */
+    /**
+     * Prepares to report to the next leader: queues all unanswered heartbeats to be sent again, and marks every
+     * attached session as active.
+     */
     @Override
     public void leaderLost() {
         expiry.clear();
@@ -255,7 +263,8 @@ public final class SessionProcessor implements ReplicaProcessor {
         if (!ours) {
             moved(session);
         } else if (here.generation != applied.reply().zxid().value()) {
-            // A resubmitted attach request was applied twice: same connection, newer generation.
+            // This peer resubmitted an open or attach request, and both copies were applied. The session stays on the
+            // same connection, but takes the generation of the second copy.
             attachments.attach(session, here.connection, applied.reply().zxid().value());
         }
     }

@@ -19,7 +19,8 @@ final class DiskReserve {
     private static final int ENTRY_OVERHEAD_BYTES = 64;
 
     /**
-     * Sessions have a separate budget, so that reconnects cannot starve deletes. A large request can overdraw a budget.
+     * The bytes that deletes may still use in this tick; negative after a large request. Session requests have a
+     * separate budget, so that reconnecting clients cannot starve deletes.
      */
     private long deleteBytes = BYTES_PER_TICK;
 

@@ -11,9 +11,9 @@ import io.fluxkeeper.core.state.EncodedTransaction;
 import java.util.ArrayDeque;
 
 /**
- * On the leader, handles writes forwarded by followers. Each is either proposed or explicitly rejected, even after this
- * peer has lost leadership, because a follower must assume that an unanswered write may have been proposed. Writes that
- * arrive before a new leader has applied its initial history are queued.
+ * On the leader, handles writes forwarded by followers. Each write is either proposed or explicitly rejected, even
+ * after this peer has lost leadership. Without a rejection, the follower would have to assume that the write may have
+ * been proposed. A new leader queues forwarded writes until it has applied the log entries from earlier epochs.
  */
 public final class ForwardedWriteProcessor implements ReplicaProcessor {
     private record QueuedWrite(PeerId from, long link, ForwardedRequest request) {}

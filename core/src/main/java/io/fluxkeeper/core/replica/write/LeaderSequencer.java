@@ -18,8 +18,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sequences requests into the log on the leader. It tracks the cxids proposed for each session, so it can reject a cxid
- * gap without writing a log entry. The check in {@code apply} remains authoritative.
+ * Sequences requests into the log on the leader. It tracks the cxids proposed for each session, so it can reject a
+ * write that skips a cxid without logging that write. This early check is only an optimization: the state machine
+ * checks the cxid again when it applies a write, and that check decides.
  */
 public final class LeaderSequencer {
     /**
@@ -30,12 +31,13 @@ public final class LeaderSequencer {
     public record ProposalRejection(ErrorCode code, long expected, String message) {}
 
     /**
-     * A session's writes that are proposed but not yet applied. Valid for one generation only: writes from an earlier
-     * attachment will be rejected as moved and consume no cxid.
+     * A session's writes that are proposed but not yet applied. The record covers one generation (attachment) of the
+     * session. Writes of an earlier generation do not count, because they will fail with {@code SESSION_MOVED} and
+     * consume no cxid.
      *
      * @param cxid the highest proposed cxid
-     * @param since the zxid of the first such write, or of the latest retry that fills a gap; writes proposed before
-     *     that retry may still be rejected because of the gap
+     * @param since the zxid of the first of these writes, or of the latest retry that fills a cxid gap. Writes proposed
+     *     before that retry may still fail because of the gap, so their results do not update this record
      */
     private record InFlightWrites(long generation, long cxid, Zxid since) {}
 
@@ -104,9 +106,10 @@ public final class LeaderSequencer {
     }
 
     /**
-     * Proposes a request. A retry is proposed even if the first attempt is still in flight: a follower that has applied
-     * more than this leader may already have seen the first attempt rejected, and its retry would otherwise never be
-     * answered. {@code apply} executes the write only once.
+     * Proposes a request. A retry is proposed even if this leader still sees the first attempt as in flight. The
+     * forwarding follower may have applied more of the log than this leader, and may already have seen the first
+     * attempt rejected. If the leader dropped the retry as a duplicate, the follower would never get an answer. The
+     * state machine executes the write only once in any case.
      *
      * @return the rejection; null if the request was proposed, or is left to the next leader because this leader is
      *     stepping down
@@ -178,7 +181,8 @@ public final class LeaderSequencer {
 
     /**
      * Updates the in-flight record after a sequenced write is applied. If the write was rejected without consuming its
-     * cxid, the writes behind it will be rejected too, and the cxid may be reused.
+     * cxid, the session's later in-flight writes will fail with a cxid gap. The record is then dropped, so that the
+     * client can use those cxids again.
      */
     public void executed(Zxid zxid, WriteStamp stamp, long generation, StateMachine state) {
         InFlightWrites of = inFlight.get(stamp.session());

@@ -25,7 +25,7 @@ public final class MemberChecks {
                     : null;
         }
         boolean creates = operation instanceof Operation.Create;
-        if (state.semanticsVersion() < SemanticsVersion.MEMBERS) { // an ordinary znode at this path must stay deletable
+        if (state.semanticsVersion() < SemanticsVersion.MEMBERS) { // older version: an ordinary znode, so allow deletes
             return creates
                     ? new WriteRejection(
                             ErrorCode.UNIMPLEMENTED,

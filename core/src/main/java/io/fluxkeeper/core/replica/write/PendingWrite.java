@@ -50,10 +50,15 @@ final class PendingWrite {
     /** Whether the request has been submitted to the current leader. */
     boolean submitted;
 
-    /** The number of submissions that a leader may have proposed. */
+    /**
+     * How often the request was submitted, excluding the submissions that a leader confirmed it would never propose.
+     */
     private int timesSubmitted;
 
-    /** The tick since which the leader has rejected resubmissions for lack of capacity; -1 if it has not. */
+    /**
+     * The tick at which the leader first rejected a resubmission as too busy or low on disk space; -1 if the current
+     * leader has not done so.
+     */
     long backPressureSinceTick = -1;
 
     PendingWrite(
@@ -79,7 +84,10 @@ final class PendingWrite {
         this.receivedAtTick = receivedAtTick;
     }
 
-    /** Assigns a new number before a resubmission, so that the result of an earlier proposal is not matched to it. */
+    /**
+     * Assigns a new request number before a resubmission. Results are matched to requests by number, so the result of
+     * an earlier attempt can then no longer be mistaken for the result of the new attempt.
+     */
     void renumber(long next) {
         number = next;
         transaction.renumber(next);

@@ -9,7 +9,10 @@ import io.fluxkeeper.core.znode.QuotaPaths;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Validates a quota before it is logged, so that a quota that would not be enforced never appears to be in effect. */
+/**
+ * Validates a quota before it is logged. A malformed or unsupported quota would be stored but never enforced, and the
+ * operator would wrongly believe that it is in effect.
+ */
 final class QuotaChecks {
     private static final String EXAMPLE =
             new String(new QuotaLimits(80L, null, 100L, null).toBytes(), StandardCharsets.UTF_8);

@@ -14,8 +14,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the bytes of recorded replies that are resent per tick. A retried write of a few bytes gets a new copy of its
- * recorded reply, which can take a megabyte.
+ * Limits the bytes of recorded replies that are resent per tick. Each retry of an applied write is answered with a new
+ * copy of the recorded reply. A retry may be only a few bytes long while its reply takes a megabyte, so unlimited
+ * retries could exhaust the heap.
  */
 public final class ReplyResendThrottle {
     private final ReplicaContext context;
@@ -28,7 +29,10 @@ public final class ReplyResendThrottle {
         this.context = context;
     }
 
-    /** Whether the connection hit the limit in this tick. Its further writes are then rejected without a lookup. */
+    /**
+     * Whether the connection hit the limit in this tick. If so, the caller rejects the connection's further sequenced
+     * writes without looking up their recorded replies.
+     */
     public boolean isThrottled(long connection) {
         return !throttled.isEmpty() && tick == context.tick && throttled.contains(connection);
     }

@@ -55,8 +55,9 @@ final class SystemZnodeChecks {
     }
 
     /**
-     * Whether the operation creates or deletes a built-in znode. That fails anyway, and clients that create missing
-     * parents one by one need {@code NODE_EXISTS} rather than a permission error.
+     * Whether the operation creates or deletes a built-in znode. Such an operation always fails, so it needs no
+     * permission check. The check would also break clients that create each parent of a path in turn: they expect
+     * {@code NODE_EXISTS} for an existing parent, not a permission error.
      */
     private static boolean failsOnBuiltInZnode(Operation operation) {
         boolean sequential =
@@ -73,8 +74,9 @@ final class SystemZnodeChecks {
     }
 
     /**
-     * Whether the operation is a step in setting or removing a quota that the client administers. The parent znodes of
-     * a quota are shared, so no client may give them an ACL, an ephemeral owner or a TTL.
+     * Whether the operation is a step in setting or removing the quota of a znode on which the client has ADMIN
+     * permission. Several quotas can share the same parent znodes, so no client may give those parents an ACL, an
+     * ephemeral owner or a TTL.
      */
     private static boolean managesOwnQuota(Operation operation, StateMachine state, List<Identity> identities) {
         if (operation instanceof Operation.SetAcl || !OperatorPolicy.isOpen(operation.newAcl())) {

@@ -15,7 +15,7 @@ final class UserChecks {
 
     /** Returns why the operation is rejected; null if it is valid. */
     static @Nullable WriteRejection check(Operation operation, int semanticsVersion) {
-        if (semanticsVersion < SemanticsVersion.USERS) { // an ordinary znode here must stay deletable
+        if (semanticsVersion < SemanticsVersion.USERS) { // older version: an ordinary znode, so allow deletes
             return operation instanceof Operation.Create
                     ? refusal(
                             ErrorCode.UNIMPLEMENTED,

@@ -52,7 +52,8 @@ public final class WriteProcessor implements ReplicaProcessor {
 
     private long lastNumber;
     /**
-     * The start tick of the last outage that disconnected clients. Ensures that each outage disconnects them only once.
+     * The start tick of the last outage during which this peer closed the connections with pending writes. Remembering
+     * the tick ensures that connections are closed only once per outage.
      */
     private long disconnectedForOutage = -1;
 
@@ -188,8 +189,8 @@ public final class WriteProcessor implements ReplicaProcessor {
     }
 
     /**
-     * Rejects a write. The permanent rejection of a sequenced write is logged and consumes the cxid, so that the
-     * session can continue.
+     * Rejects a write. If the write is sequenced and the rejection is permanent, the rejection goes through the log and
+     * consumes the write's cxid. An unused cxid would leave a gap that blocks the session's later writes.
      */
     private void reject(Caller caller, @Nullable WriteStamp stamp, long generation, Verdict.Rejection why) {
         if (stamp == null || why.isTemporary()) {
@@ -314,9 +315,9 @@ public final class WriteProcessor implements ReplicaProcessor {
     }
 
     /**
-     * Resubmits a request. A sequenced write gets a new request number, because its earlier proposal may be rejected
-     * without consuming the cxid while the new proposal succeeds. A request to open a session keeps its number, since
-     * either proposal gives a usable session.
+     * Resubmits a request. A sequenced write gets a new request number. Its earlier attempt may be rejected without
+     * consuming the cxid while the new attempt succeeds, and the new number keeps that rejection from reaching the
+     * client. A request to open a session keeps its number, since the result of either attempt is a usable session.
      */
     private void resubmit(PendingWrite pending) {
         if (pending.isSequenced()) {
@@ -353,7 +354,7 @@ public final class WriteProcessor implements ReplicaProcessor {
         pendingWrites.all().forEach(PendingWrite::leaderLost);
     }
 
-    /** Submits the writes that waited for this new leader to apply its initial history. */
+    /** On a new leader: submits the writes that had to wait until the log entries from earlier epochs were applied. */
     @Override
     public void endOfBatch() {
         if (!isReadyLeader()) {
@@ -408,9 +409,10 @@ public final class WriteProcessor implements ReplicaProcessor {
     }
 
     /**
-     * Drops the connection's unsequenced writes, whose replies nobody could receive. Sequenced writes that were
-     * submitted continue, since the client may retry them. Every sequenced write gets a reply, because the host
-     * releases the write's memory only then.
+     * Drops the connection's unsequenced writes, because nobody could receive their replies. Sequenced writes that were
+     * already submitted stay pending, since the client may retry them on another connection. The other sequenced writes
+     * are rejected rather than dropped, because the host releases a sequenced write's memory only when the write gets a
+     * reply.
      */
     @Override
     public void connectionClosed(long connection) {
@@ -509,9 +511,10 @@ public final class WriteProcessor implements ReplicaProcessor {
     }
 
     /**
-     * Answers duplicates of a write, which arise when a session moves between peers or a write is retried. Once the
-     * write has consumed its cxid or closed its session, all copies get the same reply. If it was rejected without
-     * consuming the cxid, each copy waits for its own log entry.
+     * Answers the other pending requests that have the same session and cxid as the applied write. Such copies arise
+     * when a session moves between peers or a write is retried. If the applied write consumed its cxid or closed its
+     * session, all copies get the same reply. If the write was rejected without consuming the cxid, each copy waits for
+     * its own log entry.
      */
     private void answerCopies(WriteStamp stamp, Applied applied) {
         List<PendingWrite> copies = pendingWrites.of(stamp.session(), stamp.cxid());
