@@ -23,8 +23,8 @@ final class MvSalvage implements StateSalvage {
     /**
      * Opens a read-only MVStore on the file.
      *
-     * @param owned the resource that {@link #close} closes; not necessarily the file, which a live store may still be
-     *     using
+     * @param owned the resource that {@link #close} closes. If a live store is still using the file, the caller passes
+     *     a no-op here so that the file stays open
      */
     MvSalvage(String name, PeerId peer, FileSystemPort.OpenFile file, Closeable owned) {
         this.name = name;
@@ -64,7 +64,8 @@ final class MvSalvage implements StateSalvage {
         } else {
             for (int i = 0; i <= page.getKeyCount() && !rows.isFull(); i++) {
                 int child = i;
-                // All keys of child i are less than key i.
+                // Child i holds only keys below the page's key i, so skip the child if that key is not above the lower
+                // bound.
                 if (child == page.getKeyCount() || page.getKey(child).compareTo(from) > 0) {
                     walk(unlessDamaged(() -> page.getChildPage(child)), depth + 1, from, rows);
                 }

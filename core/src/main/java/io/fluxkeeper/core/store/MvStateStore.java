@@ -30,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class MvStateStore implements StateStore {
     /**
-     * The file format of the first semantics version. The format number rises with the semantics version, so that an
-     * older server can report that a file is too new. Format 1 was never released and is not supported.
+     * The number of the state file format that the first semantics version uses. Each later semantics version adds one
+     * to this number, so that an older server can report that a file is too new. Format 1 was never released and is not
+     * supported.
      */
     static final int FIRST_FORMAT = 2;
 
@@ -88,8 +89,9 @@ final class MvStateStore implements StateStore {
     }
 
     /**
-     * Removes change log blocks that are ahead of the checkpoint. Replaying the journal rebuilds them, possibly with
-     * different content if the journal has lost its tail.
+     * Removes the change log blocks that were written early and that no checkpoint covers yet. Replaying the journal
+     * rebuilds these blocks. The stored copies cannot be reused: if the journal has lost its last entries, the rebuilt
+     * blocks may differ from them.
      */
     private void dropBlocksAhead() {
         MVMap<String, byte[]> blocks = table(StateTable.CHANGES);
@@ -288,8 +290,8 @@ final class MvStateStore implements StateStore {
     }
 
     /**
-     * Opens a second MVStore on the file, as a restart would. Meanwhile, a pin on the first store keeps the checkpoint
-     * from being overwritten.
+     * Opens a second MVStore on the file, so that the checkpoint is read from disk as it would be after a restart.
+     * While the second MVStore is open, this store pins the checkpoint so that its own commits do not overwrite it.
      */
     @Override
     public Pin pinOnDisk() throws IOException {
@@ -338,7 +340,10 @@ final class MvStateStore implements StateStore {
         return fileName;
     }
 
-    /** Skips MVStore's normal close, which would write with a retention time of zero. All data is already durable. */
+    /**
+     * Closes the file without writing to it; every commit is already durable. MVStore's normal close would write once
+     * more with a retention time of zero, which allows it to overwrite older versions.
+     */
     @Override
     public void close() throws IOException {
         try {
@@ -356,7 +361,10 @@ final class MvStateStore implements StateStore {
         return map;
     }
 
-    /** Detects a file closed by an interrupt: {@code sync} returns normally in that case, but a read fails. */
+    /**
+     * Fails if a thread interrupt has closed the file. MVStore's {@code sync} returns normally on a closed file, so
+     * this method attempts a small read, which does fail.
+     */
     private void checkOpen() throws IOException {
         if (store.isClosed() || store.getPanicException() != null) {
             throw new IOException("state file " + fileName + " was closed unexpectedly by MVStore");

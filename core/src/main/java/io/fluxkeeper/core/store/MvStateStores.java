@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 /** The MVStore state files of a data directory. Each is used by one thread at a time, which must not be interrupted. */
 public final class MvStateStores implements StateDirectory {
     /**
-     * The approximate number of bytes between two intermediate commits of an incoming snapshot. It is small so that a
-     * small write buffer suffices: a heap full of large values may have no contiguous space for a large one.
+     * The approximate number of bytes between two intermediate commits of an incoming snapshot. Frequent commits keep
+     * MVStore's write buffer small. Allocating a large buffer could fail, because a heap full of large values may have
+     * no contiguous free space.
      */
     private static final long RECEIVED_BYTES_MAX = 2 << 20;
 

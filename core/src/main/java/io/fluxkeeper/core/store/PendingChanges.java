@@ -46,7 +46,10 @@ final class PendingChanges {
         meta = new StateMeta(delta.applied(), delta.chain(), delta.digest());
     }
 
-    /** A key that is added and removed between two commits, as most replies are, never reaches the store. */
+    /**
+     * Merges a change into the buffer. If a key is added and removed again between two commits, the buffer forgets the
+     * key and the store never sees it. This happens to most rows of the reply table.
+     */
     private void merge(Map<String, Pending> ofTable, StateChange change) {
         Pending pending = ofTable.get(change.key());
         if (pending == null) {

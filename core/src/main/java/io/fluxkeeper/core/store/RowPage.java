@@ -9,9 +9,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Consecutive intact rows from a key range of a possibly corrupt table.
  *
- * @param gapFollows whether there are unreadable rows between these rows and {@code next}
+ * @param gapFollows whether a gap (a run of unreadable rows) lies between these rows and {@code next}
  * @param next the key of the next intact row in the range; null if there is none
- * @param damaged the stored bytes of the gap's rows if the gap is just a few rows with bad checksums; otherwise empty
+ * @param damaged the stored bytes of the rows in the gap, by key. The map is filled only if the gap consists of a few
+ *     rows that were found but failed their checksums; otherwise it is empty
  */
 public record RowPage(
         StateChunk rows, boolean gapFollows, @Nullable String next, SortedMap<String, byte[]> damaged) {
@@ -36,7 +37,11 @@ public record RowPage(
         }
     }
 
-    /** The unreadable part of the range that this page was read from; null if no gap follows. */
+    /**
+     * Returns the key range of the unreadable rows that follow this page, or null if there are none.
+     *
+     * @param range the range that this page was read from
+     */
     public @Nullable Range gapIn(Range range) {
         List<String> keys = rows.keys();
         String from = keys.isEmpty() ? range.from() : keys.get(keys.size() - 1) + '\0';

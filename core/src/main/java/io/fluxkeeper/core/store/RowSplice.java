@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repairs a row from two copies that are corrupt in different places. A change log block is one row of up to 32 KiB, so
- * in a small state, corruption on different peers often hits the same row.
+ * Repairs a row from two copies that are corrupt in different places. Two peers can easily have corruption in the same
+ * row: a change log block is a single row of up to 32 KiB, so one row can be a large part of a small state.
  */
 public final class RowSplice {
 

@@ -30,8 +30,9 @@ public interface StateDirectory extends StateStores {
     void deleteAllBut(String fileName) throws IOException;
 
     /**
-     * Returns the name of the file that {@link #keepDamaged} kept, if any, and the new name of {@code fileName} if
-     * {@link #keepAllBut} has renamed it.
+     * Returns the names of the state files that were set aside. The list includes the corrupt file that
+     * {@link #keepDamaged} kept, if there is one. If {@link #keepAllBut} has renamed {@code fileName}, the list also
+     * includes that file's new name.
      */
     List<String> setAside(String fileName) throws IOException;
 

@@ -37,8 +37,8 @@ final class StateFile extends RandomAccessStore {
     static final int KEPT_BYTES_MAX = (int) MemoryBudgets.ofThisJvm().storeBuffer();
 
     /**
-     * The B-tree page size. It is half of MVStore's default, which halves the cost of random updates in a million-row
-     * state.
+     * The B-tree page size, which is half of MVStore's default. An update rewrites the whole page that holds the row,
+     * so the smaller page halves the cost of random updates in a million-row state.
      */
     private static final int PAGE_SPLIT_BYTES = 4096;
 
@@ -48,7 +48,10 @@ final class StateFile extends RandomAccessStore {
      */
     private static final int CACHE_MIB = 4;
 
-    /** If this flag is set, MVStore clears it when it writes the next chunk, which forces a header write. */
+    /**
+     * The header key that marks a clean shutdown. If the key is set, MVStore removes it during the next commit and must
+     * therefore rewrite the header. {@link #forceHeaderWrite} sets the key to get that effect.
+     */
     private static final String CLEAN_MARK = "clean";
 
     /** MVStore's block size. The file starts with two copies of the header, one block each. */
@@ -93,8 +96,9 @@ final class StateFile extends RandomAccessStore {
     }
 
     /**
-     * Forces the next commit to rewrite the header, which points to the newest chunk. By default MVStore does so only
-     * occasionally and finds later chunks by following a chain; after a crash, an overwritten chunk breaks that chain.
+     * Forces the next commit to rewrite the header, which points to the newest chunk. By default, MVStore rewrites the
+     * header only occasionally, and finds newer chunks at startup by following links from chunk to chunk. If one of
+     * those chunks was overwritten before a crash, MVStore would not reach the newest one.
      */
     void forceHeaderWrite() {
         storeHeader.put(CLEAN_MARK, 1);
@@ -147,8 +151,8 @@ final class StateFile extends RandomAccessStore {
     }
 
     /**
-     * Computes the file's space usage by visiting every chunk. Each commit adds a chunk, and the file holds the commits
-     * of about three full rewrites of the state.
+     * Computes the file's space usage by visiting every chunk. The number of chunks is bounded: each commit adds one,
+     * and the file holds only as many commits as it takes to write the whole state about three times.
      */
     StateFileUsage usage() {
         Map<Integer, SFChunk> chunks = getChunks();
@@ -237,9 +241,9 @@ final class StateFile extends RandomAccessStore {
     }
 
     /**
-     * Keeps the buffer for reuse. Once a buffer outgrows {@link #SMALL_BYTES_MAX}, the next one is allocated at the
-     * maximum size straight away. Growing it later could fail: a heap full of large values can be too fragmented, even
-     * if enough memory is free in total.
+     * Keeps the buffer for reuse. The first buffer that grows beyond {@link #SMALL_BYTES_MAX} is dropped instead, and
+     * its replacement is allocated at {@link #KEPT_BYTES_MAX} straight away. Growing the buffer later could fail: a
+     * heap full of large values can be too fragmented, even if enough memory is free in total.
      */
     @Override
     public void releaseWriteBuffer(WriteBuffer buffer) {

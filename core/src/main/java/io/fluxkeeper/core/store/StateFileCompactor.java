@@ -8,19 +8,19 @@ import org.h2.mvstore.MVStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compacts a state file incrementally. Each commit rewrites a bounded number of rows, so that their old chunks can be
- * reused:
+ * Compacts a state file incrementally. Each commit rewrites a bounded number of rows, so that the chunks that held
+ * those rows can be reused. Rows are rewritten in two cases:
  *
  * <ul>
- * <li>MVStore rewrites the rows of chunks that are mostly dead.
- * <li>If a few rows lie beyond a large free region, this class rewrites the whole state piece by piece, which moves it
- * into that region.
+ * <li>If most rows of a chunk are obsolete, MVStore rewrites the chunk's remaining live rows.
+ * <li>If live rows near the end of the file lie behind a large free region, the file cannot be truncated. This class
+ * then rewrites the whole state piece by piece, and MVStore places the new copies in the free region.
  * </ul>
  */
 final class StateFileCompactor {
     /**
-     * The minimum bytes that a commit may rewrite. Between minimum and maximum, it rewrites a quarter of the wasted
-     * space.
+     * The lower limit of a commit's rewrite budget. The budget is a quarter of the file's wasted space, but at least
+     * this many bytes and at most {@link #MOVED_BYTES_MAX}.
      */
     private static final int MOVED_BYTES_MIN = 256 << 10;
 
@@ -97,7 +97,9 @@ final class StateFileCompactor {
     void afterCommit(long sizeBefore) {
         ineffectiveCommits = file.size() == sizeBefore && walk == null ? ineffectiveCommits + 1 : 0;
         StateFileUsage use = file.usage();
-        boolean isKnown = sizeBefore >= 0; // MVStore accounts for superseded rows one commit later
+        // MVStore counts replaced rows as dead only one commit later, so the live size is accurate only after a commit
+        // that contained no changes.
+        boolean isKnown = sizeBefore >= 0;
         isWorthwhile = ineffectiveCommits < INEFFECTIVE_COMMITS_MAX && (isKnown ? use.isLarge() : !use.isSmall());
     }
 

@@ -4,8 +4,8 @@ import java.util.Collection;
 import org.h2.mvstore.SFChunk;
 
 /**
- * The space usage of a state file, in bytes. Each commit writes a chunk, which is freed a few commits after its last
- * live row is superseded.
+ * The space usage of a state file, in bytes. Each commit writes one chunk. Once all rows of a chunk have been replaced
+ * or deleted, MVStore waits a few more commits and then frees the chunk.
  *
  * @param file the size of the file
  * @param state the size of the live rows
@@ -41,13 +41,17 @@ record StateFileUsage(long file, long state, long inUse, long free) {
         return !isSmall() && file > 2 * state;
     }
 
-    /** The dead bytes in live chunks, minus an allowance of a quarter of the live size. */
+    /**
+     * The bytes of obsolete rows in chunks that are still in use, minus a tolerated amount. The tolerated amount is a
+     * quarter of the size of the live rows, so the result may be negative.
+     */
     long excess() {
         return inUse - state - state / 4;
     }
 
     /**
-     * Whether the free space exceeds the live size, which means that chunks near the end prevent truncating the file.
+     * Whether the file has more free space than live data. MVStore truncates free space at the end of the file, so this
+     * free space must lie before chunks that are still in use.
      */
     boolean hasHole() {
         return free > state;

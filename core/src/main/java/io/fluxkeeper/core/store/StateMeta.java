@@ -11,7 +11,10 @@ import java.util.HexFormat;
  * @param digest the order-independent digest of all tables, computed by the state machine
  */
 public record StateMeta(Zxid applied, long chain, long digest) {
-    /** Change log blocks from this key on were written ahead of the checkpoint: see {@link StateDelta}. */
+    /**
+     * Returns the lowest key of a change log block that starts after this checkpoint. The store can hold such blocks
+     * because a {@link StateDelta} may write them early to free heap.
+     */
     public String firstKeyAhead() {
         return HexFormat.of().toHexDigits(applied.value() + 1);
     }

@@ -67,13 +67,14 @@ public interface StateStore extends AutoCloseable {
     StateSalvage salvage();
 
     /**
-     * If the file has been deleted, recreates it from the open descriptor. Call this last: later commits would not
-     * reach the new file.
+     * If the state file has been deleted while open, recreates it by copying from the open file descriptor. Call this
+     * after the last commit, because commits continue to go to the deleted file and not to the copy.
      */
     default void recreateIfDeleted() throws IOException {}
 
     /**
-     * Whether reading a {@link #pin} has found corruption since the last call. The snapshot or backup has then failed.
+     * Whether a reader of a {@link #pin} has found corruption since the last call. If so, the snapshot transfer or
+     * backup that was reading the pin has failed.
      */
     default boolean pollDamage() {
         return false;

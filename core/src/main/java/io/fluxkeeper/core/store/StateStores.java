@@ -43,10 +43,11 @@ public interface StateStores {
     }
 
     /**
-     * Called when the peer starts serving, to release the files kept for repair.
+     * Called when the peer starts serving. A follower now deletes the corrupt state file that it kept for repair,
+     * because a leader has confirmed the follower's data. A leader keeps the corrupt file, which may hold data that the
+     * ensemble now lacks.
      *
-     * @param follows whether this peer is a follower, whose data a leader has confirmed. A leader keeps its corrupt
-     *     state file, because that file may hold data that the ensemble now lacks
+     * @param follows whether this peer is a follower
      */
     default void onServing(boolean follows) throws IOException {
         if (follows) {

@@ -24,7 +24,10 @@ public enum StateTable {
     ENDED,
     /** Ensemble settings by name. */
     SETTINGS,
-    /** Change log blocks, keyed by their first zxid. Must come after the settings, which define the log's retention. */
+    /**
+     * Change log blocks, keyed by their first zxid. This constant must be declared after {@link #SETTINGS}: tables are
+     * loaded in this order, and the settings determine how many changes the log retains.
+     */
     CHANGES,
     /**
      * Blobs by reference; an empty value marks a lost blob. This table is not in the state file. It is appended to

@@ -12,7 +12,8 @@ public final class UnsupportedStateVersionException extends IOException {
     /**
      * Creates the exception.
      *
-     * @param message the version found and the versions supported, worded to follow "The state file NAME"
+     * @param message names the version found and the versions supported. Callers put a subject such as "The state file
+     *     NAME" in front, so the message must continue that sentence
      */
     public UnsupportedStateVersionException(String message) {
         super(message);

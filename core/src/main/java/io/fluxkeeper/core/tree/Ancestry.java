@@ -5,11 +5,17 @@ import java.util.List;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the existing znodes along a path, which itself need not exist, without one lookup per level. */
+/**
+ * Finds the znodes that exist along a path, even if the full path does not exist. It uses a binary search and parent
+ * links, so a deep path does not cost one map lookup per level.
+ */
 public final class Ancestry {
     private Ancestry() {}
 
-    /** Visits the ACL and the path length of each znode at or above the path that has an ACL, the deepest first. */
+    /**
+     * Visits the znode at the path and its ancestors, the deepest first, skipping those without an ACL. The visitor
+     * receives each znode's ACL and the length of that znode's path.
+     */
     public static void forEachAcl(ZnodeTree tree, String path, ObjIntConsumer<List<Acl>> visitor) {
         for (ZnodeEntry at = deepest(tree, path); at != null; at = tree.parentOf(at)) {
             List<Acl> acl = at.znode.acl();

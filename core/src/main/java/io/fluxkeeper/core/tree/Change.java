@@ -16,9 +16,11 @@ import org.jspecify.annotations.Nullable;
  * @param last whether this is the last change of its transaction
  * @param path the changed znode
  * @param stat the stat after the change; null for a delete
- * @param data the data after the change; null for a delete, for null data, and for a blob that an earlier change wrote
+ * @param data the data after the change; null for a delete or if the znode's data is null. Also null if the data is a
+ *     blob that this change did not write; {@code blobRef} then locates the data
  * @param acl the znode's ACL after the change (before it, for a delete); null means open to all
- * @param otherAcl the parent's ACL or, for an ACL change, the znode's previous ACL; null means open to all
+ * @param otherAcl for an ACL change, the znode's previous ACL; for any other change, the parent's ACL. Null means open
+ *     to all
  * @param blobRef the blob reference, if the data is stored in the journal
  */
 public record Change(

@@ -6,9 +6,15 @@ import io.fluxkeeper.core.value.BlobRef;
 import java.util.IdentityHashMap;
 import java.util.function.ObjIntConsumer;
 
-/** Creates the blob references of one log entry. The decoder reports the offset of each value to this class. */
+/**
+ * Creates the blob references of one log entry. A reference needs the blob's offset within the entry, so the decoder
+ * passes each data array and its offset to {@link #accept} while it decodes the entry.
+ */
 public final class EntryBlobs implements ObjIntConsumer<byte[]> {
-    /** Applying a transaction reads the znodes under this prefix, so their data always stays on the heap. */
+    /**
+     * The data of znodes under this prefix always stays on the heap and never becomes a blob, because the state machine
+     * reads that data while it applies transactions.
+     */
     private static final String SYSTEM_PREFIX = "/zookeeper/";
 
     private final Zxid zxid;

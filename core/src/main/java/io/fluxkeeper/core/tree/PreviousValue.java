@@ -18,8 +18,8 @@ final class PreviousValue {
     }
 
     /**
-     * Rejects an operation whose requested previous value is too large or not readable by the writer. Applying the
-     * operation without returning the value would lose that value permanently.
+     * Rejects an operation that asks for the znode's previous value if that value is too large to return or the writer
+     * may not read it. If the operation went ahead, it would destroy the value without the client ever receiving it.
      *
      * @param znode null if the znode does not exist
      * @return the rejection, or null if the operation may proceed

@@ -100,7 +100,10 @@ public final class Quotas {
                 .orElse(null);
     }
 
-    /** Returns the first path that has a quota, so that all peers report the same one; null if there are no quotas. */
+    /**
+     * Returns the alphabetically first path that has a quota, or null if there are no quotas. Choosing by sort order
+     * ensures that all peers report the same path.
+     */
     public @Nullable String anyPath() {
         return byPath.keySet().stream().min(String::compareTo).orElse(null);
     }

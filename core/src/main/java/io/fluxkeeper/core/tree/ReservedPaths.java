@@ -5,7 +5,10 @@ import io.fluxkeeper.core.znode.MemberList;
 import io.fluxkeeper.core.znode.Users;
 import org.jspecify.annotations.Nullable;
 
-/** Paths that a semantics version reserves. Before that version, any client may have written to them. */
+/**
+ * Finds existing znodes at paths that a newer semantics version reserves for the server. Such znodes can exist because
+ * clients may write to those paths until the ensemble upgrades to that version.
+ */
 public final class ReservedPaths {
     private ReservedPaths() {}
 

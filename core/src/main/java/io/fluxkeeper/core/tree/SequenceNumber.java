@@ -6,7 +6,10 @@ import io.fluxkeeper.core.Zxid;
 final class SequenceNumber {
     private static final int WIDTH = 10;
 
-    /** Enough digits for any zxid. {@link #INDEX_WIDTH} is enough for any operation index. */
+    /**
+     * The number of digits for the zxid in a long suffix; every zxid fits. The operation's index follows in
+     * {@link #INDEX_WIDTH} digits.
+     */
     private static final int ZXID_WIDTH = 19;
 
     private static final int INDEX_WIDTH = 4;
@@ -14,7 +17,8 @@ final class SequenceNumber {
     private SequenceNumber() {}
 
     /**
-     * Returns a suffix that is unique and increasing without needing a counter.
+     * Builds a long suffix from the zxid and the operation's index. Such suffixes are unique and increasing, and do not
+     * depend on the parent's child counter.
      *
      * @param index the index of the operation in its transaction
      */
@@ -26,7 +30,10 @@ final class SequenceNumber {
         return "0".repeat(Math.max(0, width - digits.length())) + digits;
     }
 
-    /** Equivalent to {@code %010d}, but much faster. As in ZooKeeper, -2^31 has eleven characters. */
+    /**
+     * Formats the number like {@code %010d}, but much faster. After the counter overflows to -2^31, the minus sign
+     * makes the suffix eleven characters long, as in ZooKeeper.
+     */
     static String suffix(int number) {
         String digits = Integer.toString(number);
         int padding = WIDTH - digits.length();

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Extra permission checks for writes under {@code /zookeeper}, where ACLs are usually open. No quota covers that
- * subtree, so only clients that could bypass every quota anyway may add data to it.
+ * subtree, so a client could evade its quota by storing data there. A client may therefore add data there only if its
+ * permissions already let it bypass quotas, such as CREATE on the root.
  */
 final class SystemPathAuthorizer {
     private static final String TOP = "/zookeeper";
@@ -41,7 +42,10 @@ final class SystemPathAuthorizer {
                 : access.checkPermission(Acl.CREATE, ROOT, aclOf(ROOT));
     }
 
-    /** Writing a quota's znodes requires permission to set that quota and to remove every quota above it. */
+    /**
+     * Checks a write below {@link QuotaPaths#TOP}, where each znode describes the quota of some path. The writer needs
+     * ADMIN on that path, and on each of the path's ancestors that has a quota.
+     */
     private @Nullable String checkQuotaWrite(Operation operation, String path) {
         String subject = subjectOf(path);
         boolean intermediate = isEmpty(operation, path) && plan.get(path.substring(QuotaPaths.TOP.length())) != null;
@@ -66,7 +70,8 @@ final class SystemPathAuthorizer {
     }
 
     /**
-     * Setting a quota requires ADMIN on the znode that gets the quota or, if that is missing, on its nearest ancestor.
+     * Checks that the writer may set a quota on the path, which requires ADMIN on the znode at that path. If the znode
+     * does not exist, the ACL of its nearest existing ancestor applies.
      */
     private @Nullable String checkAdmin(String limited) {
         String existing = QuotaPaths.canHaveQuota(limited) ? plan.nearest(limited) : ROOT;

@@ -15,8 +15,9 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
     /**
      * The growth caused by one operation.
      *
-     * @param znodes how many znodes it adds
-     * @param excess how many of the bytes count against quotas, because a path or an ACL is unusually long
+     * @param znodes how many znodes the operation adds
+     * @param excess the part of {@code bytes} that an unusually long path or ACL causes; this part counts against
+     *     quotas
      */
     public record Part(Operation operation, long bytes, int znodes, long excess) {}
 
@@ -30,15 +31,18 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
     private long ephemerals;
     private long perEphemeralChild;
 
-    /** Whether a znode that is missing now may exist when the operation is executed. */
+    /**
+     * Whether an earlier operation of this write is a create. If so, a later setData may target a znode that is not in
+     * the tree yet.
+     */
     private boolean afterCreate;
 
     /** The missing parents that this write creates. */
     private final Set<String> parents = new HashSet<>(0);
 
     /**
-     * @param pendingEphemerals ephemeral znodes that pending writes will create
-     * @param pendingPerEphemeralChild the largest {@link #perEphemeralChild()} of pending writes
+     * @param pendingEphemerals the number of ephemeral znodes that pending writes will create
+     * @param pendingPerEphemeralChild the highest heap cost per ephemeral child among pending writes, in bytes
      */
     public TreeGrowth(ZnodeTree tree, boolean valuesInJournal, long pendingEphemerals, long pendingPerEphemeralChild) {
         this.tree = tree;
@@ -86,8 +90,8 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
     }
 
     /**
-     * The heap that each ephemeral child would add under the longest ACL in this write. A child's delete record
-     * includes its parent's ACL.
+     * The extra heap that one ephemeral child would cost if its parent had the longest ACL in this write. The parent's
+     * ACL matters because the change log copies it into the record of the child's deletion.
      */
     public long perEphemeralChild() {
         return perEphemeralChild;

@@ -343,7 +343,9 @@ public final class TreePlan {
                         create.path() + " cannot be created: a transaction creates at most " + PARENTS_MAX
                                 + " missing parents");
             }
-            Refused refused = checkAccess(create, path, above, null); // only the /zookeeper checks remain
+            // The caller has checked the nearest existing ancestor's ACL. A null ACL here leaves only the extra checks
+            // for paths under /zookeeper.
+            Refused refused = checkAccess(create, path, above, null);
             refused = refused == null ? checkQuota(path, 1, 0) : refused;
             if (refused != null) {
                 return refused;
@@ -654,7 +656,10 @@ public final class TreePlan {
         }
     }
 
-    /** Returns the plan's slot for the path, or a new one that joins the plan when a znode is put into it. */
+    /**
+     * Returns the plan's slot for the path. If the plan has none, returns a new slot, which is added to the plan only
+     * when {@code put} is called with it.
+     */
     private Planned slotFor(String path) {
         Planned slot = find(path);
         return slot == null ? new Planned(path, tree.entry(path)) : slot;

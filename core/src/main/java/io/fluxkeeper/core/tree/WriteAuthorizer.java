@@ -15,7 +15,10 @@ public final class WriteAuthorizer {
     /** Allows everything. Used for writes that the ensemble makes itself. */
     static final WriteAuthorizer UNRESTRICTED = new WriteAuthorizer(List.of(Identity.SUPER), true, false);
 
-    /** Readable by all and writable only by the ensemble, because ZooKeeper clients connect to the addresses in it. */
+    /**
+     * The path of the znode that lists the servers. Everyone may read it, but only the ensemble may write it: ZooKeeper
+     * clients connect to the addresses listed there, so a writer could redirect them.
+     */
     public static final String CONFIG = "/zookeeper/config";
 
     private static final List<Acl> READ_ONLY = List.of(new Acl(Acl.READ, Identity.ANYONE));
@@ -71,7 +74,10 @@ public final class WriteAuthorizer {
         return AccessRules.allow(acl, permission, writer);
     }
 
-    /** Whether a rejection may reveal quota usage. That needs ADMIN, since the usage includes unreadable znodes. */
+    /**
+     * Whether a rejection may tell the writer the quota usage. The writer needs ADMIN for this, because the usage also
+     * counts znodes that the writer may not read.
+     */
     boolean maySeeQuotaUsage(@Nullable List<Acl> acl) {
         return AccessRules.allow(acl, Acl.ADMIN, writer, enforced);
     }

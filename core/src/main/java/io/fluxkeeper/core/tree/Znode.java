@@ -47,7 +47,8 @@ public final class Znode {
     final long mzxid;
     final long pzxid;
     /**
-     * The owning session if positive, 0 for a persistent znode, otherwise {@link #CONTAINER} or the negated TTL in ms.
+     * The id of the owning session if positive, or 0 for a persistent znode. A negative value is either
+     * {@link #CONTAINER} for a container, or minus the TTL in milliseconds for a TTL znode.
      */
     final long ephemeralOwner;
 
@@ -143,7 +144,8 @@ public final class Znode {
     }
 
     /**
-     * Returns a copy with new data. The version wraps to 0, because clients cannot pass a negative expected version.
+     * Returns a copy with new data and the next version. After {@code Integer.MAX_VALUE} the version wraps to 0 instead
+     * of becoming negative, because clients could not pass a negative version as the expected one.
      */
     Znode withData(byte @Nullable [] newData, Zxid zxid, long timeMillis) {
         int next = version == Integer.MAX_VALUE ? 0 : version + 1;
@@ -235,7 +237,10 @@ public final class Znode {
         return data instanceof BlobRef ref ? ref : null;
     }
 
-    /** The size of the data, or of its blob reference, on the heap and in the stored row. */
+    /**
+     * The number of bytes that this znode holds for its data, both on the heap and in its stored row. For a blob this
+     * is the size of the reference; otherwise it is the length of the data.
+     */
     public int heldBytes() {
         return dataLength >= BlobRef.LENGTH_MIN && blobRef() != null ? BlobRef.BYTES : dataLength;
     }

@@ -56,7 +56,7 @@ public final class ZnodeDataSource {
             }
         }
         return paths.isEmpty()
-                ? "old versions of znode data, which only watches and lagging peers need"
+                ? "earlier values of some znodes (only watches and lagging peers still need these values)"
                 : "the data of " + String.join(", ", paths)
                         + (count > paths.size() ? " and " + (count - paths.size()) + " more znodes" : "");
     }

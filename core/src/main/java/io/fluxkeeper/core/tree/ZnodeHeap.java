@@ -28,7 +28,10 @@ final class ZnodeHeap {
     /** The key's string, the stored stat and checksum, and their array headers and slots in a page of the store. */
     private static final int ROW_BYTES = 144;
 
-    /** A znode's overhead up to this size does not count against quotas. */
+    /**
+     * The overhead (the heap for a znode's path and ACL) that every znode may have for free. Only overhead beyond this
+     * size counts against quotas.
+     */
     private static final int ORDINARY_OVERHEAD_BYTES = 2_048;
 
     /** An ephemeral znode's entry in the index by session. */
@@ -36,9 +39,9 @@ final class ZnodeHeap {
 
     /**
      * How many copies of an ephemeral znode's delete record are in memory when its session ends. The record holds the
-     * znode's path, ACL and parent ACL, and one transaction deletes all of the session's ephemeral znodes.
-     * {@code ephemeralsMax} bounds the total for records of ordinary size. The extra size of a larger record is charged
-     * for as long as the znode exists.
+     * znode's path, its ACL and its parent's ACL. One transaction deletes all of the session's ephemeral znodes, so all
+     * these records exist at once. For records of ordinary size, {@code ephemeralsMax} bounds their total. If a record
+     * will be larger, its extra bytes are added to the heap estimate in advance, for as long as the znode exists.
      */
     private static final int DELETION_COPIES = 3;
 

@@ -57,9 +57,10 @@ public final class ZnodeTree {
     private final ZnodeDataSource values = new ZnodeDataSource();
 
     /**
-     * Receives the changes that {@link #install} makes, and computes the hash that the tree keeps for each znode. A
-     * written znode is reported twice: immediately for the digest, and later by {@link #flushRows} for the store, where
-     * repeated changes yield one row.
+     * Receives the changes that {@link #install} makes, and computes the hash that the tree keeps for each znode. The
+     * tree reports a written znode twice. It calls {@link #znodePut} immediately, so that the sink can update the
+     * digest. Later, {@link #flushRows} calls {@link #znodeRowPut} for the store, only once however often the znode has
+     * changed.
      */
     public interface Sink {
         /**

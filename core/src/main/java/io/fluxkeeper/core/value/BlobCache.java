@@ -13,7 +13,8 @@ import java.util.Map;
  */
 public final class BlobCache {
     /**
-     * Blobs that no client has read get only 1/16 of the cache, since the garbage collector copies whatever is kept.
+     * Blobs that no client has read get only 1/16 of the cache. Most of them are never read again, and every cached
+     * blob adds copying work for the garbage collector.
      */
     private static final int TRANSIENT_DIVISOR = 16;
 
@@ -96,7 +97,10 @@ public final class BlobCache {
         }
     }
 
-    /** Returns blob arrays, and tracks the disk read that will fill them. */
+    /**
+     * Returns the bytes of blobs. For a blob that is not cached, it returns an unfilled array and remembers which disk
+     * read will fill that array.
+     */
     public final class Source implements BlobSource {
         private final BlobLru keptIn;
         private long awaited;
@@ -131,8 +135,8 @@ public final class BlobCache {
         }
 
         /**
-         * Returns and resets the number of the last disk read that this source's arrays are waiting for; 0 if all blobs
-         * requested since the previous call were cached.
+         * Returns the number of the disk read that must complete before the arrays returned since the previous call are
+         * filled. Returns 0 if all those blobs were cached. Each call resets the number.
          */
         public long takeAwaited() {
             long number = awaited;

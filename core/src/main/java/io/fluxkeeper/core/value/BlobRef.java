@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param zxid the log entry that wrote the blob
  * @param at the blob's offset in that entry's payload
- * @param checksum CRC32C and CRC32 combined, because either CRC alone is the same for all values that end with their
- *     own CRC
+ * @param checksum the blob's CRC32C and CRC32, concatenated. One CRC is not enough: if an application appends that same
+ *     kind of CRC to each of its values, all those values have the same CRC
  */
 public record BlobRef(long zxid, int at, int length, long checksum) implements Comparable<BlobRef> {
     /** Shorter values stay in the heap: a reference would save little, and each read would cost a system call. */

@@ -20,9 +20,13 @@ import org.jspecify.annotations.Nullable;
  * One round of blob compaction, in short steps: marks the blobs that a checkpoint references, copies the live blobs out
  * of sparse files, and deletes those files.
  *
- * <p>Later states are safe: they need only marked blobs and newer blobs, and the round deletes only files that were
- * trimmed from the journal before the round began. Earlier states are read in two cases only: by readers that protect
- * their blobs with a hold, and by a startup that finds the latest checkpoint damaged.
+ * <p>A state newer than the marked checkpoint loses nothing. It references only marked blobs, which are copied, and
+ * newer blobs, whose files stay: the round deletes only files that were trimmed from the journal before the round
+ * began.
+ *
+ * <p>An older state is read in only two cases. A reader that is still using such a state has a hold, which protects its
+ * blobs from deletion. Startup falls back to the previous checkpoint if the latest one is damaged, so the round ensures
+ * that a checkpoint follows the marked one before it deletes anything.
  */
 final class BlobCompaction implements Closeable {
     /** Blobs are copied only while the free disk space is at least this multiple of their size. */
@@ -74,7 +78,9 @@ final class BlobCompaction implements Closeable {
         uses.forEach(use -> toDelete.add(use.file()));
         chosen = uses.iterator();
         if (!uses.isEmpty() && store.meta().equals(marked)) {
-            commit.run(); // otherwise startup could fall back to a checkpoint older than the marked one
+            // If the latest checkpoint is damaged, startup falls back to the previous one. Commit again, so that this
+            // fallback is the marked checkpoint and not an older one whose blobs may be deleted.
+            commit.run();
         }
     }
 

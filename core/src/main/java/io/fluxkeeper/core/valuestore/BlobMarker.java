@@ -82,7 +82,9 @@ final class BlobMarker implements Closeable {
         return blobRefs.sortedSoFar();
     }
 
-    /** Whether the current state references the blob, as opposed to only a kept state file. */
+    /**
+     * Whether the current state references the blob. False if only a state file kept for the operator references it.
+     */
     boolean isInUse(BlobRef name) {
         return Collections.binarySearch(Objects.requireNonNull(inUse), name) >= 0;
     }

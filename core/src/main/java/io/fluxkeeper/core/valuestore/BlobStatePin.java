@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/** A pinned checkpoint: its rows, followed by the blobs they reference. Compaction keeps those blobs meanwhile. */
+/**
+ * A pinned checkpoint, which is read as its rows followed by the blobs that those rows reference. Compaction does not
+ * delete these blobs while the pin is open.
+ */
 final class BlobStatePin implements StateStore.Pin {
     private final StateStore.Pin rows;
     private final BlobFiles values;

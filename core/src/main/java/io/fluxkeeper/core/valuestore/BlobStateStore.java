@@ -19,8 +19,8 @@ final class BlobStateStore implements StateStore {
     private static final int NEW_FILES_MIN = 4;
 
     /**
-     * The data trimmed since the last round must also be this many times the size of the rows that the round scanned,
-     * so that marking is cheap relative to writing.
+     * The next compaction round also waits until the journal has trimmed this many bytes for each byte of rows that the
+     * last round scanned. This keeps the cost of scanning small compared with the cost of the writes.
      */
     private static final int NEW_BYTES_PER_ROW_BYTE = 8;
 

@@ -29,7 +29,9 @@ public final class BlobStateStores implements StateStores {
         StateChunk settings = rows.read(StateTable.SETTINGS, SemanticsVersion.SETTING, 1);
         if (settings.keys().contains(SemanticsVersion.SETTING)
                 && new BinaryReader(settings.values().get(0)).readLong() >= SemanticsVersion.VALUES_IN_JOURNAL) {
-            values.enableRetention(); // the entries after this state may be in journal batches of an older format
+            // Keep trimmed segments that contain blobs. The journal enables this only once its own format supports
+            // blobs, but the entries after this state may still be stored in an older format.
+            values.enableRetention();
         }
         return with(rows);
     }
@@ -39,7 +41,10 @@ public final class BlobStateStores implements StateStores {
         return new BlobStateStore(rows, this);
     }
 
-    /** Whether marking can find every live blob: no snapshot is about to be installed, and no state is damaged. */
+    /**
+     * Whether blob compaction may run. Its mark phase must find every blob that is still needed, so compaction waits
+     * while it is paused, while a received snapshot awaits installation, and while a damaged state file exists.
+     */
     boolean canCompact() throws IOException {
         return !compactionPaused && states.names().size() == 1 && !states.hasDamaged();
     }
@@ -65,8 +70,8 @@ public final class BlobStateStores implements StateStores {
     }
 
     /**
-     * Pauses compaction until the peer serves again. This peer may have the only intact copy of blobs whose znodes are
-     * missing from its state.
+     * Pauses compaction until the peer serves again. The peer's state may have lost znodes, and compaction would delete
+     * their blobs as unreferenced. This peer may hold the only intact copy of those blobs.
      */
     public void pauseCompactionUntilServing() {
         compactionPaused = true;

@@ -10,14 +10,17 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Chooses the files to compact: all files without live blobs, then the sparsest while too much space is wasted. */
+/**
+ * Chooses the files to compact. It chooses every file that has no live blobs. It then adds the files with the smallest
+ * share of live data until the remaining wasted space is within the limit.
+ */
 final class CompactionPlanner {
     /** This many files' worth of wasted space is always tolerated, even if there is little live data. */
     private static final int SLACK_FILES = 8;
 
     /**
-     * The additional waste allowed per live byte. With this ratio, a file chosen for compaction is at most one third
-     * full.
+     * The bytes of wasted space tolerated per byte of live blobs, in addition to {@link #SLACK_FILES}. Waste beyond
+     * this ratio means that the emptiest file is at most one third full, so compacting that file copies little.
      */
     private static final int WASTE_PER_LIVE_BYTE = 2;
 
@@ -28,21 +31,25 @@ final class CompactionPlanner {
     private static final double FULL_MAX = 0.75;
 
     /**
-     * If the free disk space would hold fewer than this many files, compaction is more aggressive and uses the next two
-     * limits.
+     * Disk space is scarce if it has room for fewer than this many more files. Compaction then tolerates less waste
+     * ({@link #SCARCE_FREE_SHARE}) and also compacts fuller files ({@link #SCARCE_FULL_MAX}).
      */
     private static final int SCARCE_FILES = 32;
 
     private static final int SCARCE_FREE_SHARE = 16;
     private static final double SCARCE_FULL_MAX = 0.9375;
 
-    /** A file's size counts as at least the target file size divided by this number, so small files get merged. */
+    /**
+     * The planner treats every file as at least the target file size divided by this number. A very small file thus
+     * appears mostly empty, so compaction merges it with others.
+     */
     private static final int SMALL_SHARE = 16;
 
     /**
      * The space usage of one file.
      *
-     * @param needed the size of the file's live blobs that no newer file has
+     * @param needed the total size of the live blobs in this file. A blob that is in several files counts only for the
+     *     newest of them
      */
     record Use(BlobFile file, long bytes, long needed) {
         double fullness() {

@@ -43,7 +43,7 @@ final class AclFilter {
                 : ALLOW_ALL;
     }
 
-    /** Whether the two filters differ in whether they enforce ACLs. */
+    /** Whether one of the two filters enforces ACLs and the other does not. */
     boolean differsFrom(AclFilter other) {
         return enforced != other.enforced;
     }

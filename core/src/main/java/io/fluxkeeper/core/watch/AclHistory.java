@@ -16,12 +16,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An index of the ACLs that paths had in the past. Without it, each query would have to read the change log to its end.
- * The index is derived from the change log and is not replicated state.
+ * An index of the ACLs that paths had in the past. A stream needs them to decide whether its client may see an old
+ * change. Without the index, each such check would have to read the change log to its end. The index is derived from
+ * the change log and is not replicated state.
  *
  * <p>Two kinds of change are indexed: an ACL change records the old and the new ACL, and a delete records the parent's
- * ACL. A parent is never deleted before its children, so these records and the current tree give every ACL that has
- * applied along a path since any earlier change to that path.
+ * ACL. No other records are needed: an ancestor can lose its ACL only through an ACL change or by being deleted, and
+ * before it is deleted, the deletion of its child has recorded that ACL. These records and the current tree therefore
+ * give every ACL that has applied along a path since any change to that path.
  *
  * <p>The index is bounded. If a query needs evicted entries, the result is marked incomplete, and the stream sends the
  * current state instead.
@@ -133,7 +135,9 @@ final class AclHistory {
         return new ChangePosition(change.zxid(), change.ordinal());
     }
 
-    /** The path counts twice, because both the entry and the trie hold it. */
+    /**
+     * Estimates the heap for one indexed path. The string counts twice, because the entry and the trie each hold it.
+     */
     private static long bytesOf(String path) {
         return PATH_BYTES + 2 * WatchBudget.bytesOf(path);
     }

@@ -19,9 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One turn (a bounded amount of work) of a <em>cursor</em>: a subscription that is behind and reads the change log at
- * its own pace. The turn first sends the changes after the cursor's position. A cursor that is also sending the current
- * state sends more znodes only when no change is left. All znodes sent earlier are therefore up to date whenever
- * another znode is read, so the cursor needs no snapshot of the tree, only a position and a path.
+ * its own pace. The turn first sends the changes after the cursor's position.
+ *
+ * <p>A cursor may also be sending the current state, znode by znode. It reads the next znode only after it has sent all
+ * changes in the log, so the znodes that the client already has are as recent as the next one. The cursor therefore
+ * needs no snapshot of the tree, only its log position and the path of the last znode sent.
  */
 final class CatchUp {
     /** The approximate size limit for the items of one turn. The last transaction may exceed it. */
@@ -66,7 +68,10 @@ final class CatchUp {
     /** The path of the last znode sent, in UTF-8. Computed lazily. */
     private byte @Nullable [] shownBytes;
 
-    /** The first znode whose data is too large for an item. No items are added after it. */
+    /**
+     * The path of the first znode whose data is too large for a watch item; null if there is none. Once this is set,
+     * the turn adds no more items.
+     */
     private @Nullable ZnodePath tooLong;
 
     /** @param visitsMax the maximum number of changes and znodes to examine */
@@ -97,7 +102,10 @@ final class CatchUp {
         return dryRunDenials;
     }
 
-    /** The znode whose oversized data ends the stream after these items, or null. */
+    /**
+     * Returns the path of a znode whose data is too large for a watch item, or null if the turn met none. If there is
+     * one, the caller sends {@link #items} and then ends the stream with an error.
+     */
     @Nullable ZnodePath tooLong() {
         return tooLong;
     }
@@ -250,7 +258,8 @@ final class CatchUp {
     }
 
     /**
-     * Each matching change is held back until the next match is found, so that the transaction's last item is flagged.
+     * Sends the matching changes of one transaction. The last item must be flagged as last, so each matching change is
+     * held back until the loop finds another match or reaches the end of the transaction.
      */
     private boolean readTransaction(BlockReader block, int fromOrdinal, int before, int history) {
         int waitingAt = -1;
@@ -379,9 +388,9 @@ final class CatchUp {
     }
 
     /**
-     * Returns the path of the next znode to send, skipping the subtree of any znode that the client may not read. All
-     * ancestors of the last znode sent are checked each time, because a resuming client can claim any path as the last
-     * one it received.
+     * Returns the path of the next znode to send, skipping the subtree of any znode that the client may not read. Every
+     * call checks the ACLs of all ancestors of the last znode sent. A resuming client supplies that path itself, and
+     * could otherwise name a path inside a subtree that it may not read.
      */
     private @Nullable String nextZnodeToSend(String top) {
         String last = subscription.shown;

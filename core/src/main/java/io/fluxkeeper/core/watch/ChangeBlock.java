@@ -50,12 +50,15 @@ public final class ChangeBlock {
     /** The bytes of a sealed block; null while the block is open, and after its bytes are evicted from memory. */
     private byte @Nullable [] bytes;
 
-    /** The Bloom filter of the changed paths. Built on the second read, since a single reader gains nothing from it. */
+    /**
+     * The Bloom filter of the changed paths; null until the block is read for the second time. Building the filter
+     * takes a full pass over the block, which pays off only if the block is read repeatedly.
+     */
     private @Nullable PathBloomFilter filter;
 
     private boolean wasRead;
 
-    /** Whether the block was handed to the store ahead of the checkpoint that covers it. */
+    /** Whether the block was handed to the store early, before a checkpoint includes its transactions. */
     private boolean ahead;
 
     /**
@@ -92,7 +95,10 @@ public final class ChangeBlock {
         return length;
     }
 
-    /** The size charged to the change log. It includes referenced blobs, which stay on disk as long as the block. */
+    /**
+     * The size that counts against the change log's byte limit. It includes the blobs that the block references,
+     * because those blobs must stay on disk for as long as the log retains the block.
+     */
     long weight() {
         return length + blobBytes;
     }

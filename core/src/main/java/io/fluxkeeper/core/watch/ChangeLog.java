@@ -39,7 +39,10 @@ public final class ChangeLog {
     /** The bytes kept in memory while the log is loaded. Later calls to {@link #committed} pass the real limit. */
     private static final long LOADED_BYTES_KEPT = 4 << 20;
 
-    /** {@link #truncate} keeps this fraction of the log, 1 MiB by default, so that open watches do not fall behind. */
+    /**
+     * {@link #truncate} keeps the log's byte limit divided by this number, which is 1 MiB by default. Open watches that
+     * lag slightly can then still read the changes that they need.
+     */
     private static final int TRUNCATED_DIVISOR = 128;
 
     /** How many blocks {@link #recentPaths} reads. The newest block alone may be nearly empty. */
@@ -69,10 +72,16 @@ public final class ChangeLog {
     /** The {@link HistoryHash} after the last transaction. */
     private int history = HistoryHash.BEGINNING;
 
-    /** The history hash computed from the newest block alone. The next block starts from this value. */
+    /**
+     * The history hash as it would be if the log began with the newest block. When a new block starts, this value
+     * becomes the hash before that block's first transaction.
+     */
     private int historyOfBlock = HistoryHash.BEGINNING;
 
-    /** The transaction whose history hash is captured while the log is restored; null if there is none. */
+    /**
+     * The last zxid of another log that this log will be compared with; null if there is none. When {@link #restore}
+     * reaches this transaction, it saves the history hash in {@link #historyAtMark}.
+     */
     private @Nullable Zxid mark;
 
     /** The {@link HistoryHash} at {@link #mark}; null if this log does not contain that transaction. */
@@ -111,8 +120,9 @@ public final class ChangeLog {
     }
 
     /**
-     * Builds the only block of a log whose earlier blocks were lost. An empty log would appear to cover every position,
-     * so the block holds one no-op change that sets a znode to its current data.
+     * Builds the only block of a log whose earlier blocks were lost. An empty log would mean that nothing has ever
+     * changed, so a resuming watch would not notice the lost changes. The block therefore holds one no-op change, which
+     * sets a znode to its current data.
      *
      * @param znode a znode whose data is not a blob
      */
@@ -146,7 +156,8 @@ public final class ChangeLog {
      */
     public void append(Zxid zxid, byte @Nullable [] entry, List<Change> changes, Hash hash, Sink sink) {
         Invariant.check(zxid.isAfter(last), "cannot append zxid %s: the change log is already at %s", zxid, last);
-        // Hash from the newest block alone: every peer has that block, but not necessarily the older ones.
+        // All peers must store the same hash, so it may depend only on the newest block. Every peer has that block,
+        // whereas the older blocks may have been evicted.
         int storedHistory = entry == null ? HistoryHash.UNKNOWN : HistoryHash.after(historyOfBlock, zxid, entry);
         ChangeBlock block = newest;
         if (block == null || block.isSealed()) {
@@ -199,7 +210,10 @@ public final class ChangeLog {
         }
     }
 
-    /** Like {@link #committed}, for blocks up to {@code zxid} that were stored ahead of their checkpoint. */
+    /**
+     * Evicts blocks from memory until at most {@code bytesKept} bytes remain, like {@link #committed}. This method
+     * evicts only blocks up to {@code zxid} that were written to the store before a checkpoint included them.
+     */
     public void storedAhead(Zxid zxid, long bytesKept) {
         Iterator<ChangeBlock> oldest = inMemory.iterator();
         while (bytesInMemory() > bytesKept && oldest.hasNext()) {
@@ -375,7 +389,8 @@ public final class ChangeLog {
     }
 
     /**
-     * Sets the last zxid of the log that {@link #lineageSince} will compare with. Call before restoring the first row.
+     * Prepares a later call of {@link #lineageSince} by recording the last zxid of the other log. Call this before
+     * restoring the first row, because {@link #restore} saves the history hash when it passes that zxid.
      */
     public void mark(Zxid lastOfOther) {
         mark = lastOfOther;

@@ -11,12 +11,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * A rolling hash that identifies the history up to each transaction in the change log. It covers the requests that
  * changed the tree, including their timestamps and origins. An ensemble that was recreated or restored from a backup
- * never logs the same requests at the same zxids again. A position from another history is therefore detected at the
- * very next change, without an ensemble id that an operator would have to update.
+ * never logs the same requests at the same zxids again, so its hashes differ from its first new change on. A peer can
+ * thus recognize a watch position from another history, and the operator has no ensemble id to update.
  *
  * <p>Transactions logged before {@link io.fluxkeeper.core.SemanticsVersion#HISTORY_IN_CHANGES} do not store the hash.
- * For them it is computed from their block and the previous one, using zxids and timestamps, or paths for deletes,
- * which have no timestamp. Two such histories are indistinguishable if they consist only of the same deletes.
+ * Their hash is computed from the transactions in their own block and the previous block. Each transaction contributes
+ * its zxid and timestamp. A transaction that only deletes has no timestamp and contributes the deleted paths instead,
+ * so two old histories that consist only of the same deletes have the same hash.
  */
 final class HistoryHash {
     /** The hash cannot be computed: the transaction does not store it, and the previous block was evicted. */

@@ -65,12 +65,18 @@ final class PathAcls {
         unknown = Math.max(unknown, pathLength);
     }
 
-    /** Whether all ACLs are known for the znodes whose paths have at least the given length. */
+    /**
+     * Whether the past ACLs are fully known for the ancestor whose path has length {@code fromLength}, and for every
+     * znode below it on this path. False if the {@link AclHistory} may have evicted some of them.
+     */
     boolean isComplete(int fromLength) {
         return unknown < fromLength;
     }
 
-    /** Returns the length of the shortest denied path that is at least {@code fromLength} long, or {@link #NONE}. */
+    /**
+     * Finds the topmost znode on the path whose ACL denies access, ignoring znodes whose paths are shorter than
+     * {@code fromLength}. Returns the length of that znode's path, or {@link #NONE} if no ACL denies access.
+     */
     int firstDenied(int fromLength, Predicate<List<Acl>> allows) {
         int first = NONE;
         for (Entry entry : entries) {

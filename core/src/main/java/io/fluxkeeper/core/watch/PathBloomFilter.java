@@ -3,8 +3,9 @@ package io.fluxkeeper.core.watch;
 import io.fluxkeeper.core.protocol.WatchScope;
 
 /**
- * A Bloom filter of a block's changed paths and their ancestors, which lets cursors skip most blocks. Without it,
- * thousands of lagging cursors, as after the loss of a peer, would each scan the same changes.
+ * A Bloom filter of a block's changed paths and their ancestors, which lets cursors skip most blocks. When a peer
+ * fails, thousands of its watches resume on other peers at once. Without the filter, each of them would scan the same
+ * changes.
  */
 final class PathBloomFilter {
     /** Gives a false positive rate of about 1% for a typical block of 200 changes. */
@@ -42,7 +43,8 @@ final class PathBloomFilter {
 
     /** Returns false only if no change matches. True may be a false positive. */
     boolean mayMatch(WatchFilter interest) {
-        boolean itself = has(interest.pathHash(), ITSELF); // the watched znode's ACL also affects a child watch
+        // Test the watched path even for a watch on its children: a change to its ACL can hide or reveal them.
+        boolean itself = has(interest.pathHash(), ITSELF);
         boolean below = interest.scope() != WatchScope.ZNODE && has(interest.pathHash(), BELOW);
         return itself || below;
     }

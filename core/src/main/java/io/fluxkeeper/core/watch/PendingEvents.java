@@ -6,8 +6,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the events for ZooKeeper clients during a batch, so that a burst costs one effect per connection instead of
- * one per connection and event. A connection's events must be flushed before anything else is sent to it.
+ * Collects the events for ZooKeeper clients while the replica processes a batch. Each connection then gets all its
+ * events in one call to the output, instead of one call per event. The caller must flush a connection's events before
+ * it sends anything else on that connection.
  */
 public final class PendingEvents implements ZooKeeperWatches.Output {
     private final BiConsumer<Long, EventBatch.Selection> output;
@@ -24,7 +25,7 @@ public final class PendingEvents implements ZooKeeperWatches.Output {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // one transaction can produce equal but distinct events
+    @SuppressWarnings("ReferenceEquality") // equals() would merge two separate events with the same content
     public void event(long connection, WatchedEvent event) {
         if (event != last) {
             last = event;

@@ -14,10 +14,16 @@ import org.jspecify.annotations.Nullable;
  * burst of changes loses no events.
  */
 final class SendBudget {
-    /** Well below the backlog at which the server starts rejecting a connection's requests. */
+    /**
+     * The limit on one connection's unsent watch items. It is well below the backlog at which the server starts
+     * rejecting the connection's requests, so a burst of events does not cause such rejections.
+     */
     static final long CONNECTION_BYTES_MAX = 2 << 20;
 
-    /** More than socket buffers can absorb, so draining such a backlog proves that the client is reading. */
+    /**
+     * A client counts as reading once its connection has drained a backlog of this size. Socket buffers cannot absorb
+     * this much, so the client itself must have read the data.
+     */
     private static final long PROOF_OF_READING_BYTES = 512 << 10;
 
     /** The state of one connection. */
@@ -45,7 +51,10 @@ final class SendBudget {
     private final long max;
     private final int stallTicks;
 
-    /** The accounts with more unsent bytes than {@link ItemSize#ALLOWANCE_BYTES}, which every connection may have. */
+    /**
+     * The accounts that are using the shared budget. Every connection may have {@link ItemSize#ALLOWANCE_BYTES} unsent
+     * bytes for free; these accounts have more than that.
+     */
     private final Set<Account> holders = new LinkedHashSet<>();
 
     /**
@@ -62,7 +71,10 @@ final class SendBudget {
     private long used;
     private long tick;
 
-    /** @param stallTicks how long a connection may hold bytes without progress while others wait */
+    /**
+     * @param stallTicks the number of ticks after which a connection is closed if it holds part of the budget and sends
+     *     nothing while other connections wait for the budget
+     */
     SendBudget(long max, int stallTicks) {
         this.max = max;
         this.stallTicks = stallTicks;
@@ -87,7 +99,8 @@ final class SendBudget {
     }
 
     private boolean fits(Account account, long bytes) {
-        // An item that is larger than the whole budget must get through too.
+        // The item counts as at most half the budget here. Otherwise an item larger than the whole budget could never
+        // be sent.
         return account.unsent + bytes <= ItemSize.ALLOWANCE_BYTES
                 || account.unsent < CONNECTION_BYTES_MAX
                         && FairShare.admits(max, used, account.unsent, Math.min(bytes, max / 2));
@@ -155,8 +168,9 @@ final class SendBudget {
     }
 
     /**
-     * A connection at its per-connection limit leaves the queue: it waits for its own client, and must not block
-     * others.
+     * Queues the account if it has blocked subscriptions, and dequeues it otherwise. An account at its per-connection
+     * limit is also dequeued: it can continue only when its own client reads, and must not delay the accounts behind
+     * it.
      */
     private void updateQueue(Account account) {
         if (account.blocked.isEmpty() || account.unsent >= CONNECTION_BYTES_MAX) {

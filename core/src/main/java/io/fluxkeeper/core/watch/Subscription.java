@@ -39,8 +39,9 @@ final class Subscription {
     final boolean showsState;
 
     /**
-     * Every change up to this position was sent or did not match. The position is ahead of this peer if the client has
-     * seen more. It is not updated while the subscription is live.
+     * The stream's position in the change log. Every change up to it was either sent or did not match. A client that
+     * has seen more than this peer has applied starts with a position beyond the end of the log. This field is not
+     * updated while the subscription is {@link #live}.
      */
     ChangePosition position;
 
@@ -68,7 +69,10 @@ final class Subscription {
     /** The bytes charged to the watch budget for {@link #shown}. */
     long shownBytesCharged;
 
-    /** Whether the host reports sent items. Only then do the items count against the {@link SendBudget}. */
+    /**
+     * Whether the server calls {@link Watches#itemsSent} when it has written this subscription's items to the socket.
+     * If not, the items do not count against the {@link SendBudget}, because nothing would release their bytes.
+     */
     boolean flowControlled;
 
     /** Whether the subscription is blocked in the {@link SendBudget}. */
@@ -83,7 +87,10 @@ final class Subscription {
     /** Whether the subscription cannot progress until the subscriber requests more items. */
     boolean awaitsDemand = true;
 
-    /** Whether the last items are waiting for blobs from disk. Reading continues once they are sent. */
+    /**
+     * Whether the most recently emitted items are still waiting for their blobs to be read from disk. The cursor pauses
+     * until those items have been sent.
+     */
     boolean awaitsBlobs;
 
     /** The number of consecutive checks that found items pending and the subscriber not accepting any. */
@@ -92,7 +99,10 @@ final class Subscription {
     /** The key of the block being loaded from the store for this subscription; null if it is not waiting for one. */
     @Nullable String wantedBlock;
 
-    /** The zxid that this peer must reach because the client has already seen it; null if not waiting. */
+    /**
+     * A zxid that the client has already seen but this peer has not applied yet. The subscription waits until the peer
+     * applies it. Null if the subscription is not waiting.
+     */
     @Nullable Zxid awaitedState;
 
     /** The zxid of the last item sent. A bookmark is sent only for a higher zxid. */

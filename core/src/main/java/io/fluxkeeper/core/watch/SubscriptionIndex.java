@@ -21,7 +21,10 @@ final class SubscriptionIndex {
     private final Map<ZnodePath, Set<Subscription>> ofZnode = new HashMap<>();
     private final Map<ZnodePath, Set<Subscription>> ofChildren = new HashMap<>();
 
-    /** The subtree subscriptions of one path, by depth, so that those too shallow for a change are skipped. */
+    /**
+     * The subtree subscriptions of one path, grouped by how many levels below the path they watch. A lookup skips the
+     * groups that do not reach down to the changed znode.
+     */
     private record Subtrees(int level, TreeMap<Integer, Set<Subscription>> byDepth) {}
 
     private final PathTrie<Subtrees> ofSubtree = new PathTrie<>();

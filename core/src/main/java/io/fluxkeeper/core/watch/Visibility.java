@@ -15,7 +15,10 @@ enum Visibility {
     CREATED(EventType.CREATED),
     DATA_CHANGED(EventType.DATA_CHANGED),
     DELETED(EventType.DELETED),
-    /** An ACL change hides or reveals znodes that have no change of their own, so the stream must resend the state. */
+    /**
+     * The stream must resend the current state, because single events cannot describe the effect. For example, an ACL
+     * change on a znode can hide or reveal all of its descendants.
+     */
     RESET(null);
 
     private final @Nullable EventType event;
@@ -53,8 +56,8 @@ enum Visibility {
         }
         int denied = acls.firstDenied(top, aclFilter::allows);
         if (denied < path.length()) {
-            // If the parent became unreadable after this delete, the client may still have the znode cached but must
-            // not be sent the event, so the stream is reset.
+            // An ancestor is unreadable, so the event must not be sent. If the parent became unreadable only after this
+            // delete, the client may still have the deleted znode cached. A reset clears that cache entry.
             return childDeleted && denied == Math.max(1, path.lastIndexOf('/')) ? RESET : HIDDEN;
         }
         Visibility own = of(aclFilter.of(change));

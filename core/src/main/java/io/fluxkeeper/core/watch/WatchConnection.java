@@ -18,7 +18,10 @@ final class WatchConnection {
 
     final SendBudget.Account unsent;
 
-    /** The connection's share of the watch budget, charged for the path that each paused observation keeps. */
+    /**
+     * The connection's share of the watch memory budget. An observation that is partway through sending the state
+     * remembers the path of the last znode sent, and that path is charged to this account.
+     */
     final WatchBudget.Account memory;
 
     WatchConnection(long number, WatchBudget budget) {

@@ -34,7 +34,8 @@ public interface WatchOutput {
     }
 
     /**
-     * Delays all output until the blobs just requested for a live subscription arrive, so no reply overtakes the event.
+     * Delays all output until the blobs that a live subscription has just requested are loaded. Otherwise a later reply
+     * could reach the client before the watch event that is waiting for those blobs.
      */
     default void holdOutputForBlobs() {}
 }

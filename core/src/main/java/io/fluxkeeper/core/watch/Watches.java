@@ -45,7 +45,10 @@ public final class Watches {
     /** The maximum number of bookmarks per connection in one bookmark interval. */
     private static final int BOOKMARKS_MAX = 1_000;
 
-    /** A paused observation keeps the path of the last znode sent. Only bytes beyond this length are charged for it. */
+    /**
+     * An observation remembers the path of the last znode that it sent. This many bytes of that path are free; the rest
+     * is charged to the watch memory budget.
+     */
     private static final int SHOWN_BYTES_FREE = 256;
 
     private final Bounds bounds;
@@ -370,8 +373,8 @@ public final class Watches {
     }
 
     /**
-     * Handles the ensemble's commit point. A client that had seen a later zxid before the request was made must have
-     * seen another history.
+     * Handles the ensemble's commit point. If a client had already seen a higher zxid when this peer requested the
+     * commit point, this ensemble never committed that zxid, so the client has seen another history.
      *
      * @param zxid an upper bound on everything committed at the time of the request; null if it is unavailable for now
      */
@@ -386,7 +389,9 @@ public final class Watches {
             ChangePosition position = subscription.position;
             if (position.history() == null || position.zxid().isAfter(zxid)) {
                 onHistoryMismatch(subscription);
-            } else { // only atLeast was too high; the position may still be valid, so verify it
+            } else {
+                // Only the request's atLeast zxid is beyond the commit point. The resume position may still belong to
+                // this history, so drop atLeast and let the cursor verify the position.
                 stopAwaitingState(subscription);
                 subscription.notBefore = Zxid.ZERO;
                 wake(subscription);
@@ -426,7 +431,10 @@ public final class Watches {
         }
     }
 
-    /** Throttles bookmarks on connections with many watches. A bookmark only saves work when a stream resumes. */
+    /**
+     * Whether the subscription gets a bookmark in this interval. On a connection with many watches, each watch gets
+     * bookmarks less often. That is safe, because a bookmark only shortens the catch-up when a stream resumes.
+     */
     private boolean isBookmarkDue(Subscription subscription, long tick) {
         int rounds = 1 + subscription.connection.subscriptions.size() / BOOKMARKS_MAX;
         return (tick + subscription.id) / bounds.bookmarkTicks() % rounds == 0;
@@ -588,7 +596,10 @@ public final class Watches {
         return pending == null ? 0 : pending.size();
     }
 
-    /** The caller must also remove the subscription from the index. The position never moves backwards. */
+    /**
+     * Turns a live subscription into a cursor at the given position, or at its own position if that is later. The
+     * caller must also remove the subscription from the index of live subscriptions.
+     */
     private static void becomeCursor(Subscription subscription, ChangePosition at) {
         subscription.live = false;
         subscription.position = at.compareTo(subscription.position) > 0 ? at : subscription.position;
@@ -597,7 +608,8 @@ public final class Watches {
     private void sendLive(Subscription subscription, List<Change> wanted, SharedItems shared) {
         List<WatchItem> items = new ArrayList<>(wanted.size());
         for (int i = 0; i < wanted.size(); i++) {
-            // A subscription that became a cursor mid-transaction still has changes of this transaction to come.
+            // If the subscription became a cursor partway through this transaction, the cursor will send the
+            // transaction's remaining changes, so none of these items is the last.
             boolean last = i == wanted.size() - 1 && subscription.live;
             Change change = wanted.get(i);
             EventType seenAs = Objects.requireNonNull(

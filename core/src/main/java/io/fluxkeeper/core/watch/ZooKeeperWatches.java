@@ -234,7 +234,9 @@ public final class ZooKeeperWatches {
             recursive.forEachAlong(path, (connections, top) -> watching.addAll(connections));
             return watching;
         }
-        Map<Long, Integer> deepestWatch = new LinkedHashMap<>(); // the deepest watch needs the fewest ACL checks
+        // A connection may have recursive watches on several ancestors. Keep only the deepest one, because the client
+        // needs read access only from the watched znode downwards.
+        Map<Long, Integer> deepestWatch = new LinkedHashMap<>();
         recursive.forEachAlong(path, (connections, top) -> connections.forEach(each -> deepestWatch.put(each, top)));
         if (!deepestWatch.isEmpty()) {
             PathAcls acls = PathAcls.since(change, tree, log.acls());
@@ -247,7 +249,12 @@ public final class ZooKeeperWatches {
         return watching;
     }
 
-    /** Whether the client could discover the path by listing downwards from its prefix of length {@code top}. */
+    /**
+     * Whether the client may list every ancestor of the path, from the watched znode down to the path's parent. If not,
+     * an event would reveal a name that the client cannot otherwise see.
+     *
+     * @param top the length of the watched znode's path
+     */
     private boolean mayListDownTo(long connection, String path, int top, PathAcls acls) {
         boolean enforced = readers.enforcesAcls();
         Predicate<List<Acl>> allows = readers.permissions(connection, enforced);
@@ -267,7 +274,8 @@ public final class ZooKeeperWatches {
     }
 
     /**
-     * Notifies the clients that may read the znode. As in ZooKeeper, other clients lose their one-shot watch silently.
+     * Notifies the clients that may read the znode. A client without read access gets no event, but its one-shot watch
+     * is still used up, as in ZooKeeper.
      */
     private void fire(Set<Long> connections, WatchedEvent event, @Nullable List<Acl> acl) {
         for (long connection : connections) {
@@ -341,7 +349,9 @@ public final class ZooKeeperWatches {
         }
         for (WatchedEvent event : missed) {
             Znode znode = tree.get(event.path());
-            List<Acl> gone = Users.isWithin(event.path()) ? Users.ACL : null; // also hide which users do not exist
+            // Apply the user accounts' ACL even to a missing account, or the event would reveal that no such user
+            // exists.
+            List<Acl> gone = Users.isWithin(event.path()) ? Users.ACL : null;
             fire(Set.of(connection), event, znode == null ? gone : znode.acl());
         }
         return allAdded;

@@ -15,8 +15,8 @@ final class AddAuthCommand extends ServiceCommand {
     @Parameters(
             index = "0",
             paramLabel = "SCHEME",
-            description = "The authentication scheme: user (an ensemble"
-                    + " user), digest (ACL name and password) or super (operator).")
+            description = "The authentication scheme: user for an account of the ensemble,"
+                    + " digest for a name and password listed in ACLs, or super for the operator.")
     private String scheme = "";
 
     @Parameters(

@@ -3,8 +3,9 @@ package io.fluxkeeper.client.cli;
 import java.util.Set;
 
 /**
- * Arguments can be read from a file: {@code @FILE} before the path is replaced by the words in that file, as in
- * {@code fluxkeeper @production get /a}. After the path, and as the value of an option, {@code @word} is data.
+ * Lets users read arguments from a file. Before the znode path, {@code @FILE} is replaced by the words in that file, as
+ * in {@code fluxkeeper @production get /a}. An argument that starts with {@code @} is taken literally if it comes after
+ * the znode path or is the value of {@code --after} or {@code --file}.
  */
 final class ArgumentFiles {
     private static final String AT = "@";

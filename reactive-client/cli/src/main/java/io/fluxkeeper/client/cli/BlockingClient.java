@@ -27,7 +27,10 @@ import reactor.core.publisher.Mono;
  * <p>The timeout covers a command from its first request to the response. It does not affect the connection's settings.
  */
 final class BlockingClient implements AutoCloseable {
-    /** A request timeout below this threshold may expire while the JVM is still loading the client's classes. */
+    /**
+     * A timeout shorter than this may expire merely because the JVM is still loading the client's classes. With such a
+     * timeout, a failed connection attempt is retried while the JVM is starting.
+     */
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(3);
 
     /** How long the JVM may take to load the client's classes on a slow machine. */
@@ -40,8 +43,8 @@ final class BlockingClient implements AutoCloseable {
     private static final int RETRY_CLASSES_MAX = 20;
 
     /**
-     * If connecting takes longer than the timeout divided by this constant, the connect time is deducted from the wait
-     * for the response.
+     * Connecting may take up to one fifth of the timeout without shortening the wait for the response. If connecting
+     * takes longer, the whole connect time is deducted from that wait.
      */
     private static final int CONNECT_TIME_DIVISOR = 5;
 
@@ -77,7 +80,10 @@ final class BlockingClient implements AutoCloseable {
     private boolean unanswered;
     private boolean noticePrinted;
 
-    /** The response deadline, on the {@link #sinceStart} clock; {@link #NEVER} to rely on the client's timeout. */
+    /**
+     * The time at which to stop waiting for a response, as measured by {@link #sinceStart}. If the value is
+     * {@link #NEVER}, only the client's own request timeout applies.
+     */
     private long deadlineNanos = NEVER;
 
     private final long startNanos = System.nanoTime();
@@ -159,7 +165,10 @@ final class BlockingClient implements AutoCloseable {
         unanswered = false;
     }
 
-    /** Returns a client for reads. Reuses an open session, but opens none, since that would cost two writes. */
+    /**
+     * Returns a client for reads. An existing session is reused, but reads alone do not open one, because opening and
+     * closing a session costs two writes.
+     */
     FluxkeeperClient forReads() throws InterruptedException {
         FluxkeeperClient known = client;
         return known == null ? connect(inSession ? withSession : withoutSession) : known;
@@ -256,7 +265,10 @@ final class BlockingClient implements AutoCloseable {
                 && whileConnecting.isStarting();
     }
 
-    /** The client gives each request the full timeout, so the time spent connecting is deducted here. */
+    /**
+     * Shortens the wait for the response after a slow connect. The client gives each request the full timeout, so
+     * without this deduction a command could take up to twice as long as the user allowed.
+     */
     private void deductConnectTime(long begun) {
         long now = sinceStart();
         long whole = timeout.toNanos();

@@ -10,9 +10,10 @@ import reactor.core.publisher.Signal;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * A blocking iterator over a {@code Flux}, for the thread that prints. Items are handed over through a worker thread,
- * because the handover takes a lock and the client's event loop must not block. An error is delivered after all earlier
- * items, because it may tell the user where to resume.
+ * A blocking iterator over a {@code Flux}, for the thread that prints a command's output. A worker thread passes the
+ * items to that thread, because passing an item takes a lock and the client's event loop must not block. An error is
+ * delivered only after all earlier items: its message may name a position to resume from, and the user must have seen
+ * everything before that position.
  */
 final class BlockingFluxIterator<T> implements Iterator<T>, AutoCloseable {
     private final Stream<Signal<T>> stream;

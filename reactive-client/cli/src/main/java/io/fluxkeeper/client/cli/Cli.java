@@ -51,7 +51,8 @@ public final class Cli {
 
     static CommandLine commandLine(CommandEnvironment root, Console console) {
         CommandLine commandLine = new CommandLine(root);
-        // Negative numbers are values, not options: `set --version -1 /a x`.
+        // Report an unknown option as an error. A negative number is still read as a value, as in `set --version -1 /a
+        // x`.
         commandLine.setUnmatchedOptionsArePositionalParams(false);
         commandLine.setCaseInsensitiveEnumValuesAllowed(true);
         commandLine.setUsageHelpAutoWidth(true);

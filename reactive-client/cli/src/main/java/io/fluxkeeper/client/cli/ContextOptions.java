@@ -54,7 +54,8 @@ final class ContextOptions {
         try {
             ContextFile file = ContextFile.read(ContextFile.location(environment));
             String used = name == null ? file.current() : name;
-            // If the user names other peers, ignore the current context: its credentials must not be sent to them.
+            // If --connect or FLUXKEEPER_CONNECT names the peers and --context is absent, ignore the current context.
+            // Its credentials are meant for its own ensemble and must not be sent to other peers.
             boolean elsewhere =
                     name == null && (given.containsKey(Context.CONNECT) || isSet(environment, Context.CONNECT));
             if (used == null || elsewhere) {

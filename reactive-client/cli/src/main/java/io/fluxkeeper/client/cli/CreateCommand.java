@@ -141,7 +141,10 @@ final class CreateCommand extends ServiceCommand {
         }
     }
 
-    /** Parents get the same ACL, because anyone could delete the znode from a parent with an open ACL. */
+    /**
+     * Creates the missing parents with the same ACL as the new znode. The parent's ACL decides who may delete a znode,
+     * so an open ACL on the parent would let anyone delete the new znode.
+     */
     private void createParents(FluxkeeperClient client, BlockingClient service) throws InterruptedException {
         for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
             try {
