@@ -16,8 +16,9 @@ import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Operators;
 
 /**
- * A subscription to a cache's changes. Undelivered changes are merged into one per znode. The backlog is therefore at
- * most the cache's current size plus its size at the last delivery.
+ * A subscription to a cache's changes. Undelivered changes to the same znode are merged into one, and a creation
+ * followed by a deletion cancels out. The backlog therefore has at most one entry for each znode that is in the cache
+ * now or that the subscriber still believes to exist.
  */
 final class CacheSubscription implements Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(CacheSubscription.class);
@@ -26,7 +27,10 @@ final class CacheSubscription implements Subscription {
     private final Consumer<CacheSubscription> onGone;
     private final AtomicLong demand = new AtomicLong();
 
-    /** Work-in-progress counter. Starts at 1, so that nothing is emitted before {@code onSubscribe} has returned. */
+    /**
+     * Counts the requests to emit that have not been handled yet; only the thread that raises it from 0 emits. Starts
+     * at 1, so that nothing is emitted until {@link #begin} is called after {@code onSubscribe}.
+     */
     private final AtomicInteger wip = new AtomicInteger(1);
 
     /** Guarded by itself. */

@@ -16,8 +16,8 @@ final class ChildrenListing {
     private final ChildrenSpec spec;
 
     /**
-     * The id of the peer's point-in-time view, from the latest page; null if there is none. Written on the client's
-     * event loop and read by the cancelling thread.
+     * The id of the point-in-time view that the peer keeps for this listing, as given in the latest page; null if the
+     * peer keeps none. The client's event loop writes this field, and the thread that cancels the listing reads it.
      */
     private volatile @Nullable Long pin;
 

@@ -15,10 +15,12 @@ import reactor.util.retry.Retry;
 
 /** Reads a value that may not fit in one response, requesting each part once the previous one has been consumed. */
 final class ChunkedRead {
-    /** Small enough that a part does not delay other responses on the connection. */
+    /**
+     * The maximum size of one part. Parts are kept small so that they do not delay other responses on the connection.
+     */
     private static final int PART_BYTES = 256 << 10;
 
-    /** How many times the read restarts when the value is replaced mid-read, before it fails. */
+    /** If the value is replaced between two parts, the read starts over. It fails after this many restarts. */
     private static final int RETRIES_MAX = 4;
 
     private final ClientSession session;

@@ -3,7 +3,8 @@ package io.fluxkeeper.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client was closed before the call, or is unusable for the reason given by the cause. The call was not applied.
+ * The call was not applied, because the client was already closed or is unusable. If the client is unusable,
+ * {@link #getCause()} says why.
  */
 public final class ClientClosedException extends FluxkeeperException {
     private static final long serialVersionUID = 1L;

@@ -54,13 +54,17 @@ public record CreateSpec(
         return new CreateSpec(path, NullableBytes.of(data), mode, acl, time, options);
     }
 
-    /** Also creates missing parents, in the same transaction: persistent, without data, with the same ACL. */
+    /**
+     * Returns a copy that also creates any missing parents, in the same transaction. The parents are persistent, have
+     * no data, and get the same ACL as the new znode.
+     */
     public CreateSpec withParents() {
         return with(CreateOption.PARENTS);
     }
 
     /**
-     * If the znode exists and this client may read it, returns its stat and changes nothing. In that case the stat's
+     * Returns a copy that does not fail if the znode already exists, provided that this client may read the znode. The
+     * create then changes nothing and returns the existing stat. To detect this case, check whether the stat's
      * {@code czxid} is older than the response's {@code zxid}.
      */
     public CreateSpec orGet() {

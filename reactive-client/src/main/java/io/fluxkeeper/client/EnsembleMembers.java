@@ -17,7 +17,7 @@ import reactor.util.retry.Retry;
  * records the desired members. The ensemble applies it as soon as it can and keeps serving in the meantime.
  */
 public final class EnsembleMembers {
-    /** The target value that removes a member. */
+    /** Pass this value to {@link #change} in place of a peer's address to remove that peer from the ensemble. */
     public static final String NONE = "none";
 
     private static final String VOTER = "voter";
@@ -90,7 +90,12 @@ public final class EnsembleMembers {
         return new MemberList(wanted);
     }
 
-    /** @param observes whether the peer is currently an observer; changing its address must not make it a voter */
+    /**
+     * Parses a member's address and role. Without a role suffix, the peer keeps its current role, so that changing an
+     * observer's address does not make it a voter.
+     *
+     * @param observes whether the peer is currently an observer
+     */
     private static Member member(PeerId peer, String memberAddress, boolean observes) {
         if (memberAddress.endsWith(":" + VOTER)) {
             return MemberList.member(peer, memberAddress.substring(0, memberAddress.lastIndexOf(':')));

@@ -50,7 +50,10 @@ import reactor.core.publisher.Signal;
  * discarded. Failures are {@link FluxkeeperException}s. Thread-safe.
  */
 public final class FluxkeeperClient {
-    /** A placeholder for validating a request before it gets its real stamp. */
+    /**
+     * A dummy write stamp (session id and cxid), used only to construct a request so that its arguments are validated.
+     * The session assigns the real stamp later.
+     */
     private static final WriteStamp ANY_STAMP = new WriteStamp(new SessionId(1), 1, 0);
 
     private final ClientSession session;
@@ -89,7 +92,8 @@ public final class FluxkeeperClient {
     }
 
     /**
-     * Returns a convenience API for one path, whose results are text, objects and znodes.
+     * Returns a convenience API for one path. Its methods return plain values, such as text, parsed JSON or a
+     * {@link Znode}, instead of full server responses.
      *
      * @throws IllegalArgumentException if the path is invalid
      */
@@ -427,8 +431,9 @@ public final class FluxkeeperClient {
     }
 
     /**
-     * Unpacks a page or rethrows an error. Errors pass through here so that they follow all earlier names: the resume
-     * point in a {@link ListingEndedException} assumes that those names were emitted.
+     * Returns the names in a page, or throws if the signal is an error. {@link #childNames} queues errors behind the
+     * pages so that an error cannot overtake buffered names. A {@link ListingEndedException} tells the caller to resume
+     * after the last name fetched, so the caller would otherwise miss those names.
      */
     private static List<String> namesOf(Signal<ServerReply.ChildNames> signal) {
         Throwable failure = signal.getThrowable();
@@ -440,7 +445,8 @@ public final class FluxkeeperClient {
     }
 
     /**
-     * Like {@link #childNames}, but page by page, each with the zxid it was read at and the znode's stat at that time.
+     * Like {@link #childNames}, but emits whole pages. Each page includes the zxid at which it was read, and the parent
+     * znode's stat at that zxid.
      */
     public Flux<ServerReply.ChildNames> childPages(ChildrenSpec spec) {
         return checkedFlux(() -> ChildrenListing.pages(session, RootPrefixer.spec(root, spec)));
@@ -507,7 +513,7 @@ public final class FluxkeeperClient {
     public Mono<ServerReply.MultiDone> multi(List<Operation> operations) {
         return checked(() -> {
             if (!session.options().session()) {
-                new ClientRequest.Multi(operations, null); // rejects ephemeral creates
+                new ClientRequest.Multi(operations, null); // throws on an ephemeral create, which needs a session
             }
             List<Operation> all = RootPrefixer.operations(root, operations);
             if (all.isEmpty() || all.size() > ClientRequest.MULTI_OPERATIONS_MAX) {
@@ -649,10 +655,10 @@ public final class FluxkeeperClient {
     }
 
     /**
-     * Streams the state of a subtree and then its changes: {@link TreeEvent.Reset}, the znodes in path order,
-     * {@link TreeEvent.Exact}, and every later change. Back-pressure, reconnects and termination work as in
-     * {@link #watch(WatchSpec)}. A map updated with every event equals the service's state at {@code Exact}, and again
-     * after each transaction.
+     * Streams the current state of a subtree and then its changes. The stream emits {@link TreeEvent.Reset}, the znodes
+     * in path order, {@link TreeEvent.Exact}, and then every later change. Back-pressure, reconnects and termination
+     * work as in {@link #watch(WatchSpec)}. If you apply every event to a local map, the map matches the service's
+     * state when {@code Exact} arrives, and again after the last event of each later transaction.
      */
     public Flux<TreeEvent> observe(ObserveSpec spec) {
         return checkedFlux(() -> observed(spec));
@@ -686,11 +692,12 @@ public final class FluxkeeperClient {
     }
 
     /**
-     * Streams this client's sessions: {@link SessionEvent.Opened} immediately if a session is open, then every loss and
-     * every new session. A slow subscriber gets the loss of the last session it saw and then the current session,
-     * skipping any in between. Completes when the client terminates; empty for a client without a session. The first
-     * event is emitted on the subscribing thread, later ones on the client's event loop. A session's {@code Opened}
-     * event precedes all responses to writes in that session.
+     * Streams an event whenever this client opens or loses a session. If a session is already open, the stream starts
+     * with its {@link SessionEvent.Opened} event. A slow subscriber may skip whole sessions: it is told that the last
+     * session it saw was lost, and then that the current session was opened. The stream completes when the client
+     * terminates, and is empty for a client without a session. The first event is emitted on the subscribing thread,
+     * later ones on the client's event loop. A session's {@code Opened} event precedes all responses to writes in that
+     * session.
      */
     public Flux<SessionEvent> sessionEvents() {
         return session.events();
@@ -718,8 +725,8 @@ public final class FluxkeeperClient {
     }
 
     /**
-     * How long the session survives without contact, as requested or as adjusted by the service. Zero for a client
-     * without a session.
+     * Returns how long the session survives without contact with the service. This is the timeout that the client
+     * requested, unless the service adjusted it. Returns zero for a client without a session.
      */
     public Duration sessionTimeout() {
         return session.timeout();

@@ -58,8 +58,9 @@ public final class FluxkeeperClientBuilder {
     FluxkeeperClientBuilder() {}
 
     /**
-     * Adds peers as {@code HOST:PORT}, separately or comma-separated. One reachable peer is enough, so list them all. A
-     * path after a port sets the {@link #root(String)}: {@code "10.0.0.1:7400,10.0.0.2:7400/app"}.
+     * Adds peer addresses of the form {@code HOST:PORT}. Each argument is one address or a comma-separated list. List
+     * all peers, so that the client can connect as long as any one of them is reachable. A path after a port sets the
+     * {@link #root(String)}: {@code "10.0.0.1:7400,10.0.0.2:7400/app"}.
      *
      * @throws IllegalArgumentException if an address is invalid
      */
@@ -189,7 +190,10 @@ public final class FluxkeeperClientBuilder {
         return this;
     }
 
-    /** Connects without a session. The client can read and can write persistent znodes, with at-most-once semantics. */
+    /**
+     * Connects without a session. The client can read and write, but cannot create ephemeral znodes. Each write is
+     * applied at most once, rather than exactly once as in a session.
+     */
     public FluxkeeperClientBuilder withoutSession() {
         session = false;
         return this;
@@ -225,8 +229,8 @@ public final class FluxkeeperClientBuilder {
     }
 
     /**
-     * Sets the timeout for a call, or for connecting, including all retries; zero for no limit. It applies regardless
-     * of the other options.
+     * Sets the total time that a call, or the initial connection, may take, including all retries; zero for no limit.
+     * This limit applies even if other options, such as {@link #connectTimeout}, would allow a longer wait.
      */
     public FluxkeeperClientBuilder requestTimeout(Duration timeout) {
         requestTimeout = timeout;

@@ -7,7 +7,8 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * Creates znodes that the client itself needs. Uses one plain create per znode, which works at every semantics version.
+ * Creates missing znodes, such as the client's root or a znode's parents. Each znode gets its own create request,
+ * because an ensemble at an older semantics version cannot create parents in the same request.
  */
 final class MissingZnodes {
     private static final Duration RETRY_DELAY = Duration.ofMillis(20);
@@ -31,8 +32,9 @@ final class MissingZnodes {
     }
 
     /**
-     * Emits a new client once its root exists, and closes the client on failure or cancellation. Checks for the root
-     * first, because a client may be allowed to use an existing root but not to create it.
+     * Creates the client's root (chroot) if it is missing, and then emits the client. Closes the client on failure or
+     * cancellation. This method checks whether the root exists before creating it, because an ACL may let the client
+     * use an existing root but not create one.
      */
     static Mono<FluxkeeperClient> ensureRoot(FluxkeeperClient client) {
         Mono<Void> rootExists = client.exists("/")
@@ -48,8 +50,8 @@ final class MissingZnodes {
     }
 
     /**
-     * For a client that is not connected yet: queues the creation of a znode and its parents ahead of the application's
-     * writes, and queues it again after each timeout.
+     * Queues the creation of a znode and its parents on a client that is not connected yet, so that these creates run
+     * before the application's first write. If they time out, queues them again.
      */
     static void createAhead(FluxkeeperClient client, ZnodePath znode) {
         Mono.just(znode)

@@ -14,7 +14,7 @@ public final class NotFreshEnoughException extends RetryableException {
         this.zxid = refused.zxid();
     }
 
-    /** The zxid that the last peer tried had reached. */
+    /** The last zxid applied by the peer that the client tried last. */
     public Zxid zxid() {
         return zxid;
     }

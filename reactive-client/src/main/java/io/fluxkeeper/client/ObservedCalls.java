@@ -13,8 +13,9 @@ import reactor.core.publisher.Mono;
 import reactor.util.context.ContextView;
 
 /**
- * Records a Micrometer observation for each call and obtains the trace context to send to peers from the observation's
- * handlers. This is the only class that needs Micrometer, and it is loaded only when observations are enabled.
+ * Records a Micrometer observation for each call. The observation's tracing handler supplies the trace context, which
+ * the client then sends to the peer. This is the only class that needs Micrometer, and it is loaded only when
+ * observations are enabled.
  */
 final class ObservedCalls implements CallObserver {
     /**
@@ -23,8 +24,8 @@ final class ObservedCalls implements CallObserver {
     private static final String NAME = "fluxkeeper.calls";
 
     /**
-     * Micrometer's key for the enclosing observation in the Reactor context. Copied here because the class that defines
-     * it needs another library.
+     * The key under which Micrometer stores the parent observation in the Reactor context. The value is duplicated
+     * here, because loading the Micrometer class that defines it would require an additional library.
      */
     private static final String PARENT = "micrometer.observation";
 

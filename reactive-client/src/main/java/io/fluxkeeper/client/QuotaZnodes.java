@@ -60,7 +60,10 @@ final class QuotaZnodes {
                 .then();
     }
 
-    /** Operation 0 of the multi checks that the path itself exists. */
+    /**
+     * Whether the missing znode is the one that the quota applies to, rather than one that stores the quota. Operation
+     * 0 of the multi checks that this target exists.
+     */
     private static boolean isTargetMissing(NoNodeException missing) {
         return Integer.valueOf(0).equals(missing.failedOperation());
     }

@@ -37,7 +37,8 @@ final class RootPrefixer {
     }
 
     /**
-     * The path is a string rather than a {@link ZnodePath}, because a sequential znode's path may end with {@code /}.
+     * Prefixes the path of a create with the root. The path is concatenated as a string, because the path of a
+     * sequential create may end with {@code /}, which {@link ZnodePath} does not allow.
      */
     static Operation.Create create(RootPath root, Operation.Create create) {
         return root.isNone()

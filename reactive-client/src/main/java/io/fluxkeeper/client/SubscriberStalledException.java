@@ -15,8 +15,8 @@ public final class SubscriberStalledException extends FluxkeeperException {
     }
 
     /**
-     * The position after the last delivered event, from which a new watch misses nothing; null if the stream was in the
-     * middle of sending the full state.
+     * The position after the last delivered event. A new watch that starts from this position misses no change. Null if
+     * the stream stalled while the service was still sending the full state.
      */
     public @Nullable ChangePosition position() {
         return position;

@@ -41,7 +41,10 @@ public sealed interface TreeEvent {
      */
     @Nullable ChangePosition position();
 
-    /** The event type in JSON. Declared as a regular property, because Jackson omits type ids from list elements. */
+    /**
+     * The event type, as written to the JSON field {@code item}. It is a regular property rather than only a Jackson
+     * type id, because Jackson omits type ids when it serializes the elements of a generic list.
+     */
     @JsonProperty(access = JsonProperty.Access.READ_ONLY)
     default String item() {
         return getClass().getSimpleName().toLowerCase(Locale.ROOT);

@@ -9,7 +9,10 @@ public abstract class UntracedException extends RuntimeException {
 
     private static final String SOURCE_LAUNCHER = "com.sun.tools.javac.launcher.";
 
-    /** An upper bound on the source launcher's own stack depth. */
+    /**
+     * The number of dummy frames that {@link #getStackTrace} gives to Java's single-file source launcher. The launcher
+     * trims its own frames from the trace, so this number must be at least the launcher's stack depth.
+     */
     private static final int LAUNCHER_FRAMES_MAX = 64;
 
     protected UntracedException(String message, @Nullable Throwable cause) {

@@ -140,7 +140,8 @@ public final class ZnodeCache {
     }
 
     /**
-     * Removes the cached znodes that the reload skipped after the last znode received.
+     * Removes the cached znodes whose paths lie between {@link #lastReloaded} and {@code end}. A reload sends all
+     * existing znodes in path order, so a znode that it skipped has been deleted.
      *
      * @param end exclusive upper bound; null for none
      */

@@ -121,8 +121,9 @@ public final class ZnodeHandle {
     }
 
     /**
-     * Replaces the data, or creates the znode and its parents. Creating takes several writes, so wait for the result
-     * before issuing a write that must be ordered after it.
+     * Replaces the data, or creates the znode and its parents if the znode does not exist. Creating takes several
+     * requests, so a write that you issue in the meantime can overtake this one. If the order matters, wait for the
+     * result first.
      */
     public Mono<Stat> put(byte @Nullable [] data) {
         return set(data)

@@ -9,16 +9,21 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 
 /**
- * Races staggered connection attempts, like Happy Eyeballs (RFC 8305, section 5). The next attempt starts when one
- * fails or its head start has elapsed. The first success wins and the others are cancelled, so an unresponsive
- * candidate costs only its head start. Confined to one thread; all callbacks must arrive on that thread, and never from
- * within the call that registered them.
+ * Races staggered connection attempts, like Happy Eyeballs (RFC 8305, section 5). The next attempt starts when an
+ * earlier attempt fails, or when the latest attempt has run for its head start (a fixed delay). The first success wins
+ * and the other attempts are cancelled, so an unresponsive candidate delays the connection only by the head start.
+ *
+ * <p>Confined to one thread. All callbacks must run on that thread, and an {@link Attempt} or {@link Timer} must return
+ * before it invokes its callback.
  *
  * @param <W> a candidate, such as an address
  * @param <R> the result of a successful attempt
  */
 public final class HappyEyeballs<W, R> implements Disposable {
-    /** Tries one candidate. Calls exactly one of the two callbacks, or none once the returned handle is disposed. */
+    /**
+     * Starts an attempt on one candidate. The attempt must call exactly one of the two callbacks. If the returned
+     * handle is disposed first, the attempt must call neither.
+     */
     @FunctionalInterface
     public interface Attempt<W, R> {
         Disposable begin(W candidate, Consumer<R> reached, Consumer<Throwable> failed);

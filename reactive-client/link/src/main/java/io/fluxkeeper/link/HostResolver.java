@@ -42,7 +42,8 @@ public final class HostResolver implements AutoCloseable {
         if (PlatformDependent.isOsx()) {
             return with(hosts, new SystemResolver());
         }
-        // Disable Netty's hosts file lookup, which uses a stale copy. addressesOf reads the current file first.
+        // Disable Netty's own hosts file lookup, because Netty caches the file and would return stale entries.
+        // addressesOf() reads the current file before it queries DNS.
         return with(
                 hosts,
                 NameResolverProvider.builder()
@@ -89,7 +90,10 @@ public final class HostResolver implements AutoCloseable {
         });
     }
 
-    /** Replaces the resolver's message, which describes its queries, with just the host name. */
+    /**
+     * Wraps a lookup failure in an exception whose message is just the host name. The DNS resolver's own message lists
+     * the queries it sent, which does not help the user.
+     */
     private static UnknownHostException unknown(String name, @Nullable Throwable cause) {
         UnknownHostException unknown = new UnknownHostException(name);
         unknown.initCause(cause);
@@ -102,7 +106,10 @@ public final class HostResolver implements AutoCloseable {
                 .toList();
     }
 
-    /** Alternates between IPv4 and IPv6, as a whole family may be unreachable (RFC 8305, section 4). */
+    /**
+     * Orders the addresses so that IPv4 and IPv6 alternate. If one of the two protocols is unreachable, the next
+     * attempt then uses the other (RFC 8305, section 4).
+     */
     static List<InetSocketAddress> interleaveFamilies(List<InetSocketAddress> addresses) {
         boolean sixFirst = isIpv6(addresses.get(0));
         List<InetSocketAddress> first =

@@ -6,8 +6,9 @@ import java.time.Duration;
  * The keep-alive parameters of a connection. They may come from a remote SETUP frame and are not validated here.
  *
  * @param interval idle time after which a KEEPALIVE is sent
- * @param lifetime idle time after which the connection is considered dead; treated as at least two intervals. Detection
- *     can take up to one more interval
+ * @param lifetime idle time after which the connection is considered dead. A lifetime shorter than two intervals is
+ *     raised to two intervals. The connection is checked once per interval, so detection can take up to one interval
+ *     longer than the lifetime
  */
 public record KeepAlive(Duration interval, Duration lifetime) {
     /** Gives the remote end at least one full interval to respond to a KEEPALIVE. */

@@ -82,8 +82,8 @@ public final class LinkTransport implements ClientTransport {
         this.frameBytesMax = frameBytesMax;
         this.tls = tls;
         this.client = TcpClient.newConnection()
-                // Addresses are already resolved. Set this before runOn, which would otherwise create a resolver that
-                // is never closed.
+                // The addresses are already resolved, so Netty needs no resolver. Set the no-op resolver before calling
+                // runOn(); otherwise runOn() creates a DNS resolver that is never closed.
                 .resolver(NoopAddressResolverGroup.INSTANCE)
                 .runOn(loops)
                 .option(ChannelOption.TCP_NODELAY, true)
@@ -143,7 +143,7 @@ public final class LinkTransport implements ClientTransport {
 
         private void abandon() {
             addresses.dispose();
-            if (reached != null) { // connected while the cancellation was queued; close it to avoid a leak
+            if (reached != null) { // an attempt succeeded just before the cancellation ran: close its connection
                 reached.dispose();
             }
         }
@@ -155,8 +155,8 @@ public final class LinkTransport implements ClientTransport {
         }
 
         /**
-         * Reports the first failure, because an immediate rejection is more informative than a timeout or an
-         * unreachable network.
+         * When all addresses have failed, reports the earliest failure. That failure is usually the most informative:
+         * an immediate rejection says more than a later timeout or an unreachable network.
          */
         @Override
         public void failed(InetSocketAddress address, Throwable why, boolean last) {

@@ -29,8 +29,9 @@ import reactor.core.publisher.Flux;
  */
 public final class LiveConnection extends ForwardingConnection {
     /**
-     * Disables RSocket's keep-alive. {@code RSocketConnector.keepAlive} requires a positive duration, and this one
-     * rounds to 0 ms.
+     * The keep-alive interval that disables RSocket's built-in keep-alive. RSocket disables it for an interval of 0 ms,
+     * but {@code RSocketConnector.keepAlive} rejects a zero duration. One nanosecond passes that check and is then
+     * truncated to 0 ms.
      */
     public static final Duration OFF = Duration.ofNanos(1);
 
@@ -105,7 +106,8 @@ public final class LiveConnection extends ForwardingConnection {
     /**
      * Wraps an inbound connection.
      *
-     * @param localKeepAlive derives this end's values from those in the SETUP frame
+     * @param localKeepAlive maps the keep-alive parameters that the remote end requested in its SETUP frame to the
+     *     parameters that this end uses
      */
     public static LiveConnection accepted(
             DuplexConnection source, Channel channel, UnaryOperator<KeepAlive> localKeepAlive, Listener listener) {
@@ -118,7 +120,10 @@ public final class LiveConnection extends ForwardingConnection {
         return requested;
     }
 
-    /** Records inbound activity. First in the pipeline, so that partial frames count too. */
+    /**
+     * Records that bytes have arrived. This handler runs before the frame decoder, so even an incomplete frame shows
+     * that the remote end is alive.
+     */
     private final class ActivityHandler extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object bytes) {
@@ -155,7 +160,10 @@ public final class LiveConnection extends ForwardingConnection {
         }
     }
 
-    /** The transport releases each frame after delivery, so filtered frames need no release here. */
+    /**
+     * Returns the inbound frames, except KEEPALIVE frames, which this class handles itself. The dropped frames do not
+     * leak, because the transport releases every frame after delivering it.
+     */
     @Override
     public Flux<ByteBuf> receive() {
         return source.receive().filter(this::isForRSocket);
@@ -233,7 +241,10 @@ public final class LiveConnection extends ForwardingConnection {
         source.sendFrame(0, KeepAliveFrameCodec.encode(alloc(), true, 0, Unpooled.EMPTY_BUFFER));
     }
 
-    /** Closes the connection anyway if the remote end does not read the error frame within the keep-alive lifetime. */
+    /**
+     * Sends the error frame and closes the connection. If the remote end has stopped reading, the frame may never be
+     * written, so a timer closes the connection after the keep-alive lifetime.
+     */
     @Override
     public void sendErrorAndClose(RSocketErrorException error) {
         source.sendErrorAndClose(error);

@@ -12,7 +12,10 @@ public final class Loops {
 
     private Loops() {}
 
-    /** The loops shared by all of this process's connections through Reactor Netty. Never dispose of them. */
+    /**
+     * Returns the event loops that all Reactor Netty connections in this process share. Callers must never dispose of
+     * these loops.
+     */
     public static LoopResources shared() {
         LoopResources shared = TcpResources.get();
         return canMakeLoops(shared) ? shared : SharedForOlderNetty.LOOPS;

@@ -6,10 +6,11 @@ import io.netty.channel.EventLoopGroup;
 import reactor.netty.resources.LoopResources;
 
 /**
- * Exposes a single loop of a group, for connections that must run on that loop. Does not own the loop.
+ * Exposes one event loop of a group, for connections that must run on that loop. Does not own the loop.
  *
- * <p>Reactor Netty for Netty 4.1 recognises native transports only by their group, and would treat a single loop as
- * NIO. The channel class is therefore looked up for the whole group.
+ * <p>With Netty 4.1, Reactor Netty chooses the channel class (native or NIO) from the type of the event loop group.
+ * Given a single loop instead of a group, it would always choose NIO. This class therefore passes the whole group when
+ * it looks up the channel class.
  */
 public record SingleLoopResources(LoopResources all, EventLoop loop) implements LoopResources {
     @Override

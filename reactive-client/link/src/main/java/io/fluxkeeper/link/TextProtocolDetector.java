@@ -7,9 +7,10 @@ import io.netty.handler.codec.CorruptedFrameException;
 import io.rsocket.frame.FrameLengthCodec;
 
 /**
- * Detects a text protocol from the first bytes of a connection, then removes itself. The first three letters of
- * {@code HTTP/1.1} form a valid frame length, but the following letters form a stream id too high for any connection's
- * first frame.
+ * Detects from a connection's first bytes that the remote end speaks a text protocol such as HTTP, then removes itself
+ * from the pipeline. The frame length cannot reveal this: the first three bytes of {@code HTTP/1.1} are a valid length.
+ * The handler therefore checks the fourth byte, where the stream id starts. A printable character there would mean a
+ * stream id that is far too high for a connection's first frame.
  */
 final class TextProtocolDetector extends ChannelInboundHandlerAdapter {
     private static final int STREAM_AT = FrameLengthCodec.FRAME_LENGTH_SIZE;

@@ -9,8 +9,9 @@ import org.springframework.beans.factory.DisposableBean;
 import reactor.core.publisher.Mono;
 
 /**
- * Starts the client and closes it after all beans that use it. Spring's default destroy method would wait for a full
- * request timeout during an outage.
+ * Starts the client, and closes it after all beans that use it have been destroyed. Closing waits at most
+ * {@code fluxkeeper.shutdown-timeout}. If Spring closed the client itself, shutdown during an outage would block for
+ * the whole request timeout.
  */
 final class ClientOwner implements DisposableBean {
     private static final Logger LOG = LoggerFactory.getLogger(ClientOwner.class);

@@ -49,7 +49,10 @@ public final class ConnectionMonitor implements DisposableBean {
         return session instanceof SessionState.Suspended ? State.SUSPENDED : State.CONNECTED;
     }
 
-    /** Logs only successful connections, because the client logs failures itself. */
+    /**
+     * Records a state change, and counts disconnections and expirations. Only a successful connection is logged here,
+     * because the client already logs connection failures.
+     */
     private void enter(State next) {
         switch (next) {
             case CONNECTED -> LOG.info("Connected to Fluxkeeper");

@@ -73,8 +73,9 @@ final class DataOptions {
     }
 
     /**
-     * Warns that a {@code @NAME} argument is stored literally. Users may expect it to name a file, as it does in other
-     * tools and in {@link ArgumentFiles}.
+     * Warns that an argument of the form {@code @NAME} is stored literally. Users may expect the contents of the file
+     * NAME to be stored instead, because other tools and {@link ArgumentFiles} treat a leading at sign as a file
+     * reference.
      */
     private static void warnOfFile(String typed, Console console) {
         if (typed.startsWith(AT + AT)) {

@@ -20,7 +20,10 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         description = {"Deletes a znode.", ""})
 final class DeleteCommand extends ServiceCommand {
-    /** Mutually exclusive options: an expected version applies to a single znode only. */
+    /**
+     * Makes {@code --version} and {@code --recursive} mutually exclusive, because an expected version describes one
+     * znode and cannot be checked for a whole subtree.
+     */
     private static final class DeleteMode {
         @Option(
                 names = {"-v", "--version"},

@@ -50,7 +50,10 @@ final class EventFormatter {
         return position == null ? line : line.put("position", position);
     }
 
-    /** Returns the {@code --from} value that resumes after the event; null while the initial state is streamed. */
+    /**
+     * Returns the value to pass to {@code --from} in order to resume a watch after this event. Returns null for events
+     * that are part of the initial state, because a watch cannot resume from the middle of that state.
+     */
     static @Nullable String position(TreeEvent event) {
         ChangePosition position = event.position();
         return position == null ? null : Arguments.PositionConverter.text(position);

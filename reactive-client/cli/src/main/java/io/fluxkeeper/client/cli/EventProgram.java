@@ -63,7 +63,7 @@ final class EventProgram {
     private static void describe(TreeEvent event, Map<String, String> environment) {
         environment.put("FLUXKEEPER_ZXID", event.zxid().toString());
         environment.put("FLUXKEEPER_TYPE", EventFormatter.type(event));
-        environment.remove("FLUXKEEPER_PATH"); // may be inherited from a parent watch command
+        environment.remove("FLUXKEEPER_PATH"); // clear stale values: a parent watch may have set these
         environment.remove("FLUXKEEPER_VERSION");
         environment.remove("FLUXKEEPER_POSITION");
         String position = EventFormatter.position(event);
@@ -79,7 +79,10 @@ final class EventProgram {
         }
     }
 
-    /** Writes on a separate thread, because a write blocks uninterruptibly if the program does not read. */
+    /**
+     * Writes the data to the program's standard input. A separate thread does the writing, because the write can block
+     * if the program does not read, and a blocked write cannot be interrupted.
+     */
     private static void feed(Process process, byte @Nullable [] data) {
         OutputStream input = process.getOutputStream();
         Thread writer = new Thread(

@@ -31,7 +31,7 @@ final class ExportCommand extends ServiceCommand {
     /** The maximum number of ACL reads in flight. */
     private static final int ACL_READS_MAX = 32;
 
-    @Option(names = "--acl", description = "Also export the ACL of each znode that restricts access.")
+    @Option(names = "--acl", description = "Also export the ACL of each znode, unless it is world:anyone:cdrwa.")
     private boolean withAcl;
 
     @Parameters(
@@ -58,8 +58,8 @@ final class ExportCommand extends ServiceCommand {
             environment().console().printError("NO_NODE: " + path + " does not exist");
             return Cli.REFUSED;
         }
-        // Znodes can change during the read, so the lines are consistent only once the Exact event arrives. Spool them
-        // until then.
+        // Znodes can change while the subtree is being read. The lines form a consistent snapshot only when the Exact
+        // event arrives, so keep them in a temporary file and print them afterwards.
         try (SpooledLines lines = new SpooledLines()) {
             Optional<IOException> failure = service.awaitEnd(client.observe(
                             ObserveSpec.subtree(path.value()).includingData())

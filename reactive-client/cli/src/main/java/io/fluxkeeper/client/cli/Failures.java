@@ -25,7 +25,10 @@ final class Failures {
         return exitCode(failure);
     }
 
-    /** Whether the request is unsupported: the peer is too old, or the semantics version has not been raised. */
+    /**
+     * Whether the peer rejected the request as unsupported. Either the peer runs an older release, or the request needs
+     * a higher semantics version than the ensemble has enabled.
+     */
     static boolean isUnsupported(BadRequestException refused) {
         return refused.code() == ErrorCode.UNIMPLEMENTED || refused.code() == ErrorCode.UNKNOWN_ROUTE;
     }
@@ -34,7 +37,7 @@ final class Failures {
         if (failure instanceof NotReachableException || failure instanceof OutcomeUnknownException) {
             return Cli.NOT_REACHABLE;
         }
-        // Without an error code, the request never reached a peer.
+        // A retryable failure that has no error code arose in the client: no peer responded to the request.
         if (failure instanceof RetryableException busy && busy.code() == null) {
             return Cli.NOT_REACHABLE;
         }

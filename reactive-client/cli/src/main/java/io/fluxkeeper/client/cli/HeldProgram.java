@@ -9,8 +9,8 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A child process that runs while a lock is held and inherits this process's streams. It is stopped with SIGTERM; after
- * a grace period, it and its descendants are killed.
+ * A child process that runs while this process holds a lock. The child inherits this process's standard streams. To
+ * stop the child, this class sends SIGTERM to the child and its descendants, and SIGKILL after a grace period.
  */
 final class HeldProgram implements AutoCloseable {
     /** The exit code for a program that cannot be started, as in shells. */

@@ -30,7 +30,7 @@ import reactor.core.publisher.Mono;
         name = "holders",
         sortOptions = false,
         description = {
-            "Lists the holders and waiters of a lock or election, with their connections.",
+            "Lists the holders and waiters of a lock or election, and the connection that each one uses.",
             "Supports the locks, elections and semaphores of Fluxkeeper and of Curator.",
             "If the ensemble has users, you must authenticate as an operator.",
             ""
@@ -90,7 +90,7 @@ final class HoldersCommand extends ServiceCommand {
             throw new NoNodeException(
                     ServerReply.Refused.at(found.zxid(), ErrorCode.NO_NODE, path.value(), path + " does not exist"));
         }
-        if (!stat.ephemeralOwner().equals(SessionId.NONE)) { // a single-znode election: the owner is the leader
+        if (!stat.ephemeralOwner().equals(SessionId.NONE)) { // a one-znode election: its owner is the leader
             byte[] data = service.await(client.get(path.value())).data();
             return List.of(new Participant(true, stat.ctime(), LockQueueView.holderName(data), stat.ephemeralOwner()));
         }

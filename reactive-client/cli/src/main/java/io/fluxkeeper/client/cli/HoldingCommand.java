@@ -21,15 +21,17 @@ import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /**
- * Base class of the commands that run a program while holding a lock. If the lock may be lost, the program is stopped
- * early enough for SIGTERM and SIGKILL to take effect before another client can acquire the lock. Closing the session
- * releases the lock.
+ * Base class of the commands that run a program while holding a lock. If the session's lease is about to run out, the
+ * command stops the program. It does so early enough that both SIGTERM and SIGKILL take effect before another client
+ * can acquire the lock. The command releases the lock by closing its session.
  */
 abstract class HoldingCommand extends ServiceCommand {
-    /** The program gets SIGTERM when the remaining lease drops to the session timeout divided by this constant. */
+    /** The program gets SIGTERM when only 1/{@code NOTICE_SHARE} of the session timeout is left on the lease. */
     private static final int NOTICE_SHARE = 3;
 
-    /** The delay between SIGTERM and SIGKILL is the lease remaining at SIGTERM divided by this constant. */
+    /**
+     * After SIGTERM, the program may use 1/{@code GRACE_SHARE} of the remaining lease to exit before it gets SIGKILL.
+     */
     private static final int GRACE_SHARE = 2;
 
     @Option(
@@ -108,8 +110,9 @@ abstract class HoldingCommand extends ServiceCommand {
     }
 
     /**
-     * Emits the error message if a full tree or a quota prevents creating the lock's znode; otherwise completes empty.
-     * The lock recipe retries these errors silently, which would look like contention to the user.
+     * Tries to create the lock's znode if it is missing. Emits the error message if the tree is full or a quota is
+     * exceeded, and otherwise completes empty. The lock recipe retries these two errors silently, so without this check
+     * the user would assume that another client holds the lock.
      */
     private Mono<String> capacityError(FluxkeeperClient client) {
         return client.exists(path.value())

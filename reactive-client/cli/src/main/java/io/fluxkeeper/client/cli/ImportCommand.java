@@ -46,8 +46,8 @@ import reactor.core.scheduler.Schedulers;
         })
 final class ImportCommand extends ServiceCommand {
     /**
-     * The maximum lines per transaction. Transactions are sent one at a time, so nothing is written after a rejected
-     * line.
+     * The maximum number of lines per transaction. The import sends one transaction at a time, so if the service
+     * rejects a line, no later line has been written.
      */
     private static final int BATCH_LINES_MAX = 200;
 
@@ -58,7 +58,7 @@ final class ImportCommand extends ServiceCommand {
 
     @Option(
             names = "--overwrite",
-            description = "Overwrite the data of existing znodes, and their ACL if the file has one.")
+            description = "Overwrite the data of existing znodes. Also overwrite a znode's ACL if the file has one.")
     private boolean overwrite;
 
     @Option(
@@ -77,7 +77,10 @@ final class ImportCommand extends ServiceCommand {
     /** The parse error that ended the import, or null. Written by the reader thread. */
     private volatile @Nullable String unreadable;
 
-    /** The path in the file's first line. {@link #into} replaces this prefix in all paths. */
+    /**
+     * The path in the file's first line, which is the root of the exported subtree. With {@code --into}, the import
+     * replaces this prefix with {@link #into} in every path.
+     */
     private @Nullable String first;
 
     /**
@@ -156,7 +159,10 @@ final class ImportCommand extends ServiceCommand {
         return environment().console().in();
     }
 
-    /** Treats a parse error as end of file, so that in-flight writes complete and are counted. */
+    /**
+     * Emits the next line of the file. On a parse error, records the error and completes the stream normally. An error
+     * signal would cancel the writes in flight, and the import could not count them.
+     */
     private void next(JsonParser lines, SynchronousSink<ImportedLine> sink) {
         try {
             if (lines.nextToken() != null) {

@@ -25,7 +25,7 @@ final class InterruptibleInput {
         try {
             return all.get(console.noticeDelay().toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException nothingYet) {
-            console.printError("reading the data from standard input (Ctrl-D ends it)");
+            console.printError("reading the data from standard input (press Ctrl-D to end the input)");
         } catch (ExecutionException cannot) {
             throw failure(cannot);
         }

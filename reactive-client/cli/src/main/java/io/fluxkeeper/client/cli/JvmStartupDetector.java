@@ -3,8 +3,9 @@ package io.fluxkeeper.client.cli;
 import java.lang.management.ManagementFactory;
 
 /**
- * Detects whether the JVM is still starting. It loads thousands of classes before the first response, which takes
- * seconds on a busy machine and must not be reported as a slow service. Not thread-safe.
+ * Detects whether the JVM is still starting. The JVM loads thousands of classes before the client can handle its first
+ * response. On a busy machine that takes seconds, and the command must not blame this delay on the service. Not
+ * thread-safe.
  */
 final class JvmStartupDetector {
     private final int classesTolerated;

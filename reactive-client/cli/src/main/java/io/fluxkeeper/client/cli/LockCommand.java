@@ -30,7 +30,7 @@ final class LockCommand extends HoldingCommand {
                 names = {"-n", "--try"},
                 order = 3,
                 description = "Fail immediately if the lock is held.")
-        @SuppressWarnings("UnusedVariable") // never read: if this group is present without --wait, --try was given
+        @SuppressWarnings("UnusedVariable") // never read: without --wait, time() is already zero
         private boolean tries;
 
         @Option(

@@ -107,7 +107,7 @@ final class LsCommand extends ServiceCommand {
     private boolean listBelow(FluxkeeperClient client, ChildrenSpec top) {
         Deque<Iterator<Found>> open = new ArrayDeque<>();
         Iterator<Found> first = children(client, top);
-        boolean hasChildren = first.hasNext(); // fails before printing if the znode does not exist
+        boolean hasChildren = first.hasNext(); // if the znode is missing, this throws before any output
         print(path);
         if (hasChildren) {
             open.push(first);
@@ -141,8 +141,8 @@ final class LsCommand extends ServiceCommand {
     }
 
     /**
-     * Lists the children, and checks concurrently which of them have children, since most have none. Skips znodes
-     * deleted in the meantime.
+     * Lists the children of a znode. Concurrent requests check whether each child has children of its own. Most have
+     * none, so the caller can skip listing them one by one. Children that are deleted in the meantime are omitted.
      */
     private static Iterator<Found> children(FluxkeeperClient client, ChildrenSpec spec) {
         return new BlockingFluxIterator<>(
@@ -170,7 +170,10 @@ final class LsCommand extends ServiceCommand {
         return new BlockingFluxIterator<>(client.childNames(spec), AHEAD);
     }
 
-    /** Mutually exclusive options: {@code --pinned} works only for the plain child names of a single znode. */
+    /**
+     * Makes {@code -l}, {@code --recursive} and {@code --pinned} mutually exclusive. A pinned (point-in-time) listing
+     * returns only the child names of one znode, so it cannot include stats or descendants.
+     */
     private static final class ListingMode {
         @Option(
                 names = "-l",

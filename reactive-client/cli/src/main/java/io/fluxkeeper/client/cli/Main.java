@@ -11,7 +11,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** The process entry point for {@link Cli}: sets up the streams, and exits cleanly on a signal. */
 public final class Main {
-    /** How long to wait for the session to close after a signal; otherwise it is left to expire. */
+    /**
+     * After a signal, the process waits this long for the session to close. If the session is still open by then, the
+     * process exits and the session expires later.
+     */
     private static final int CLOSING_SECONDS = 3;
 
     private Main() {}

@@ -42,7 +42,7 @@ final class OutputFormat {
 
     /** Aligns the columns, without trailing blanks. */
     static List<String> table(List<List<String>> cells) {
-        // Escaped first, because escaping changes the widths.
+        // Escape the cells before measuring the column widths, because escaping can make a cell longer.
         List<List<String>> rows = cells.stream()
                 .map(row -> row.stream().map(TerminalOutput::escape).toList())
                 .toList();
@@ -69,8 +69,8 @@ final class OutputFormat {
     }
 
     /**
-     * Whether an event lacks its znode's data because no peer has an intact copy. Only meaningful for streams that
-     * request data.
+     * Whether the event's data is missing because it is damaged on every reachable peer. Call this only for a stream
+     * that requested data; in other streams, every event lacks its data.
      */
     static boolean lacksData(TreeEvent.OfZnode znode) {
         Stat stat = znode.stat();

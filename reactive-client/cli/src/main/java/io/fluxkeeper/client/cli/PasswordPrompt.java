@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Prompts for a password. Passwords are never passed as arguments, because other users of the machine can see those.
  */
 final class PasswordPrompt {
-    /** The input size limit, which exceeds the length of any valid credential. */
+    /** The maximum number of bytes accepted from standard input. Every valid password is shorter. */
     private static final int BYTES_MAX = 1_000;
 
     private PasswordPrompt() {}

@@ -13,7 +13,7 @@ import java.util.Objects;
  * @param times the measurements that succeeded
  */
 record PeerLatency(PeerStatus status, Map<Measure, Long> times) {
-    /** A peer is slow if its value exceeds the median of the other peers by this factor. */
+    /** A peer counts as slow if its measurement is more than this many times the median of the other peers. */
     private static final int SLOW_TIMES = 3;
 
     /** The kinds of measurement. Times are in microseconds. */

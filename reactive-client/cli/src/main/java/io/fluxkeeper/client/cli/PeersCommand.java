@@ -21,8 +21,9 @@ import reactor.core.publisher.Mono;
         sortOptions = false,
         description = {
             "Measures the latency of the peers named by --connect, and flags unusually slow peers.",
-            "REPLY is the round-trip time to the peer; QUORUM also includes the leader and a",
-            "quorum. DISK is the latency of a journal write. LAG is the number of",
+            "REPLY is the round-trip time to the peer; QUORUM is the time of a sync request,",
+            "which also needs a round trip between the leader and a quorum.",
+            "DISK is the latency of a journal write. LAG is the number of",
             "transactions that the peer is behind.",
             ""
         })
@@ -31,10 +32,16 @@ final class PeersCommand extends ServiceCommand {
             List.of("ADDRESS", "PEER", "ROLE", "REPLY", "QUORUM", "DISK", "LAG", "NOTE");
     private static final String NONE = "-";
 
-    /** Round trips per measurement. Only the fastest counts, since slower ones may include local delays. */
+    /**
+     * The number of round trips per measurement. Only the fastest one is reported, because the slower ones may include
+     * delays in this process rather than at the peer.
+     */
     private static final int ROUND_TRIPS = 5;
 
-    /** The timeout for all round trips of one measurement; without a response by then, the value is omitted. */
+    /**
+     * The time limit for all round trips of one measurement together. If no response arrives within this time, the
+     * command shows no value for that measurement.
+     */
     private static final Duration MEASURE_TIMEOUT = Duration.ofSeconds(2);
 
     @Override

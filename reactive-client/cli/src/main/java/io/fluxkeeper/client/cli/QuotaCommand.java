@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "The service rejects writes that exceed --znodes and --bytes.",
-            "Limits that are not given stay unchanged; the value none removes a limit."
+            "Limits that are not given stay unchanged. To remove a limit, set it to none."
         })
 final class QuotaCommand extends ServiceCommand {
     private static final List<String> HEADER = List.of("", "THERE ARE", "SOFT LIMIT", "LIMIT");

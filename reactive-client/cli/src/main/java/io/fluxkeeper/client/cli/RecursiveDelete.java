@@ -109,8 +109,8 @@ final class RecursiveDelete {
     }
 
     /**
-     * Fails if the subtree's root does not exist. The read is linearizable, because a lagging peer might not have the
-     * whole subtree yet.
+     * Throws if the subtree's root does not exist. The read is linearizable, which forces the connected peer to catch
+     * up. Otherwise a lagging peer could list only part of the subtree in the pass that follows.
      */
     private void requireTop() throws InterruptedException {
         ServerReply.Existence found = service.await(client.existence(top.value(), Freshness.linearizable()));
@@ -147,8 +147,8 @@ final class RecursiveDelete {
     }
 
     /**
-     * Moves the znodes whose descendants have all been read from the stack to the batch. Znodes arrive in path order,
-     * so only the ancestors of {@code next} can have more descendants to come.
+     * Moves every znode that is not an ancestor of {@code next} from the stack to the delete batch. Znodes arrive in
+     * path order, so all descendants of those znodes have already been read.
      */
     private void completeUpTo(ZnodePath next) throws InterruptedException {
         while (!open.isEmpty() && !open.element().contains(next)) {

@@ -75,7 +75,7 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
     /** The {@code --auth} prefix that selects the {@code user} scheme instead of {@code digest}. */
     private static final String USER = "user:";
 
-    /** Long enough to outlast a leader election. */
+    /** The default of {@code --timeout}. It is long enough for a command to wait out a leader election. */
     static final String TIMEOUT_DEFAULT = "10s";
 
     @Option(
@@ -188,11 +188,14 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
      * @param to the addresses of that ensemble's peers
      */
     BlockingClient serviceAt(String... to) {
-        service(); // applies the context to the options
+        service(); // fills in unset options from the selected context (connection profile)
         return new BlockingClient(to, timeout, credentials(), tls, console());
     }
 
-    /** Creates a client for another context, using only that context's connection settings. */
+    /**
+     * Creates a client from another context (a saved connection profile). The client takes its addresses, credentials
+     * and TLS settings from that context, and only its timeout from this command line.
+     */
     BlockingClient serviceOf(Context other) {
         RootCommand options = new RootCommand(console());
         options.spec = spec;
@@ -205,7 +208,10 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
         return context;
     }
 
-    /** Copies the context's value for this key into the matching option, which the user did not set. */
+    /**
+     * Sets the option named by {@code key} to its value in the context (a saved connection profile). Called only for
+     * options that the user did not set.
+     */
     void applyContextValue(String key, Context profile) {
         switch (key) {
             case Context.CONNECT ->

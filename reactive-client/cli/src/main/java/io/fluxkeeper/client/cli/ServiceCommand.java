@@ -53,7 +53,10 @@ abstract class ServiceCommand implements Callable<Integer> {
         }
     }
 
-    /** Prints a znode's data unescaped, because scripts read it. Data with escape sequences is printed as base64. */
+    /**
+     * Prints a znode's data without escaping, so that scripts get the stored text. If the data contains terminal escape
+     * sequences, prints it as base64 instead.
+     */
     final void printData(byte @Nullable [] data, Supplier<JsonLine> json) {
         environment()
                 .console()
@@ -61,7 +64,10 @@ abstract class ServiceCommand implements Callable<Integer> {
                 .printlnVerbatim(environment().json() ? json.get().toString() : Text.shown(data));
     }
 
-    /** Flushes the output, and returns whether its reader has exited, as with {@code | head}. */
+    /**
+     * Flushes the output, and returns whether writing has failed. That happens when the output is piped to a program
+     * that has exited, such as {@code head}.
+     */
     final boolean isOutputClosed() {
         return environment().console().out().checkError();
     }

@@ -47,7 +47,7 @@ final class ShellCommand extends ServiceCommand {
                     .appName("fluxkeeper")
                     .completer(new ShellCompleter(service))
                     .variable(LineReader.HISTORY_FILE, Path.of(System.getProperty("user.home"), HISTORY_FILE))
-                    .variable(LineReader.HISTORY_IGNORE, "*addauth*") // these lines contain a password
+                    .variable(LineReader.HISTORY_IGNORE, "*addauth*") // never save addauth lines: they hold passwords
                     .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
                     .build();
             // Ctrl-C ends the command, not the shell.
@@ -117,7 +117,7 @@ final class ShellCommand extends ServiceCommand {
     }
 
     /** Whether the command reads from the terminal of this process. */
-    @SuppressWarnings("SystemConsoleNull") // only JDK 22 to 24 have a console without a terminal
+    @SuppressWarnings("SystemConsoleNull") // System.console() is null without a terminal, except on JDK 22 to 24
     static boolean isTerminal(Console console) {
         return console.in() == System.in && System.console() != null;
     }

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /** Records why a write failed, which {@link java.io.PrintStream} does not expose. */
 final class StandardOutput extends OutputStream {
     /**
-     * The OS error when the reading process has exited, as with {@code | head}. This error does not count as lost
-     * output.
+     * The OS error message for writing to a pipe whose reader has exited, as {@code head} does. The reader wanted no
+     * more output, so {@link #lost()} does not report this error.
      */
     private static final String READER_ENDED = "Broken pipe";
 

@@ -29,9 +29,10 @@ abstract class StreamCommand extends ServiceCommand {
     ZnodePath path = ZnodePath.ROOT;
 
     /**
-     * Checks within the timeout that a peer responds, because the stream's first event may take arbitrarily long.
+     * Sends one read to check that a peer responds within {@code --timeout}. The timeout cannot be applied to the
+     * stream itself, because a healthy stream may have no event for a long time.
      *
-     * @return the client for the stream
+     * @return the client to use for the stream
      */
     final FluxkeeperClient awaitPeer(BlockingClient service) throws InterruptedException {
         FluxkeeperClient client = service.forReads();
@@ -39,7 +40,7 @@ abstract class StreamCommand extends ServiceCommand {
         return client;
     }
 
-    /** Prints the events on the calling thread, because printing may block and the client's event loop must not. */
+    /** Prints the events on the calling thread. Printing can block, so it must not run on the client's event loop. */
     final void printEvents(Flux<TreeEvent> events, boolean withData) {
         EventFormatter lines = new EventFormatter(withData);
         Flux<TreeEvent> wanted = count == null ? events : events.take(count);

@@ -33,7 +33,10 @@ import reactor.core.publisher.Flux;
  * until the copy is complete.
  */
 final class SubtreeCopy {
-    /** Znodes per transaction, leaving room for the operation that deletes the old destination. */
+    /**
+     * The maximum number of znodes per transaction. One operation is reserved for deleting the existing destination
+     * when the copy replaces it.
+     */
     private static final int BATCH_COUNT = ClientRequest.MULTI_OPERATIONS_MAX - 1;
 
     /** The size limit of a transaction's paths and data; a single larger znode is sent alone. */
@@ -42,13 +45,15 @@ final class SubtreeCopy {
     /** How many events to prefetch. The number is small, because each event carries a znode's data. */
     private static final int AHEAD = 16;
 
-    /** The maximum number of attempts when the source stream resets. */
+    /** The maximum number of attempts at the copy. Each reset event from the source starts a new attempt. */
     private static final int STARTS_MAX = 5;
 
     /** The maximum number of ACL reads in flight. */
     private static final int ACLS_AT_ONCE = 64;
 
-    /** The suffix that replaces a password hash for readers without the ADMIN permission. */
+    /**
+     * The service replaces the password hash in an ACL entry with this suffix if the client lacks the ADMIN permission.
+     */
     private static final String HIDDEN = ":x";
 
     /**
@@ -132,8 +137,9 @@ final class SubtreeCopy {
     }
 
     /**
-     * Restarts the copy after a reset event. The stream begins with a reset, and resets again if the changes missed
-     * during a reconnect are no longer in the change log.
+     * Discards everything copied so far, because the source has sent a reset event and will now send the whole subtree.
+     * Every stream begins with a reset. Another reset follows a reconnect if the change log no longer has the changes
+     * that the client missed.
      */
     private void startOver() throws InterruptedException {
         if (++starts > STARTS_MAX) {
@@ -193,7 +199,10 @@ final class SubtreeCopy {
         copied += type == EventType.CREATED ? 1 : 0;
     }
 
-    /** Replays a deletion. A znode that is missing from the copy was ephemeral, and therefore skipped. */
+    /**
+     * Applies a deletion in the source to the copy. If the copy does not contain the znode, then the znode was
+     * ephemeral and was never copied, so only the count of skipped znodes changes.
+     */
     private void delete(ZnodePath path) throws InterruptedException {
         boolean waits = batch.stream()
                 .anyMatch(operation -> operation instanceof Operation.Create
@@ -325,7 +334,10 @@ final class SubtreeCopy {
         return new AclText(known);
     }
 
-    /** Whether source and target are one ensemble. Creates a marker at the target and looks for it at the source. */
+    /**
+     * Whether the source and target clients are connected to the same ensemble. To find out, creates the marker znode
+     * through the target client and checks whether the source client sees that znode.
+     */
     boolean isSameEnsemble() throws InterruptedException {
         ServerReply.Created made = createMarker();
         ZnodePath marker = target.root().resolve(plan.marker());

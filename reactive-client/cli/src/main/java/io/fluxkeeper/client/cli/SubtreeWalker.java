@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Exceptions;
 
 /**
- * Walks a subtree depth-first, one page of children with their stats at a time. It holds a bounded number of pages per
- * level, regardless of the number of znodes. Not thread-safe.
+ * Walks a subtree depth-first. Each request fetches one page of a znode's children, with their stats. The walker keeps
+ * a bounded number of pages in memory per tree level, however many znodes the subtree has. Not thread-safe.
  */
 final class SubtreeWalker {
     /** The maximum number of page requests in flight. */
@@ -31,7 +31,10 @@ final class SubtreeWalker {
     private final Visitor visitor;
     private final Deque<Section> open = new ArrayDeque<>();
 
-    /** Filled by the client's event loop, which must never wait for a lock. */
+    /**
+     * Passes responses from the client's event loop to the walking thread. The queue is lock-free, because the event
+     * loop must never block.
+     */
     private final LinkedTransferQueue<PageResponse> answers = new LinkedTransferQueue<>();
 
     private int inFlight;
@@ -51,7 +54,7 @@ final class SubtreeWalker {
         void onBranchEnd(Branch branch);
     }
 
-    /** A first-level znode with all of its descendants. */
+    /** A direct child of the walked subtree's root, together with all descendants of that child. */
     static final class Branch {
         final ZnodePath path;
         long znodes;

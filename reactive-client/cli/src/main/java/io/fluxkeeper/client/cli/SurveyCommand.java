@@ -61,7 +61,7 @@ abstract class SurveyCommand extends ServiceCommand implements SubtreeWalker.Vis
         return hidden > 0 ? Cli.REFUSED : Cli.OK;
     }
 
-    /** Parses {@code --top}. It is bounded because that many entries are held in memory. */
+    /** Parses {@code --top}. The value has an upper limit, because the command keeps that many entries in memory. */
     static final class TopConverter implements ITypeConverter<Integer> {
         static final int MAX = 10_000;
 

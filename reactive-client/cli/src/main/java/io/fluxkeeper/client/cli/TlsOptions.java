@@ -51,7 +51,10 @@ final class TlsOptions implements Consumer<FluxkeeperClientBuilder> {
             description = "The host name to verify in the peers' certificates, for example when using a tunnel.")
     private @Nullable String serverName;
 
-    /** Copies the context's value for this key into the matching option, which the user did not set. */
+    /**
+     * Sets the TLS option named by {@code key} to its value in the context (a saved connection profile). Called only
+     * for options that the user did not set.
+     */
     void applyContextValue(String key, Context profile) {
         switch (key) {
             case "tls" -> tls = Boolean.parseBoolean(profile.get(key));
@@ -78,7 +81,7 @@ final class TlsOptions implements Consumer<FluxkeeperClientBuilder> {
         }
     }
 
-    /** An empty environment variable counts as unset. */
+    /** Whether a file option has a value. An empty path, as from an empty environment variable, counts as unset. */
     private static boolean given(@Nullable Path file) {
         return file != null && !file.toString().isEmpty();
     }

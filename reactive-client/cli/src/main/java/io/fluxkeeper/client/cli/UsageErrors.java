@@ -16,7 +16,10 @@ import picocli.CommandLine.UnmatchedArgumentException;
 final class UsageErrors {
     private static final String SERVICE = "use -c HOST:PORT";
 
-    /** Matches picocli's verbose message prefix, which is shortened to the argument's name. */
+    /**
+     * Matches the long prefixes of picocli's error messages, such as "Invalid value for option '--timeout'".
+     * {@link #describe} keeps only the option or parameter name from such a prefix.
+     */
     private static final Pattern LENGTHY = Pattern.compile("^(?:Error: |"
             + "Invalid value for positional parameter at index [0-9]+ \\(([A-Z]+)\\)(?=: )|"
             + "Invalid value for option '([^']+)'(?=: ))");
@@ -66,8 +69,8 @@ final class UsageErrors {
     /**
      * Returns the message for a usage error.
      *
-     * @param typed the whole command line, which is searched for options of other tools, because picocli may blame a
-     *     later argument instead
+     * @param typed the whole command line. This method searches it for options that belong to other tools, such as
+     *     {@code -server}, because picocli may report a later argument as the error instead of that option
      */
     static String describe(ParameterException wrong, String... typed) {
         CommandLine parser = wrong.getCommandLine();

@@ -36,8 +36,8 @@ final class UsersCommand extends ServiceCommand {
     @Option(
             names = "--no-password",
             order = 1,
-            description = "Create the user without a password, so that only"
-                    + " tokens can authenticate. Only for 'users add'.")
+            description = "Create the user without a password. The user can then"
+                    + " authenticate only with a token. Only for 'users add'.")
     private boolean noPassword;
 
     @Option(

@@ -30,7 +30,8 @@ import picocli.CommandLine.Parameters;
             "COMMAND gets each change in the environment variables FLUXKEEPER_TYPE,",
             "FLUXKEEPER_PATH, FLUXKEEPER_VERSION, FLUXKEEPER_ZXID and FLUXKEEPER_POSITION.",
             "With --data, COMMAND gets the znode's data on standard input.",
-            "If COMMAND fails, the watch prints an error and continues; its exit code is 1."
+            "If COMMAND fails, the watch prints an error and continues. When the watch",
+            "later ends, fluxkeeper's own exit code is 1."
         })
 final class WatchCommand extends StreamCommand {
     /** Which znodes to watch. */
@@ -53,8 +54,8 @@ final class WatchCommand extends StreamCommand {
             order = 3,
             paramLabel = "POSITION",
             converter = Arguments.PositionConverter.class,
-            description = "Resume after a position printed by an earlier watch, such as 4:17@9f3c01ab. A bare"
-                    + " zxid works too, but"
+            description = "Resume after a position printed by an earlier watch, such as 4:17@9f3c01ab. A zxid without"
+                    + " the @ suffix is also accepted, but"
                     + " cannot detect that the ensemble was wiped or restored. Default: now.")
     private @Nullable ChangePosition from;
 
@@ -80,7 +81,10 @@ final class WatchCommand extends StreamCommand {
         return Cli.OK;
     }
 
-    /** If a slow program makes the server drop the subscription, resubscribes after the last event. */
+    /**
+     * Runs the program once for each event. If the program is so slow that the server drops the watch, starts a new
+     * watch from the position of the last delivered event.
+     */
     private int runForEach(FluxkeeperClient client, WatchSpec spec) throws InterruptedException {
         EventProgram program = new EventProgram(command, withData, environment().console());
         boolean succeeded = true;

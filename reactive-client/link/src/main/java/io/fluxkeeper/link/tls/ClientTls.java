@@ -37,7 +37,8 @@ public record ClientTls(
     public SslHandler install(Channel channel, InetSocketAddress host, Duration handshakeTimeout) {
         String name = serverName == null ? host.getHostString() : serverName;
         SslHandler handler = current.context().newHandler(channel.alloc(), name, host.getPort());
-        // Netty 4.1, which an application may bring, does not verify the host name by default.
+        // Enable host name verification explicitly. The application may have Netty 4.1 on its class path, and that
+        // version does not verify host names by default.
         SSLParameters parameters = handler.engine().getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         handler.engine().setSSLParameters(parameters);

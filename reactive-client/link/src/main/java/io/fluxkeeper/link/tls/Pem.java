@@ -87,7 +87,10 @@ final class Pem {
         }
     }
 
-    /** Tries each algorithm, because {@code KeyFactory} does not detect it from the PKCS#8 data. */
+    /**
+     * Parses a PKCS#8 key by trying each key algorithm in turn. {@code KeyFactory} must be told the algorithm and does
+     * not detect it from the data.
+     */
     private static PrivateKey key(Path file, byte[] pkcs8) {
         GeneralSecurityException first = null;
         for (String algorithm : List.of("RSA", "EC", "EdDSA", "RSASSA-PSS")) {
@@ -119,7 +122,10 @@ final class Pem {
         return blocks;
     }
 
-    /** Also accepts UTF-16, which some Windows editors write. */
+    /**
+     * Reads the file as text. Decodes it as UTF-16 if it starts with that byte order mark, because some Windows editors
+     * save files that way.
+     */
     private static String text(Path file) {
         byte[] bytes;
         try {

@@ -12,9 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A TLS context that is reloaded when its files change. Changes are detected by content, because Kubernetes swaps a
- * symlink rather than the files. A key and its certificate are rarely replaced at the same instant, so the previous
- * context stays in use until the two match again. A reload affects only new connections. Thread-safe.
+ * A TLS context that is reloaded when its files change. This class detects a change by hashing the files' contents,
+ * because Kubernetes updates mounted files by swapping a symlink rather than by writing to them. A key and its
+ * certificate are rarely replaced at the same instant, so they may briefly not match. The previous context stays in use
+ * until they match again. A reload affects only new connections. Thread-safe.
  */
 public final class ReloadingTlsContext {
     private static final Logger LOG = LoggerFactory.getLogger(ReloadingTlsContext.class);

@@ -10,7 +10,10 @@ import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.concurrent.TimeUnit;
 
-/** Meters for the connection, leadership and configuration. The call timer comes from the client's observations. */
+/**
+ * Registers the meters for the connection, leadership and configuration. The timer for client calls is not registered
+ * here: Micrometer derives it from the observations that the client records.
+ */
 record ClientMetrics(ConnectionMonitor connection, Leadership leadership, PropertiesRebinder rebinder)
         implements MeterBinder {
     @Override
@@ -36,7 +39,7 @@ record ClientMetrics(ConnectionMonitor connection, Leadership leadership, Proper
                 .subscribe(election -> Gauge.builder(
                                 "fluxkeeper.client.leader", () -> leadership.isLeader(election) ? 1 : 0)
                         .tag("office", election)
-                        .description("1 while this instance is the leader of the tagged election")
+                        .description("1 while this instance is the leader of the election named by the office tag")
                         .register(registry));
     }
 }

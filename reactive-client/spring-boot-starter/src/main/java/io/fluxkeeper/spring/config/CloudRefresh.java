@@ -28,7 +28,10 @@ final class CloudRefresh {
         context.getBeanProvider(RefreshScope.class).ifAvailable(RefreshScope::refreshAll);
     }
 
-    /** Runs before Spring Cloud rebinds anything to the new environment. */
+    /**
+     * Handles a refresh that Spring Cloud started, by restoring the latest imported configuration. This listener has
+     * the highest precedence, so that it runs before Spring Cloud rebinds beans to the reloaded environment.
+     */
     @EventListener
     @Order(Ordered.HIGHEST_PRECEDENCE)
     void onEnvironmentChanged(EnvironmentChangeEvent event) {

@@ -16,7 +16,10 @@ import reactor.core.publisher.Flux;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
-/** Keeps the imports in the environment up to date while the application runs. */
+/**
+ * Watches each subtree imported with {@code spring.config.import}, and updates its property source in the Spring
+ * environment while the application runs.
+ */
 final class ImportFollower implements SmartLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(ImportFollower.class);
     private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
@@ -88,8 +91,9 @@ final class ImportFollower implements SmartLifecycle {
     }
 
     /**
-     * Restores the latest imports after Spring Cloud has reloaded the environment. A reload during an outage leaves
-     * optional imports empty.
+     * Puts the latest known version of each import back into the environment after Spring Cloud has reloaded the
+     * environment. Without this step, a reload during an outage would leave optional imports empty, because the reload
+     * cannot read them.
      */
     synchronized void environmentReloaded() {
         for (ZnodePropertySource source : ZnodePropertySource.allOf(context.getEnvironment())) {

@@ -20,8 +20,8 @@ final class ImportLoader implements ConfigDataLoader<ImportedPath> {
     private final Log log;
 
     /**
-     * Set after a connection failure, so that startup waits only once, regardless of the number of optional imports and
-     * profiles.
+     * Whether an earlier import could not reach the ensemble. If so, the remaining optional imports are skipped, so
+     * that startup waits for the timeout only once instead of once per import and profile.
      */
     private boolean unreachable;
 
@@ -38,8 +38,8 @@ final class ImportLoader implements ConfigDataLoader<ImportedPath> {
                     imported.location + " cannot be imported: there is no such znode",
                     "Create the znode, or import optional:" + imported.location + " to start without it.");
         }
-        // Imports and active profiles are fixed at startup, so they must not depend on whether the ensemble was
-        // reachable.
+        // Ignore properties in the znodes that add imports or activate profiles. Spring evaluates those only at
+        // startup, so their effect would depend on whether the ensemble was reachable at that moment.
         return new ConfigData(List.of(source), ConfigData.Option.IGNORE_IMPORTS, ConfigData.Option.IGNORE_PROFILES);
     }
 

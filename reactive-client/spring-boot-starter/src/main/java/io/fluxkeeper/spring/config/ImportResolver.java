@@ -9,14 +9,20 @@ import org.springframework.boot.context.config.ConfigDataLocationResolver;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
 import org.springframework.boot.context.config.Profiles;
 
-/** Turns {@code fluxkeeper:/config/app} into that path, and {@code /config/app,PROFILE} for each profile. */
+/**
+ * Resolves an import location to znode paths. For example, {@code fluxkeeper:/config/app} resolves to
+ * {@code /config/app}, plus {@code /config/app,PROFILE} for each active profile.
+ */
 final class ImportResolver implements ConfigDataLocationResolver<ImportedPath> {
     @Override
     public boolean isResolvable(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
         return location.hasPrefix(ImportedPath.SCHEME);
     }
 
-    /** Resolves nothing until the profiles are known, because a profile may configure a different ensemble. */
+    /**
+     * Returns no paths, because Spring Boot calls this method before the profiles are known, and a profile may
+     * configure a different ensemble. {@link #resolveProfileSpecific} returns all the paths later.
+     */
     @Override
     public List<ImportedPath> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
         return List.of();

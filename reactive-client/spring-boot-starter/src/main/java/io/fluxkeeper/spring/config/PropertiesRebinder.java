@@ -62,7 +62,10 @@ public final class PropertiesRebinder implements ApplicationListener<ContextClos
         live.values().forEach(LiveProperties::rebind);
     }
 
-    /** How many types keep an older value because their configuration is invalid. */
+    /**
+     * The number of {@link LiveProperties} objects that still hold their last valid value because the current
+     * configuration is invalid.
+     */
     public long invalidCount() {
         return live.values().stream()
                 .filter(properties -> !properties.isValid())
@@ -70,8 +73,8 @@ public final class PropertiesRebinder implements ApplicationListener<ContextClos
     }
 
     /**
-     * Completes the value streams before the web server shuts down. Otherwise the server would wait for HTTP responses
-     * that stream those values.
+     * Completes every {@link LiveProperties#values} stream before the web server shuts down. An HTTP response that
+     * streams those values would otherwise never end, and the server's graceful shutdown would wait for it.
      */
     @Override
     public void onApplicationEvent(ContextClosedEvent event) {

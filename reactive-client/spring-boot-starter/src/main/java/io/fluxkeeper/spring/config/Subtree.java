@@ -10,9 +10,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
-/** Builds successive versions of a subtree from an observation. No version contains a partial transaction. */
+/**
+ * Applies the events of {@link FluxkeeperClient#observe} to a local copy of a subtree, and emits immutable snapshots of
+ * that copy. A snapshot contains either all of a transaction's changes or none of them.
+ */
 final class Subtree {
-    /** Limits the subtree's size, because each version is copied on the client's event loop. */
+    /**
+     * The maximum number of znodes in an imported subtree. The limit exists because every transaction that changes the
+     * subtree makes the client's event loop copy all of it.
+     */
     static final int ZNODES_MAX = 10_000;
 
     private final ZnodePath path;
@@ -28,7 +34,10 @@ final class Subtree {
                 .onBackpressureLatest();
     }
 
-    /** Applies the event and returns the new version; null in the middle of a resync or a transaction. */
+    /**
+     * Applies the event and returns a snapshot of the subtree. Returns null if the local copy is not consistent yet,
+     * because the full state is still arriving or the transaction has more events.
+     */
     private @Nullable ZnodePropertySource after(TreeEvent event) {
         if (event instanceof TreeEvent.OfZnode znode) {
             apply(znode);

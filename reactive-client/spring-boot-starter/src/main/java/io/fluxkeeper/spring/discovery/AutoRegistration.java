@@ -8,9 +8,10 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Registers this instance in the last startup phase, once the web server is listening. Shutdown runs in reverse order,
- * so the instance is deregistered while requests are still being served. Spring Cloud's base class is not used because
- * it differs between major versions.
+ * Registers this instance for service discovery in the last startup phase, once the web server is listening. Spring
+ * stops beans in reverse order, so the instance is deregistered before the web server stops serving requests. This
+ * class does not extend Spring Cloud's {@code AbstractAutoServiceRegistration}, because that class differs between
+ * major versions.
  */
 final class AutoRegistration implements AutoServiceRegistration, SmartLifecycle {
     private final FluxkeeperServiceRegistry registry;

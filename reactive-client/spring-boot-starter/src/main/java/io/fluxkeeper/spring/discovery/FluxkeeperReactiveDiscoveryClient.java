@@ -14,8 +14,9 @@ import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import reactor.core.publisher.Flux;
 
 /**
- * Discovers the available instances of services. A service is watched from its first lookup on, so later lookups need
- * no request and return the last known instances during an outage.
+ * Discovers the available instances of services. The first lookup of a service starts a watch that caches its
+ * instances. Later lookups read that cache, so they send no request and still return the last known instances during an
+ * outage.
  */
 public final class FluxkeeperReactiveDiscoveryClient implements ReactiveDiscoveryClient {
     /** The maximum number of watched services. Further services are read from the ensemble on each lookup. */

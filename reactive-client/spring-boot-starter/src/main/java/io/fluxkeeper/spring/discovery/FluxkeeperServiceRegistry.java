@@ -115,7 +115,7 @@ public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registra
         private void onJoined(Membership membership) {
             if (joined.tryEmitValue(membership).isSuccess()) {
                 LOG.info("Registered {} as {}", registration.getUri(), path);
-            } else { // deregistered concurrently
+            } else { // the instance was deregistered while it was registering
                 membership.leave().subscribe();
             }
         }

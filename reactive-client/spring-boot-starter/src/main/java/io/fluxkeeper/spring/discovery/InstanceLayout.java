@@ -24,7 +24,10 @@ final class InstanceLayout {
 
     private static final String PAYLOAD_CLASS = "org.springframework.cloud.zookeeper.discovery.ZookeeperInstance";
 
-    /** Alternating variables and literals, from which Spring Cloud ZooKeeper builds an instance's URI. */
+    /**
+     * The template from which Spring Cloud ZooKeeper builds an instance's URI. Elements at even indexes are variable
+     * names, and the others are literal text.
+     */
     private static final List<String> URI_PARTS = List.of("scheme", "://", "address", ":", "port");
 
     private InstanceLayout() {}

@@ -15,8 +15,8 @@ import reactor.core.Disposables;
 import reactor.core.publisher.Mono;
 
 /**
- * This instance's candidacy in one election. A term begins on the client's event loop, and ends on that loop, on a
- * timer thread or during shutdown.
+ * This instance's candidacy in one election. A leadership term always begins on the client's event loop. The term can
+ * end on the event loop, on a timer thread, or on the thread that shuts the application down.
  */
 final class Candidacy {
     private static final Logger LOG = LoggerFactory.getLogger(Candidacy.class);
@@ -59,8 +59,9 @@ final class Candidacy {
     }
 
     /**
-     * Returns the task of the current term, or empty if this instance is not the leader. Also checks the lease, because
-     * after a process pause a job may wake up before the timer that ends the term.
+     * Returns the task of the current term, or empty if this instance is not the leader. Also returns empty if the
+     * session's lease has run out. After a long process pause, a scheduled job may run before the timer that ends the
+     * term, when another instance may already be the leader.
      */
     Optional<LeaderTask> currentTask() {
         return Optional.ofNullable(latest)
@@ -68,7 +69,10 @@ final class Candidacy {
                         joined && !leaderTask.isOver() && !client.leaseLeft().isZero());
     }
 
-    /** Stops the work, and leaves the election once the work has returned or the timeout has passed. */
+    /**
+     * Interrupts any running {@link LeaderOnly} methods. Leaves the election once those methods have returned or the
+     * timeout has passed.
+     */
     Mono<Void> withdraw(Duration timeout) {
         joined = false;
         return Mono.justOrEmpty(latest)

@@ -19,8 +19,8 @@ import java.lang.annotation.Target;
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 public @interface LeaderOnly {
     /**
-     * The name of the election (the "office"), which may contain placeholders. Methods with the same name run on the
-     * same instance.
+     * The name of the election, which other parts of this API call an "office". The name may contain property
+     * placeholders. All methods that name the same election run on the same instance.
      */
     String value() default Leadership.DEFAULT_OFFICE;
 }

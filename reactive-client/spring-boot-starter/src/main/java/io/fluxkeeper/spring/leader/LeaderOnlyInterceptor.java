@@ -35,8 +35,8 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
             }
             return null;
         }
-        // Check leadership per subscription: Spring's scheduler calls a reactive method once and resubscribes for each
-        // run.
+        // Check leadership on every subscription rather than on this call. Spring's scheduler calls a reactive method
+        // only once, and then subscribes to the returned publisher again for each scheduled run.
         Flux<Object> work = Flux.defer(() -> proceed((ProxyMethodInvocation) call));
         Flux<Object> guarded = Flux.defer(() -> leaderTasks
                 .apply(method)

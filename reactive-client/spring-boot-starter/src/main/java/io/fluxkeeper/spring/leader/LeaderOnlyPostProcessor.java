@@ -33,8 +33,9 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
     private final Environment environment;
 
     /**
-     * Election names are resolved once, so that a refresh cannot move a method to an election that no instance has
-     * joined.
+     * Caches each election name with its placeholders resolved. Elections are joined when a bean is created. If a
+     * configuration refresh changed the name later, the method would belong to an election that no instance has joined,
+     * and would never run.
      */
     private final Map<String, String> electionNames = new ConcurrentHashMap<>();
 
@@ -45,7 +46,7 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
                 new AnnotationMatchingPointcut(null, LeaderOnly.class, true),
                 new LeaderOnlyInterceptor(
                         method -> leadership.get().flatMap(all -> all.leaderTask(electionOf(method)))));
-        setBeforeExistingAdvisors(true); // a skipped call must not start a transaction
+        setBeforeExistingAdvisors(true); // check leadership before @Transactional starts a transaction
         setProxyTargetClass(true);
     }
 

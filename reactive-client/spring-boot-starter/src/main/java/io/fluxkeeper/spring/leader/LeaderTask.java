@@ -22,8 +22,8 @@ final class LeaderTask {
     private final Sinks.Empty<Void> returned = Sinks.empty();
 
     /**
-     * One entry per running call. Guarded by this, so that no thread is interrupted after it has moved on to other
-     * work.
+     * The threads that are running a blocking {@link LeaderOnly} method, with one entry per call. Guarded by this, so
+     * that {@link #end} cannot interrupt a thread that has already returned from the method.
      */
     private final List<Thread> working = new ArrayList<>();
 
@@ -71,8 +71,8 @@ final class LeaderTask {
     }
 
     /**
-     * Cancels the work if the term ends before the work completes. The result then fails, so that partial output is not
-     * mistaken for complete output.
+     * Cancels {@code work} if the term ends before it completes. The returned stream then fails with
+     * {@link CancellationException}, so that the subscriber does not mistake partial output for complete output.
      */
     <T> Flux<T> guard(Flux<T> work) {
         AtomicBoolean done = new AtomicBoolean();

@@ -65,7 +65,8 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
     private ZnodePath pathOf(String election) {
         if (path == null) {
             throw new SetupException(
-                    "Leader election needs an application name or a path, or unrelated applications would share one leader",
+                    "Leader election needs an application name or a path. Without one, unrelated applications"
+                            + " would compete in the same election",
                     "Set spring.application.name or fluxkeeper.leader.path.");
         }
         try {
@@ -135,8 +136,8 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
     }
 
     /**
-     * Makes this bean stop after Spring's schedulers, so that their running tasks can finish while it still holds
-     * leadership.
+     * Returns a low lifecycle phase, so that Spring stops its task schedulers before it stops this bean. Scheduled
+     * tasks that are still running can then finish while this instance is still the leader.
      */
     @Override
     public int getPhase() {

@@ -88,7 +88,10 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
         }
     }
 
-    /** Uses conditional writes, so that a holder whose lock has expired cannot release its successor's lock. */
+    /**
+     * An acquired lock. Unlocking and extending write to the znode only if its version is unchanged. If the lock has
+     * expired and another instance has acquired it, the old holder therefore cannot release it.
+     */
     private final class Held extends AbstractSimpleLock {
         private final String znode;
         private final int version;

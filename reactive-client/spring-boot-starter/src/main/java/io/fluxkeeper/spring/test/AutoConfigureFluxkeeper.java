@@ -24,7 +24,7 @@ import org.springframework.test.context.TestPropertySource;
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 @TestPropertySource(
-        properties = "fluxkeeper.config.timeout=0") // imports would load before the embedded ensemble starts
+        properties = "fluxkeeper.config.timeout=0") // defer config imports until the embedded ensemble is up
 @ContextCustomizerFactories(TestCustomizerFactory.class)
 @ImportAutoConfiguration({
     FluxkeeperAutoConfiguration.class,

@@ -21,8 +21,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Starts an ensemble for a test's context, and points the application at it. Tests with equal customizers share a
- * context.
+ * Starts an embedded ensemble for a test's application context, and configures the application to connect to it. Spring
+ * caches contexts, so tests whose customizers are equal share one context and one ensemble.
  */
 record EnsembleCustomizer(int peers, List<String> znodes, boolean slice) implements ContextCustomizer {
     private static final String NAME = "fluxkeeperEnsemble";
@@ -85,8 +85,8 @@ record EnsembleCustomizer(int peers, List<String> znodes, boolean slice) impleme
     }
 
     /**
-     * Waits for the latest semantics version, because a new ensemble starts serving shortly before all features are
-     * enabled.
+     * Waits until the ensemble has raised its semantics version to the latest one. A new ensemble starts serving
+     * shortly before that happens, and until then it rejects requests that need newer features.
      */
     private static Mono<?> upgraded(FluxkeeperClient client) {
         return client.settings()
