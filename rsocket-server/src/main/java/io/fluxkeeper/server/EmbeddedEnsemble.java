@@ -73,7 +73,10 @@ public final class EmbeddedEnsemble {
         return address;
     }
 
-    /** Adds a peer to the running ensemble; completes with its id once it votes. For ensembles without users. */
+    /**
+     * Adds a peer to the running ensemble, and emits the peer's id once the peer is a voter. Intended for ensembles
+     * that have no user accounts.
+     */
     public Mono<PeerId> add() {
         return Mono.defer(() -> {
             PeerId peer = new PeerId(members.lastKey().value() + 1);
@@ -140,7 +143,8 @@ public final class EmbeddedEnsemble {
     }
 
     /**
-     * Starts this many peers on subscription. Completes when all listen; use {@link #ready} to wait until they serve.
+     * Starts an ensemble of {@code count} peers on subscription. Completes when all peers have opened their ports; use
+     * {@link #ready} to wait until they serve requests.
      */
     public static Mono<EmbeddedEnsemble> start(int count) {
         return start(count, builder -> {});

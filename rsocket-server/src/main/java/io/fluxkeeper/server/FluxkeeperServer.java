@@ -148,7 +148,10 @@ public final class FluxkeeperServer {
             return this;
         }
 
-        /** The address for clients; port 0, the default here, means any free one. */
+        /**
+         * Sets the address on which the peer listens for clients. Port 0 selects any free port, which is the default
+         * for a single embedded peer.
+         */
         public Builder client(String host, int port) {
             return set(ConfigKey.CLIENT, new HostPort(host, port).toString());
         }
@@ -237,7 +240,8 @@ public final class FluxkeeperServer {
         }
 
         /**
-         * Wraps the error, because Reactor rethrows a LinkageError instead of signalling it, and the caller would hang.
+         * Wraps a LinkageError in an ordinary exception. Reactor would rethrow a LinkageError instead of passing it to
+         * the subscriber, so the caller of {@link #start} would wait forever.
          */
         private static StartException classPathMismatch(LinkageError linkageError) {
             return new StartException(

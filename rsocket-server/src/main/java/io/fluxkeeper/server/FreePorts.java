@@ -28,8 +28,8 @@ final class FreePorts {
     private static final Set<Integer> IN_USE = new HashSet<>();
 
     /**
-     * A socket that stays bound to the first port of this process's block, to claim the block; guarded by
-     * {@link #IN_USE}.
+     * A socket that stays bound to the first port of this process's block. Other processes cannot bind that port, so
+     * they skip the block. Guarded by {@link #IN_USE}.
      */
     private static @Nullable Socket claim;
 

@@ -39,7 +39,10 @@ public final class Main {
     /** A component failed while the peer was running; EX_SOFTWARE in sysexits.h. */
     public static final int FAILED = 70;
 
-    /** The property that selects which file the Logback configuration includes for the log format. */
+    /**
+     * The system property that holds the log format. The Logback configuration uses its value to choose which file to
+     * include.
+     */
     private static final String LOG_FORMAT = "fluxkeeper.log.format";
     /**
      * Netty's leak detection samples every 128th buffer by default, which costs 2% of CPU time. The server disables it;
@@ -47,7 +50,10 @@ public final class Main {
      */
     private static final String LEAK_DETECTION = "io.netty.leakDetection.level";
 
-    /** Extra time for closing files and sockets before the process ends anyway. */
+    /**
+     * Time added to the shutdown timeout for closing files and sockets. After that, the process exits even if the peer
+     * has not stopped.
+     */
     private static final Duration CLOSING_TIME = Duration.ofSeconds(5);
 
     private final PrintStream out;
@@ -246,7 +252,10 @@ public final class Main {
          */
         void onStopRequest(FluxkeeperServer server, Duration timeout, CompletableFuture<Integer> code);
 
-        /** Called when a component runs out of memory. A graceful stop is impossible then, since it allocates. */
+        /**
+         * Called when a component runs out of memory. The peer cannot stop gracefully then, because stopping needs
+         * memory too.
+         */
         default void onHeapExhausted() {}
     }
 
@@ -267,7 +276,8 @@ public final class Main {
                 return; // the peer stopped first, and main() is exiting with its code
             }
             server.stop().subscribe();
-            // After a signal the JVM would exit with 128 + signal, even if the stop was graceful. Halt to set the code.
+            // After a signal, the JVM would exit with code 128 + the signal number, even after a graceful stop. Calling
+            // halt() exits with the peer's exit code instead.
             Runtime.getRuntime()
                     .halt(code.completeOnTimeout(FAILED, timeout.toNanos(), TimeUnit.NANOSECONDS)
                             .join());

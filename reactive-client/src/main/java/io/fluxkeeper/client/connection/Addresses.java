@@ -49,7 +49,10 @@ public final class Addresses {
                 addresses.stream().filter(address -> !order.contains(address)).toList();
     }
 
-    /** The preferred peer, which is the first in the shuffled order, so preferences are spread evenly. */
+    /**
+     * The peer that this client prefers: the first in the shuffled order. Each client shuffles independently, so each
+     * peer is preferred by about the same number of clients.
+     */
     public Address preferred() {
         return order.get(0);
     }

@@ -62,8 +62,8 @@ public final class ClientLoop implements Executor {
     }
 
     /**
-     * Picks another loop with the same clock, for work that must not queue behind this client's calls. When called on
-     * an event loop thread, Reactor Netty returns that same loop.
+     * Picks another loop with the same clock, for work that must not queue behind this client's calls. If the caller
+     * runs on an event loop thread, Reactor Netty always picks the caller's loop, so the result may use this same loop.
      */
     public ClientLoop another() {
         EventLoop next = group.next();
@@ -155,7 +155,10 @@ public final class ClientLoop implements Executor {
         }
     }
 
-    /** This loop as resources for {@code TcpClient.runOn}, with the channel class of the shared loops. */
+    /**
+     * Wraps this loop for {@code TcpClient.runOn}, so that a connection runs on this loop. The shared loops still
+     * choose the channel class (native or NIO).
+     */
     LoopResources resources() {
         return new SingleLoopResources(shared, events);
     }

@@ -134,7 +134,8 @@ public final class Connector {
         @Override
         public void onInvalidFrame(DecoderException why) {
             loop.execute(() -> {
-                if (link != null) { // the invalid bytes may already have completed the attempt
+                // The link may already be in use, because the first bytes complete the attempt even if invalid.
+                if (link != null) {
                     link.violated(why);
                 }
                 fail(why);
@@ -148,7 +149,10 @@ public final class Connector {
             }
         }
 
-        /** Deferred to a later task, so that the received frame, which may be a rejection, is processed first. */
+        /**
+         * Reports the connection in a later event loop task. The first frame may be a rejection, and RSocket must
+         * process that frame before the attempt counts as successful.
+         */
         @Override
         public void onFirstBytes() {
             loop.execute(() -> {

@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 
-/** A stream that has a dedicated RSocket stream. Confined to the client's event loop, except {@link #onError}. */
+/**
+ * Receives a response stream over a separate RSocket stream instead of the shared pipeline. Confined to the client's
+ * event loop, except {@link #onError}.
+ */
 final class DedicatedStreamRequester<R> extends ItemStream<R> implements CoreSubscriber<Payload> {
     private final int firstDemand;
     private @Nullable Subscription upstream;
@@ -20,7 +23,7 @@ final class DedicatedStreamRequester<R> extends ItemStream<R> implements CoreSub
     @Override
     public void onSubscribe(Subscription subscription) {
         upstream = subscription;
-        subscription.request(firstDemand); // sends the first frame
+        subscription.request(firstDemand); // RSocket sends the request only once there is demand
     }
 
     @Override

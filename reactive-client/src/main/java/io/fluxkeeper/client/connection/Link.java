@@ -23,12 +23,15 @@ public final class Link {
     /** Initial size of a request's buffer, which grows when needed. */
     private static final int REQUEST_BYTES_USUAL = 256;
 
-    /** Allowance for the rest of the frame, and for a request that grows when it is resent. */
+    /**
+     * Bytes reserved for the frame's headers and metadata, and for the growth of a request that is resent with newer
+     * field values.
+     */
     private static final int HEADROOM_BYTES = 1_024;
 
     /**
-     * An upper bound on every peer's request size limit. Larger requests fail locally, because they would get no
-     * response.
+     * No peer accepts a request larger than this. The client rejects such a request without sending it, because the
+     * peer would not respond.
      */
     private static final int REQUEST_BYTES_MAX = ApiCodec.MESSAGE_BYTES_MAX - HEADROOM_BYTES;
 
@@ -95,7 +98,7 @@ public final class Link {
             StreamHandler<? super R> handler) {
         Payload payload = encode(route, request, REQUEST_BYTES_MAX, null);
         if (ownStreams >= OWN_STREAMS_MAX / 2) {
-            pipeline.open(); // open early, so that it is ready when dedicated streams run out
+            pipeline.open(); // open the pipeline early, so that it is ready when dedicated streams run out
         }
         if (ownStreams >= OWN_STREAMS_MAX) {
             ItemStream<R> shared = pipeline.streams().open(route, request, payload.sliceData(), demand, handler);

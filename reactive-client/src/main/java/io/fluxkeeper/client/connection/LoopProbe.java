@@ -21,13 +21,16 @@ final class LoopProbe {
      */
     static final int BUSY_SAMPLES = 20;
 
-    /** Number of samples during which the same location is not reported again. */
+    /** After a blockage is reported, another blockage at the same stack frame is not reported for this many samples. */
     static final int QUIET_SAMPLES = 600;
 
     /** The JVM reports a thread as runnable while it waits for I/O in these classes. */
     private static final Set<String> WAITING_CLASSES = Set.of("sun.nio.ch.NioSocketImpl", "java.net.InetAddress");
 
-    /** Class loading and linking are slow at startup, which is not the application's fault. */
+    /**
+     * A sample is ignored if its stack contains one of these methods. They load and link classes, which is slow at
+     * startup but is not the application's fault.
+     */
     private static final Set<String> LOADING_METHODS = Set.of("loadClass", "<clinit>", "linkCallSite");
 
     private static final Pattern JDK_OR_REACTOR = Pattern.compile("(javax?|jdk|sun|reactor)\\..*");

@@ -62,8 +62,9 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
             .collect(Collectors.toUnmodifiableMap(name -> name, RouteMetadata::tag));
 
     /**
-     * The maximum number of in-flight requests. Higher than a client's pending-call limits, so it is reached only when
-     * cancelled requests pile up at an unresponsive peer.
+     * The maximum number of in-flight requests. A client's pending-call limits are lower, but they do not count
+     * cancelled requests. This maximum is therefore reached only when cancelled requests pile up at an unresponsive
+     * peer.
      */
     private static final int IN_FLIGHT_MAX = 65_536;
 
@@ -89,8 +90,9 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
     private boolean opened;
 
     /**
-     * Whether the peer has granted unlimited credit, which it does in response to the first payload. Until then,
-     * further requests bypass the pipeline, because a request that waited for credit could be overtaken.
+     * Whether the peer has granted unlimited credit, which the peer does when it receives the first payload. Until
+     * then, further requests bypass the pipeline. Otherwise a request could wait here for credit while a later request,
+     * sent separately, reached the peer first.
      */
     private boolean granted;
 
@@ -107,7 +109,10 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
         return streams;
     }
 
-    /** Whether the pipeline has credit, so that requests added now cannot be overtaken by separate ones. */
+    /**
+     * Whether the pipeline is open and has credit. A request added now does not wait for credit, so a later request
+     * that bypasses the pipeline cannot overtake it.
+     */
     boolean isReady() {
         return granted && end == null;
     }
@@ -262,7 +267,8 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
     }
 
     /**
-     * Emitting fails if RSocket has cancelled, because the connection has ended or the peer accepts no more requests.
+     * Hands a payload to RSocket, and ends the pipeline if that fails. RSocket stops accepting payloads when the
+     * connection has ended or the peer accepts no more requests.
      */
     private void emit(Payload payload) {
         if (payloads.tryEmitNext(payload).isFailure()) {

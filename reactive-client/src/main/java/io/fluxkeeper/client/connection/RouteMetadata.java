@@ -23,7 +23,10 @@ final class RouteMetadata {
 
     private RouteMetadata() {}
 
-    /** Returns a view of the route's shared, unreleasable metadata, with independent indexes. */
+    /**
+     * Returns the route's metadata as a view of a shared buffer. The view has separate reader and writer indexes, and
+     * releasing it has no effect.
+     */
     static ByteBuf of(String route) {
         ByteBuf encoded = BY_ROUTE.get(route);
         if (encoded == null) {

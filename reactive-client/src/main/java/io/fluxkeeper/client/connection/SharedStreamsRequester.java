@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class SharedStreamsRequester {
     /**
      * Maximum number of resumed streams awaiting their first response. A reconnecting client may resume tens of
-     * thousands of streams, and the limit lets other requests through in between. New streams are not throttled,
-     * because a later write could overtake them.
+     * thousands of streams, and the limit lets other requests through in between. New streams are not throttled: a
+     * delayed new watch could miss a write that the application sends after opening the watch.
      */
     private static final int OPENING_MAX = 1_000;
 

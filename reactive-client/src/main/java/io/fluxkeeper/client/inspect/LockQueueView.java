@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reconstructs a lock's holders and waiters from its ephemeral sequential znodes, in creation order. Only the front of
- * the queue is kept, because later entries cannot affect earlier ones. Public for the server's console, not for
- * applications.
+ * the queue is kept, because whether an entry holds the lock does not depend on later waiters. This class is public
+ * only because the server's console uses it; applications should not.
  */
 public final class LockQueueView {
     /** The child under which Curator's semaphore keeps one znode per granted permit. */
@@ -57,7 +57,10 @@ public final class LockQueueView {
             return SHARED.stream().anyMatch(kind::endsWith);
         }
 
-        /** Permits of one acquisition are created in one transaction and have the same data. */
+        /**
+         * Whether both permits belong to the same acquisition. One acquisition creates all its permits in one
+         * transaction and with the same data.
+         */
         boolean isTakenWith(LockZnode other) {
             return stat.czxid().equals(other.stat.czxid()) && Arrays.equals(data, other.data);
         }
@@ -118,8 +121,9 @@ public final class LockQueueView {
     }
 
     /**
-     * Interprets these znodes as the leases of a Curator semaphore. The first waiter creates its lease znode early and
-     * then waits until few enough leases exist, so that lease is reported as waiting.
+     * Interprets these znodes as the leases of a Curator semaphore. In Curator, the first waiter creates its lease
+     * znode before a permit is free, and then waits until the number of leases is within the limit. The first waiter's
+     * lease is therefore reported as waiting, not as held.
      *
      * @param waiterQueue the semaphore's queue of waiters
      */

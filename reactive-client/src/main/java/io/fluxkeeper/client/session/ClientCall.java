@@ -23,7 +23,10 @@ abstract class ClientCall<R> extends SingleValueSubscription<R> implements Reply
     /** How many times the request has been sent. Each response is tagged with its attempt. */
     int attempt;
 
-    /** The limit that this call counts against; null once released. Set before the call is handed to the loop. */
+    /**
+     * The pending-call limit in which this call occupies a slot; null once the slot is released. The submitting thread
+     * sets this field before it hands the call to the event loop.
+     */
     @Nullable PendingCalls slot;
 
     /** The current attempt; null before the first. */

@@ -69,7 +69,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     private final PendingCalls pendingWrites;
     private final PendingCalls pendingReads;
 
-    /** The number of activities, such as point-in-time listings, that would fail if the client changed peers. */
+    /** The number of activities that would fail if the client moved to another peer, such as point-in-time listings. */
     private final AtomicInteger peerPins = new AtomicInteger();
 
     private final SessionStates states;
@@ -84,7 +84,10 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     /** The highest zxid received from the service. Written on the loop, read by {@link #lastSeen} on any thread. */
     private volatile @Nullable Zxid atLeast;
 
-    /** The highest zxid seen on the current connection, which is known to belong to the service's current history. */
+    /**
+     * The highest zxid seen on the current connection. Unlike {@code atLeast}, this zxid is still valid if the service
+     * was restored from a backup before the client connected.
+     */
     private Zxid seenHere = Zxid.ZERO;
 
     private @Nullable Disposable closeTimeout;
@@ -272,8 +275,9 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     }
 
     /**
-     * Fails a pending {@code connect()}. A client that is already running keeps retrying, and its calls wait for their
-     * timeout, because the peers may be reconfigured soon.
+     * Called when every peer has rejected this client permanently. If {@code connect()} is still pending, it fails. A
+     * client that is already running keeps retrying, because an operator may soon fix the peers' configuration.
+     * Meanwhile, the client's calls wait until they time out.
      */
     @Override
     public boolean onPermanentFailure() {
@@ -455,7 +459,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         session = null;
         password = null;
         heartbeats.expired();
-        states.enter(new SessionState.Expired()); // before failing the calls, as in end()
+        states.enter(new SessionState.Expired()); // first, so that the callers of failed writes see this state
         events.lost(SessionEvent.Reason.EXPIRED);
         writes.expired(ended);
         Link left = link;

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 
 /**
- * Sends heartbeats and tracks the session's lease. The lease runs from when the last acknowledged heartbeat was sent,
- * because the service cannot have received it earlier. If the peer acknowledges no heartbeat for two thirds of the
- * session timeout, the client fails over while there is still time. Confined to the client's event loop, except
- * {@link #leaseLeft} and {@link #timeout}.
+ * Sends heartbeats and tracks the session's lease. The lease starts when the last acknowledged heartbeat was sent. The
+ * service received that heartbeat later, so the session cannot expire before the lease ends. If the peer acknowledges
+ * no heartbeat for two thirds of the session timeout, the client fails over, which leaves a third to reach another
+ * peer. Confined to the client's event loop, except {@link #leaseLeft} and {@link #timeout}.
  */
 final class Heartbeats {
     /** Heartbeats per session timeout. */
@@ -134,7 +134,8 @@ final class Heartbeats {
         }
 
         /**
-         * Ignores errors that are not about the session or the peer, such as TOO_BUSY; the next heartbeat may succeed.
+         * Handles a rejected heartbeat. Errors about the session or the peer cause session expiry or a failover. Other
+         * errors, such as TOO_BUSY, are ignored, because the next heartbeat may succeed.
          */
         @Override
         public void onRefused(ServerReply.Refused refused, int attempt) {

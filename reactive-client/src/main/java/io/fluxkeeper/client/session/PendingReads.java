@@ -91,7 +91,10 @@ final class PendingReads {
         }
     }
 
-    /** Returns the current stamp. It is cached until the session, the last cxid or the last seen zxid changes. */
+    /**
+     * Returns the stamp for a read: the session, its last cxid and the last zxid seen. Reads share one stamp object
+     * until one of these values changes.
+     */
     private ReadStamp stamp() {
         SessionId session = host.session();
         Zxid atLeast = host.atLeast();
@@ -116,8 +119,8 @@ final class PendingReads {
     }
 
     /**
-     * Whether the read requires a zxid that this client has not seen. Such a zxid may not exist yet, so a timeout does
-     * not show that the peer is lagging.
+     * Whether the read requires a zxid that this client has not seen. Such a zxid may not exist yet on any peer. A
+     * timeout then does not mean that the peer is lagging, so the client should not fail over.
      */
     private boolean isAheadOfUs(Freshness freshness) {
         Zxid seen = host.atLeast();

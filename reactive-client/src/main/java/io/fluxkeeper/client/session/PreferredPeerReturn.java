@@ -22,8 +22,8 @@ final class PreferredPeerReturn {
     static final Duration PAUSE_MIN = Duration.ofMinutes(1);
 
     /**
-     * Upper bound of the delay, which doubles whenever the client has to leave the preferred peer again soon after
-     * returning.
+     * The maximum delay before probing the preferred peer. The delay doubles with each return to that peer, and is
+     * reset once the client has stayed there for the length of the delay.
      */
     private static final Duration PAUSE_MAX = Duration.ofHours(1);
 

@@ -160,7 +160,10 @@ final class SessionAttacher {
         return lastFailure;
     }
 
-    /** One connection race, followed by attaching the session at the winning peer. */
+    /**
+     * One attempt to attach the session: connects to peers in a staggered race, then attaches the session at the first
+     * peer that answers.
+     */
     private final class Attempt
             implements HappyEyeballs.Listener<Candidate, Link>, ReplyHandler<ServerReply.SessionOpened> {
         private final HappyEyeballs<Candidate, Link> search;
@@ -198,8 +201,8 @@ final class SessionAttacher {
         }
 
         /**
-         * Sends the credentials one at a time, starting at index {@code next}, so that all later requests are
-         * authenticated.
+         * Sends the credentials one at a time, starting at index {@code next}, and then opens the session. Waiting for
+         * each response ensures that all later requests are authenticated.
          */
         private void authenticate(Link found, int next) {
             if (next < credentials.size()) {

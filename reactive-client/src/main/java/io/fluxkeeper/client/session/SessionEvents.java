@@ -9,8 +9,9 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Sinks;
 
 /**
- * Publishes session events. Only the latest session is retained, so a slow subscriber gets the loss of the last session
- * it saw and then the current session, skipping any in between. Updated only on the client's event loop.
+ * Publishes session events. Only the latest session is retained. A slow subscriber therefore gets {@code Lost} for the
+ * last session it saw and then {@code Opened} for the current session, but no events for the sessions in between.
+ * Updated only on the client's event loop.
  */
 final class SessionEvents {
     /**

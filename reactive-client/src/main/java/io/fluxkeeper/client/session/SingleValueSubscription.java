@@ -9,8 +9,9 @@ import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Operators;
 
 /**
- * A subscriber waiting for one value. {@link #succeed} and {@link #fail} are called on the client's loop,
- * {@link #request} and {@link #cancel} by the subscriber on any thread; {@code phase} coordinates them.
+ * A subscriber waiting for one value. The client's event loop calls {@link #succeed} and {@link #fail}. The subscriber
+ * calls {@link #request} and {@link #cancel} on any thread. Atomic updates of {@code phase} resolve races between the
+ * two sides.
  */
 abstract class SingleValueSubscription<R> implements Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(SingleValueSubscription.class);
@@ -55,7 +56,7 @@ abstract class SingleValueSubscription<R> implements Subscription {
         if (PHASE.compareAndSet(this, REQUESTED, OVER)) {
             emit(result);
         } else if (!PHASE.compareAndSet(this, NEW, ANSWERED) && PHASE.compareAndSet(this, REQUESTED, OVER)) {
-            emit(result); // requested between the two CAS attempts
+            emit(result); // the subscriber requested the value between the two compare-and-set calls
         }
     }
 

@@ -33,8 +33,8 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
     private final List<ClientRequest.Authenticate> credentials;
 
     /**
-     * Whether to authenticate first. Done only after an anonymous request fails, because an unhealthy peer may be
-     * unable to verify credentials.
+     * Whether to send the credentials before the status request. The first attempt is anonymous, because an unhealthy
+     * peer may be unable to verify credentials. This flag is set if that attempt fails.
      */
     private boolean authenticating;
 
@@ -132,8 +132,8 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
     }
 
     /**
-     * Retries with authentication. Also used after a lost connection, because a peer disconnects an unauthenticated
-     * client and the NO_AUTH error may not arrive.
+     * Reconnects and repeats the request with credentials. Called after a NO_AUTH error, and also after a lost
+     * connection, because a peer may disconnect an unauthenticated client before the NO_AUTH error arrives.
      *
      * @return false if there are no credentials or they were already tried
      */

@@ -33,7 +33,10 @@ import reactor.core.Disposable;
 final class WritePipeline {
     private static final Logger LOG = LoggerFactory.getLogger(WritePipeline.class);
 
-    /** Slots reserved for closing the session in the write window (the limit on unacknowledged writes). */
+    /**
+     * The write window limits the number of unacknowledged writes. This many of its slots are reserved for the request
+     * that closes the session.
+     */
     private static final int WINDOW_RESERVE = 1;
 
     private static final long NONE = Long.MAX_VALUE;
@@ -49,8 +52,8 @@ final class WritePipeline {
     private final CallList waiting = new CallList();
 
     /**
-     * Writes with a cxid, in order, starting at the oldest one without a response. Completed writes stay until they
-     * reach the head. Bounded by the session's window.
+     * The writes that have a cxid, in cxid order. The first entry is the oldest write without a response. A later write
+     * that completes stays here until all earlier writes have completed. Bounded by the session's window.
      */
     private final ArrayDeque<Write<?>> numbered = new ArrayDeque<>();
 
@@ -64,8 +67,8 @@ final class WritePipeline {
     private long resendFrom = NONE;
 
     /**
-     * The highest cxid from which a GAP error triggered an immediate resend on this connection. Each missing cxid
-     * triggers only one immediate resend.
+     * The highest cxid at which an immediate resend has started on this connection, after a GAP error. A further GAP
+     * error for this cxid or a lower one causes only a delayed resend.
      */
     private long gapFilled;
 
@@ -146,8 +149,8 @@ final class WritePipeline {
     }
 
     /**
-     * Handles a service that was restored from a backup containing this session. The outcome of in-flight writes is
-     * unknown, and numbering continues after the restored session's last cxid.
+     * Called when the service was restored from a backup in which this session still exists. In-flight writes fail with
+     * an unknown outcome. New cxids continue from {@code lastExecuted}, the session's last cxid in the restored state.
      */
     void onHistoryChanged(long lastExecuted) {
         clearRetry();
@@ -195,8 +198,8 @@ final class WritePipeline {
     }
 
     /**
-     * Handles running out of memory while sending. The write may have been partly sent, so it is resent only if it has
-     * a cxid.
+     * Handles running out of memory while sending a write. The write may already have reached the peer. A write with a
+     * cxid is resent, because the service detects duplicates. A write without a cxid fails with an unknown outcome.
      */
     private void notSent(Write<?> write, OutOfMemoryError outOfMemory) {
         if (write.cxid == 0) {
@@ -269,8 +272,9 @@ final class WritePipeline {
     }
 
     /**
-     * Handles a GAP error: an earlier write did not reach the peer. Resends from that write immediately, but only once
-     * per gap and connection, because every write after the gap fails with the same error.
+     * Handles a GAP error, which means that an earlier write did not reach the peer. Resends the missing write and all
+     * later ones immediately. Every write after the gap gets the same error, so the immediate resend happens only once
+     * per gap and connection.
      */
     private void onGap(Write<?> write, @Nullable Long expected) {
         Write<?> first = numbered.peekFirst();
@@ -425,7 +429,10 @@ final class WritePipeline {
             }
         }
 
-        /** Marks this write and all later ones as not applied, which holds because writes are applied in order. */
+        /**
+         * Marks this write and all later ones as not applied. The service applies a session's writes in order, so it
+         * cannot have applied a later write without this one.
+         */
         private void notAppliedFromHereOn() {
             for (Write<?> write : numbered) {
                 write.certainlyNotApplied |= write.cxid >= cxid;
@@ -454,8 +461,8 @@ final class WritePipeline {
         }
 
         /**
-         * Requeues a rejected write that has no cxid. A write that has timed out is dropped instead, because its caller
-         * may already have acted on a later read.
+         * Requeues a rejected write that has no cxid. A write that has timed out is dropped instead: its caller may
+         * since have read the znode and concluded that the write was not applied.
          */
         private void requeueIfUnnumbered() {
             if (chain == unnumbered) {

@@ -10,8 +10,9 @@ package io.fluxkeeper.client.watch;
  */
 final class Credit {
     /**
-     * Credit beyond the subscriber's demand, for items that the subscriber never sees: the start marker and a bookmark.
-     * Also the size of the event buffer.
+     * Extra credit beyond the subscriber's demand. The start marker and a bookmark each use one credit but never reach
+     * the subscriber. If events use this credit instead, they are buffered, so this is also the size of the event
+     * buffer.
      */
     static final int HIDDEN_ITEMS = 2;
 

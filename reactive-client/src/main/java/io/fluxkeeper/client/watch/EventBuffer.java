@@ -33,7 +33,8 @@ sealed interface EventBuffer {
     int creditToRequest(Credit credit, long demand);
 
     /**
-     * Keeps every event, in order. Bounded by {@link Credit}; a {@code Reset} is added together with the item after it.
+     * Keeps every event, in order. {@link Credit} bounds the size of the buffer. A {@code Reset} event is not added on
+     * arrival, but together with the item that follows it.
      */
     final class Unconflated implements EventBuffer {
         private final Queue<TreeEvent> events = new ArrayDeque<>(Credit.HIDDEN_ITEMS);
@@ -65,12 +66,12 @@ sealed interface EventBuffer {
     }
 
     /**
-     * Conflates events: keeps the newest event per path, in the order in which the paths were first added. An emitted
-     * event carries a position before all events still buffered, so a watch that resumes from that position misses no
-     * path.
+     * Conflates events: keeps the newest event per path, in the order in which the paths were first added. The position
+     * of an emitted change is moved back to before all events that are still buffered. A watch that resumes from that
+     * position therefore does not miss the buffered paths.
      */
     final class Conflating implements EventBuffer {
-        /** How many paths may wait before no more items are requested from the service. */
+        /** When this many paths have a buffered event, the client stops requesting items from the service. */
         static final int PATHS_MAX = 10_000;
 
         private record Waiting(TreeEvent newest, @Nullable ChangePosition before) {}
@@ -81,8 +82,8 @@ sealed interface EventBuffer {
         private @Nullable ChangePosition endPosition;
 
         /**
-         * Whether the subscriber has received a {@code Reset} but not yet its {@code Exact}. In between, changes have
-         * no position.
+         * Whether a resync is being delivered: the subscriber has received {@code Reset} but not yet {@code Exact}.
+         * Changes emitted during a resync carry no position.
          */
         private boolean inResync;
 

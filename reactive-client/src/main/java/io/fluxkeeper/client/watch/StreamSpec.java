@@ -24,7 +24,7 @@ public sealed interface StreamSpec {
     /**
      * Builds the request that resumes at the position.
      *
-     * @param shown the last znode received of an incomplete full-state transfer, or null
+     * @param shown if a full-state transfer was interrupted, the last znode that it delivered; otherwise null
      */
     ClientRequest.StreamRequest request(
             @Nullable ChangePosition position,

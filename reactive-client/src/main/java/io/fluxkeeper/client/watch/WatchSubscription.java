@@ -32,8 +32,9 @@ import reactor.core.publisher.Operators;
  */
 public final class WatchSubscription implements Subscription {
     /**
-     * How long a resumed watch keeps retrying when the peer's watch limit is reached, since the peer may still be
-     * counting the watches of the lost connection. A new watch fails immediately.
+     * How long a resumed watch keeps retrying when the peer's watch limit is reached. The peer may still count the
+     * watches of the lost connection, and frees them once it notices the loss. A new watch that hits the limit fails
+     * immediately.
      */
     private static final Duration WATCH_LIMIT_RETRY_TIMEOUT = Duration.ofSeconds(30);
 
@@ -51,8 +52,8 @@ public final class WatchSubscription implements Subscription {
     private final EventBuffer buffer;
 
     /**
-     * The position up to which everything has been received. Null for a watch that starts "now", until a peer reports
-     * that position.
+     * The stream position up to which all changes have been received. If the watch was started without a position, this
+     * is null until a peer reports where the watch starts.
      */
     private @Nullable ChangePosition position;
 
@@ -60,8 +61,8 @@ public final class WatchSubscription implements Subscription {
     private @Nullable ZnodePath lastResynced;
 
     /**
-     * A reset that is held back until the first item of the state arrives. Until then, the watch can still resume from
-     * its old position.
+     * A {@code Reset} item that has been received but not yet buffered. It is held back until the next item of the full
+     * state arrives, so that the watch can still resume from its old position if the connection is lost first.
      */
     private WatchItem.@Nullable Reset resetting;
 
@@ -79,8 +80,8 @@ public final class WatchSubscription implements Subscription {
     private boolean acceptedBefore;
 
     /**
-     * The time of the first retryable rejection since the last item; null if there was none. Only that first rejection
-     * is logged.
+     * When peers started rejecting this watch with retryable errors; null if no rejection has occurred since the last
+     * item. Only the first rejection of such a series is logged.
      */
     private @Nullable Long waitsSinceNanos;
 
@@ -336,7 +337,7 @@ public final class WatchSubscription implements Subscription {
             return; // attached() or end() will be called next
         }
         if (refused.code() == ErrorCode.MALFORMED && forgetHistory()) {
-            retryLater(); // an older peer does not know the history field
+            retryLater(); // retry without the history field, which an older peer rejects
             return;
         }
         if (refused.code() == ErrorCode.OTHER_HISTORY) {

@@ -27,8 +27,9 @@ import org.slf4j.LoggerFactory;
 import reactor.netty.NettyPipeline;
 
 /**
- * Limits the number of connections to the admin port, and their memory use. A new connection may be a probe, so it is
- * never refused: at a limit, another connection is closed instead. Confined to the port's single event loop.
+ * Limits the number of connections to the admin port, and their memory use. A new connection may be a health probe, so
+ * it is never refused. When a limit is reached, an existing connection is closed instead. Confined to the port's single
+ * event loop.
  */
 final class AdminConnections {
     private static final Logger LOG = LoggerFactory.getLogger(AdminConnections.class);
@@ -74,8 +75,9 @@ final class AdminConnections {
     }
 
     /**
-     * Closes the least recently used connection of the address with the most connections. Connections with an operator
-     * request in progress are spared.
+     * Closes one connection to make room. Finds the client address that has the most connections, and closes that
+     * address's least recently used connection. Connections with an operator request in progress are neither counted
+     * nor closed.
      */
     private void evictOne() {
         List<Client> candidates =
@@ -89,8 +91,8 @@ final class AdminConnections {
     }
 
     /**
-     * Closes the largest consumers until usage is within budget. Operators have a separate budget, so unauthenticated
-     * clients cannot evict them.
+     * Closes the connections that use the most memory, until the total is within the budget. Operators have a separate
+     * budget, so unauthenticated clients cannot cause an operator's connection to be closed.
      */
     private void enforceBudget(Client growing) {
         long budget = growing.operator ? OPERATOR_BYTES_MAX : PUBLIC_BYTES_MAX;

@@ -47,7 +47,10 @@ public final class AdminListener {
     private final LoopResources loops;
     private final PortTls tls;
 
-    /** The endpoints that need the peer's data, and their authorization check; null until the data is open. */
+    /**
+     * The endpoints that need the peer's data, and the authenticator that protects them; null until the peer has opened
+     * its data directory.
+     */
     private volatile @Nullable Opened opened;
 
     private record Opened(OperatorAuthenticator operators, Map<String, AdminEndpoint> pages) {}

@@ -35,7 +35,10 @@ public final class AdminQuery {
         return submit(request, OPERATOR);
     }
 
-    /** Like {@link #submit(ClientRequest)}, with the caller's identities, which the ACL of a new znode may refer to. */
+    /**
+     * Like {@link #submit(ClientRequest)}, but passes the caller's identities, because the ACL of a new znode may grant
+     * access to the identities of its creator.
+     */
     Mono<ServerReply> submit(ClientRequest request, List<Identity> who) {
         return submit((number, handle) -> new ReplicaInput.Requested(number, handle, request, NO_PASSWORD, who));
     }
@@ -67,7 +70,10 @@ public final class AdminQuery {
         };
     }
 
-    /** Each request acts as a separate connection, which closes after the response. */
+    /**
+     * Sends the request to the replica. The replica sees each request as a separate client connection, which closes
+     * after the response.
+     */
     private void send(BiFunction<Long, ReplyHandle, ReplicaInput> input, MonoSink<ServerReply> sink) {
         long number = front.port().nextNumber();
         ReplyHandle handle = (reply, applied) -> {

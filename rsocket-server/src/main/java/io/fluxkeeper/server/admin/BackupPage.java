@@ -38,7 +38,10 @@ public final class BackupPage implements AdminEndpoint {
     private static final Logger LOG = LoggerFactory.getLogger(BackupPage.class);
     private static final int CHUNK_BYTES = 256 << 10;
 
-    /** The interval at which to poll the store, which receives applied changes twice a second. */
+    /**
+     * How often a backup checks whether the store has caught up. The store receives the applied changes only twice a
+     * second.
+     */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private static final int POLLS_MAX = 200;
@@ -61,7 +64,10 @@ public final class BackupPage implements AdminEndpoint {
     /** Runs reads on the store thread. Cancelling a read does not interrupt that thread. */
     private final Scheduler storeThread;
 
-    /** @param whenDone called after a complete backup with the time of its state, in milliseconds since 1970 */
+    /**
+     * @param whenDone called after each complete backup; receives the time at which the backup started, in milliseconds
+     *     since 1970
+     */
     public BackupPage(AdminQuery adminQuery, StoreTasks store, LongSupplier ensembleId, LongConsumer whenDone) {
         this.adminQuery = adminQuery;
         this.store = store;
@@ -106,12 +112,12 @@ public final class BackupPage implements AdminEndpoint {
                         IllegalStateException.class, // polling limit reached
                         behind -> Mono.just(AdminResponse.error(
                                 HttpResponseStatus.SERVICE_UNAVAILABLE,
-                                "this peer's store is lagging; try another peer, or try again later")));
+                                "this peer's store has not caught up; try another peer, or try again later")));
     }
 
     /**
-     * Limits the stream's duration. A timeout is an error, which aborts the connection, because a normal end would look
-     * like a complete backup.
+     * Limits the stream's duration. When time runs out, the stream fails, which aborts the connection. If the stream
+     * completed normally instead, the client would mistake the truncated download for a complete backup.
      */
     static Flux<byte[]> within(Duration time, Flux<byte[]> parts) {
         Mono<byte[]> late = Mono.error(

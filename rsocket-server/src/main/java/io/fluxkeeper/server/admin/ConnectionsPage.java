@@ -16,7 +16,10 @@ import reactor.core.publisher.Mono;
 public record ConnectionsPage(FrontPort port) implements AdminEndpoint {
     private static final int ITEMS_MAX = 1_000;
 
-    /** Limits the total length of the identities in one page, since a connection may have a hundred long ones. */
+    /**
+     * Limits the total length of the identities in one page of the response. One connection may have a hundred long
+     * identities, so limiting the number of connections is not enough.
+     */
     private static final int CHARACTERS_MAX = 256 << 10;
 
     @Override

@@ -17,7 +17,10 @@ public record ConsolePage(String type, byte[] file) implements AdminEndpoint {
     /** The path prefix of the console's scripts and styles. */
     static final String FILES = "/console/";
 
-    /** The Content-Security-Policy: the console loads resources only from this port, whatever a znode contains. */
+    /**
+     * The Content-Security-Policy header. The browser loads resources only from this port, so markup stored in a znode
+     * cannot make the console load anything from elsewhere.
+     */
     static final String POLICY =
             "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:;"
                     + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'";

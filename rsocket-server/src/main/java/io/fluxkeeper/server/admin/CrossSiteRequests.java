@@ -7,8 +7,9 @@ import java.net.URISyntaxException;
 import java.util.function.Predicate;
 
 /**
- * Detects cross-site requests (CSRF). Browsers attach the client certificate to cross-site requests too, so the
- * certificate must not authenticate them. Web pages cannot change the headers that this class reads.
+ * Detects cross-site requests (CSRF). A browser sends the user's client certificate even with a request that another
+ * site triggers, so the certificate must not authenticate such a request. Web pages cannot change the headers that this
+ * class reads.
  */
 final class CrossSiteRequests {
     private CrossSiteRequests() {}
@@ -16,8 +17,8 @@ final class CrossSiteRequests {
     /**
      * Whether a page of another origin sent the request.
      *
-     * @param isOwnHost whether a host name or address belongs to this peer; guards against DNS rebinding, which makes a
-     *     foreign page same-origin
+     * @param isOwnHost whether a host name or address belongs to this peer. This check stops DNS rebinding, in which an
+     *     attacker points a domain at this peer so that the attacker's page appears to have the same origin
      */
     static boolean isCrossSite(HttpHeaders headers, Predicate<String> isOwnHost) {
         String site = headers.get("Sec-Fetch-Site");

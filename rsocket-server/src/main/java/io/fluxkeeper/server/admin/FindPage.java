@@ -22,7 +22,9 @@ public record FindPage(AdminQuery adminQuery) implements AdminEndpoint {
     private static final int ITEMS_MAX = 100;
     private static final int ZNODES_MAX = 200_000;
 
-    /** Limits the total length of the paths that a search holds: its results, and the znodes still to be listed. */
+    /**
+     * Limits the memory of a search: the total length of the paths found and the paths that are waiting to be listed.
+     */
     private static final int CHARACTERS_MAX = 2 << 20;
 
     private static final int PAGE_SIZE = 1_000;

@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A peer's health, for liveness and readiness probes. During a leader election all peers stop serving at once, so the
- * probes tolerate that: restarting the peers or taking them out of service would prolong the outage.
+ * A peer's health, for liveness and readiness probes. During a leader election all peers stop serving at once. The
+ * probes keep passing meanwhile, because restarting the peers or taking them out of service would prolong the outage.
  *
  * <p>Thread-safe.
  */
@@ -97,7 +97,10 @@ public final class HealthState {
         now = new HealthSnapshot(now.stage, serving, until, description);
     }
 
-    /** Records a stall of the local disk. An election cannot fix that, so the peer becomes unready immediately. */
+    /**
+     * Records a stall of the local disk. The peer becomes unready immediately, without the grace period that allows for
+     * an election, because an election cannot fix the disk.
+     */
     public synchronized void stalled(String description) {
         now = new HealthSnapshot(now.stage, false, 0, description);
     }

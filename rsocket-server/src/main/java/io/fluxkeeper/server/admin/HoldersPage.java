@@ -21,8 +21,8 @@ public record HoldersPage(AdminQuery adminQuery) implements AdminEndpoint {
     private static final int PAGE_CHILDREN_MAX = 1_000;
 
     /**
-     * A znode with more children than this is rejected. Finding the holder requires reading all children, because its
-     * name can sort anywhere.
+     * The request fails if the lock znode has more children than this. Finding the holder requires reading all
+     * children, because children are listed by name and the holder's name need not come first.
      */
     private static final int CHILDREN_MAX = 20_000;
 
@@ -64,7 +64,10 @@ public record HoldersPage(AdminQuery adminQuery) implements AdminEndpoint {
                 .collect(() -> new LockQueueView(ITEMS_MAX), LockQueueView::add);
     }
 
-    /** Lists one page. Fetches the data, which names the holders, only if the page has ephemeral znodes. */
+    /**
+     * Lists one page of children, at first without their data. If the page has ephemeral znodes, lists it again with
+     * the data, which contains the holders' names.
+     */
     private Mono<ServerReply.Listed> page(ZnodePath path, @Nullable String after) {
         return list(path, after, false).flatMap(page -> {
             if (page.stat().numChildren() > CHILDREN_MAX) {

@@ -35,7 +35,10 @@ final class OperatorAuthenticator {
             "authentication required: send the header" + " \"Authorization: Bearer TOKEN\", with the contents of "
                     + Operators.TOKEN_FILE + " in the data directory, or NAME:TOKEN of a user listed in access.super";
 
-    /** Back-pressure: delays each response while the audit log has a backlog, so that requests cannot outpace it. */
+    /**
+     * While the audit log has a backlog, each response is delayed by this long, so that clients do not produce audit
+     * lines faster than the log can write them.
+     */
     private static final Duration BACKLOG_PAUSE = Duration.ofMillis(200);
 
     private final FrontServices front;
@@ -146,7 +149,10 @@ final class OperatorAuthenticator {
                 : null;
     }
 
-    /** Reads the account linearizably, so that a removed token stops working immediately. */
+    /**
+     * Checks a user's token, and returns the error response, or empty if the user is an operator. The account is read
+     * linearizably, so a removed token stops working immediately.
+     */
     private Mono<AdminResponse> refusalOfUser(Caller caller, byte[] credentials) {
         return Mono.create(sink -> front.users().authenticateToken(caller, credentials, why -> {
             if (why != null) {
@@ -164,7 +170,10 @@ final class OperatorAuthenticator {
         }));
     }
 
-    /** Presents one HTTP request as a client connection. */
+    /**
+     * Adapts one HTTP request to {@link FrontConnection}, so that the authentication code for client connections can
+     * handle the request.
+     */
     private record Caller(long number, Channel channel, Identities identities, Outbox outbox)
             implements FrontConnection {
         @Override

@@ -32,7 +32,7 @@ public record PeersByClient(
      */
     <T> Mono<T> query(String address, @Nullable String token, Function<FluxkeeperClientBuilder, Mono<T>> request) {
         return Mono.defer(() -> request.apply(builder(address, tlsRequired)))
-                .subscribeOn(Schedulers.boundedElastic()) // connecting reads certificates
+                .subscribeOn(Schedulers.boundedElastic()) // connecting blocks while it reads certificate files
                 .onErrorResume(refused -> Mono.defer(() -> {
                             FluxkeeperClientBuilder client = token == null ? null : authenticated(address, token);
                             return client == null ? Mono.<T>error(refused) : request.apply(client);

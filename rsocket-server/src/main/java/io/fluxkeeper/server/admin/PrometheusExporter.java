@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 public final class PrometheusExporter implements AutoCloseable {
     private static final String OPEN_METRICS = "application/openmetrics-text";
 
-    /** Histogram buckets, which can be aggregated across peers, unlike percentiles. */
+    /**
+     * The upper bounds of the latency histogram buckets. Buckets are exported instead of percentiles, because
+     * percentiles cannot be aggregated across peers.
+     */
     private static final double[] BUCKETS = DoubleStream.of(1, 2.5, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000)
             .map(millis -> millis * Duration.ofMillis(1).toNanos())
             .toArray();

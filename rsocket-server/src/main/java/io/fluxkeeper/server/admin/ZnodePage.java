@@ -27,7 +27,8 @@ import reactor.core.publisher.Mono;
 
 /**
  * {@code /znode?path=/a}: one znode with its data and ACL. POST creates it, PUT sets its data, and DELETE deletes it.
- * PUT and DELETE accept an expected version and an expected czxid, since versions restart when a znode is recreated.
+ * PUT and DELETE accept an expected version and an expected czxid. The version alone cannot detect that a znode was
+ * deleted and recreated, because the version then restarts at 0.
  */
 public record ZnodePage(AdminQuery adminQuery) implements AdminEndpoint {
     /** Longer data is truncated in the response. */
@@ -119,7 +120,10 @@ public record ZnodePage(AdminQuery adminQuery) implements AdminEndpoint {
                         HttpResponseStatus.CONFLICT, path + " has been deleted and created again since " + created)));
     }
 
-    /** A non-atomic czxid check, for an ensemble whose semantics version does not support conditions yet. */
+    /**
+     * Checks the znode's czxid with a separate read, which is not atomic with the write. Used only while the ensemble's
+     * semantics version is too old for conditional writes.
+     */
     private Mono<Boolean> hasCzxid(ZnodePath path, Zxid created) {
         return adminQuery
                 .submit(new ClientRequest.Sync(ReadStamp.NONE))

@@ -25,10 +25,16 @@ public final class AuditLog {
     private static final Logger LINES = LoggerFactory.getLogger(LOGGER);
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
 
-    /** During a backlog, a client may still send requests if its audit lines use less memory than this. */
+    /**
+     * While the log has a backlog, a client may keep sending requests as long as that client's unwritten audit lines
+     * use less memory than this.
+     */
     private static final long CLIENT_ALLOWANCE_BYTES = 8 << 10;
 
-    /** Beyond this backlog, all clients get back-pressure. */
+    /**
+     * When the backlog reaches this size, every client must wait, even a client that is within
+     * {@link #CLIENT_ALLOWANCE_BYTES}.
+     */
     private static final long BACKLOG_BYTES_MAX = 3 * LogThread.BACKLOG_BYTES;
 
     /** Bytes reserved for the lines of pending requests. */

@@ -60,8 +60,8 @@ public final class Barrier {
     }
 
     /**
-     * The first party to see a full group creates the {@code open} znode, so that slower parties still pass after
-     * others have left.
+     * Waits until enough parties are present, then creates the {@code open} znode. That znode keeps the barrier open
+     * for a slower party that never sees the full group because other parties have already left.
      */
     private Mono<Void> open(FluxkeeperClient client, String waiting) {
         return Groups.of(client)

@@ -32,8 +32,8 @@ public final class Counter {
     }
 
     /**
-     * Streams the current value, once the counter has been written, and then every change. A slow subscriber gets the
-     * latest.
+     * Streams the current value and then every change. Emits nothing until the counter is first written. A slow
+     * subscriber skips to the latest value.
      */
     public Flux<Long> values(FluxkeeperClient client) {
         return number.values(client);

@@ -13,7 +13,10 @@ final class ObservedData {
     private final SortedMap<ZnodePath, byte[]> znodes = new TreeMap<>();
     private boolean resyncing = true;
 
-    /** Applies an event and returns whether the copy is now consistent: complete and at a transaction boundary. */
+    /**
+     * Applies an event and returns whether the copy is now consistent. The copy is consistent if no resync is in
+     * progress and the event is the last of its transaction.
+     */
     synchronized boolean apply(TreeEvent event) {
         if (event instanceof TreeEvent.Reset) {
             resyncing = true;

@@ -67,8 +67,9 @@ public final class Setting<T> {
 
     /**
      * Streams the current value and every later one. Invalid data and deletions are skipped, so the last valid value
-     * stays in effect. A slow subscriber gets the latest. An unchanged value is emitted again only after invalid data,
-     * to signal that the problem reported to {@link #whenInvalid} is resolved.
+     * stays in effect. A slow subscriber gets the latest value. A value equal to the previous one is normally skipped.
+     * After invalid data, however, the next valid value is always emitted, so the subscriber learns that the problem
+     * reported to {@link #whenInvalid} is resolved.
      */
     public Flux<T> values(FluxkeeperClient client) {
         return values(client, ObserveSpec.znode(document.path().value()), false);
@@ -176,8 +177,8 @@ public final class Setting<T> {
     }
 
     /**
-     * Retries conflicts without limit. Every conflict means that some client succeeded, but one client's wait is not
-     * bounded.
+     * Retries write conflicts without limit. Each conflict means that another client's write succeeded, so the clients
+     * as a whole make progress, although one client may keep losing.
      */
     private static Retry retryOnConflict() {
         return RandomSource.backoff(Long.MAX_VALUE, RETRY_MIN)

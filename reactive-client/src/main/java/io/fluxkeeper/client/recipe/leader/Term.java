@@ -23,7 +23,8 @@ public final class Term {
 
     /**
      * Ends this term: cancels the work and rejoins at the back of the candidate queue. Completes when another candidate
-     * can become leader. Cancelling does not stop a resignation, so the work itself may call this.
+     * can become leader. The resignation continues even if the returned {@code Mono} is cancelled, so the leader's work
+     * may call this method although the call cancels that work.
      */
     public Mono<Void> resign() {
         return Mono.defer(() -> {

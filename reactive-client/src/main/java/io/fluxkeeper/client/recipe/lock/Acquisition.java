@@ -37,7 +37,10 @@ final class Acquisition implements Subscription {
     private final LockSpec spec;
     private final CoreSubscriber<? super Lease> actual;
 
-    /** The running steps that can be cancelled. Creating the lock nodes is the only step that cannot. */
+    /**
+     * The running steps of this acquisition, which are cancelled when the acquisition ends. The step that creates the
+     * lock nodes is not included, because it must never be cancelled.
+     */
     private final Disposable.Composite waiting = Disposables.composite();
 
     /** The lock paths at which a Curator node was found ahead in the queue. */
@@ -97,12 +100,18 @@ final class Acquisition implements Subscription {
         following.update(step.doFinally(end -> waiting.remove(following)).subscribe(null, this::failed, done));
     }
 
-    /** The client has terminated; makes a dummy call to obtain the corresponding error. */
+    /**
+     * Fails the acquisition after the client has terminated. Any call on a terminated client fails with the reason for
+     * the termination, so a dummy call obtains that error.
+     */
     private void failWithClientError() {
         client.exists("/").subscribe(there -> {}, this::fail);
     }
 
-    /** Creates the lock nodes. Never cancelled, because that could leak znodes. */
+    /**
+     * Creates the lock nodes. This step is never cancelled: the service might still create the nodes, and the client
+     * would not learn their names and could not delete them.
+     */
     private void createNodes(LockNodeCreator creator, LeaseTimer leaseTimer) {
         if (!isOver()) {
             creator.create().subscribe(taken -> onNodesCreated(taken, leaseTimer), this::failed);
@@ -181,8 +190,9 @@ final class Acquisition implements Subscription {
     }
 
     /**
-     * Starts over if the session or a lock node was lost, and retries transient failures after a delay. A try-lock
-     * fails on transient failures instead.
+     * Handles a failed step. If the session or a lock node was lost, the acquisition starts over immediately. After a
+     * transient failure, the acquisition starts over after a delay, unless it is a try-lock. Any other failure goes to
+     * the subscriber.
      */
     private void failed(Throwable failure) {
         if (failure instanceof WaitQueue.BehindCuratorException behind) {

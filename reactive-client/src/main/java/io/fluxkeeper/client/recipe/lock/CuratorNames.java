@@ -27,8 +27,8 @@ final class CuratorNames {
     private static final String WRITE = "__WRIT__";
 
     /**
-     * Marks an extra znode that represents a lock node to Curator (see the class comment). Such znodes sort after real
-     * lock nodes, so they are never the first child.
+     * Marks an extra znode that represents a lock node to Curator (see the class comment). These names sort after the
+     * names of real lock nodes, so a client that reads only the first child never gets a twin.
      */
     private static final String TWIN = "-twin-";
 
@@ -38,8 +38,8 @@ final class CuratorNames {
     private CuratorNames() {}
 
     /**
-     * The name fragment that makes Curator sort a node first. Empty for semaphore permits, because the two Curator
-     * recipes have none.
+     * The name fragment that makes Curator sort a node first. Empty for semaphore permits, because Curator's
+     * {@code LeaderLatch} and {@code InterProcessReadWriteLock} do not use permits.
      */
     static String sortingFirst(Kind kind) {
         return kind == Kind.PERMIT ? "" : "-" + LATCH + "-" + readOrWrite(kind);

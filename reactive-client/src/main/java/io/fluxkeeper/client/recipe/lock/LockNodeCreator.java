@@ -54,8 +54,8 @@ final class LockNodeCreator {
     }
 
     /**
-     * Creates the lock nodes. Must not be cancelled: a caller that no longer wants the nodes must await and delete
-     * them.
+     * Creates the lock nodes. The caller must not cancel the result. A caller that no longer wants the nodes must wait
+     * until they are created and then delete them.
      */
     Mono<LockNodes> create() {
         List<Operation> creations = new ArrayList<>();
@@ -68,7 +68,8 @@ final class LockNodeCreator {
         }
         return session.multi(creations)
                 .map(this::taken)
-                // Curator creates lock directories as containers, which are deleted whenever they are empty.
+                // The lock directory may be gone: Curator creates it as a container, which the service deletes when it
+                // is empty.
                 .onErrorMap(NoNodeException.class, gone -> new WaitQueue.LockNodeGoneException(spec.toString()))
                 .onErrorResume(
                         OutcomeUnknownException.class,

@@ -57,8 +57,8 @@ final class LockNodeMonitor {
     }
 
     /**
-     * Completes when a node may have been deleted: on a deletion, on a full-state resync (which may hide one), or after
-     * a restore from backup.
+     * Completes when a lock node may have been deleted. That is the case when the watch reports a deletion, when the
+     * watch resyncs and may have skipped a deletion, or when the service was restored from a backup.
      */
     private Mono<Void> awaitPossibleDeletion() {
         WatchSpec deletions = znodes.size() == 1

@@ -39,7 +39,7 @@ record LockNodeName(String name, Kind kind, int number, boolean needsTwins) {
         return start(directory) + (twins ? "" : CuratorNames.sortingFirst(kind)) + kind.mark;
     }
 
-    /** The prefix of all our node names in that lock directory. */
+    /** The prefix that this client library gives to every node name in the lock directory with this czxid. */
     static String start(Zxid directory) {
         return "in" + Long.toHexString(directory.value());
     }

@@ -34,7 +34,10 @@ record LockNodes(FluxkeeperClient session, List<LockNode> all, byte[] data, Zxid
                 .toList();
     }
 
-    /** Called after acquiring permits. Tells the next waiter to start watching for released permits. */
+    /**
+     * Called after acquiring permits. Updates the data of the last permit znode, which the next waiter watches. That
+     * waiter then starts watching for released permits.
+     */
     void notifyNextWaiter() {
         for (LockNode node : all) {
             if (node.part().kind() == LockNodeName.Kind.PERMIT) {
@@ -46,7 +49,8 @@ record LockNodes(FluxkeeperClient session, List<LockNode> all, byte[] data, Zxid
     }
 
     /**
-     * Deletes the lock nodes. Completes when they are deleted or certain to be: either their session is ending, or the
+     * Deletes the lock nodes. Completes when they are deleted, or when their deletion is certain. Deletion is certain
+     * if the session is ending, because the nodes are ephemeral. Deletion is also certain after a timeout, because the
      * client keeps resending the delete for as long as the session lives.
      */
     Mono<Void> delete() {

@@ -69,7 +69,8 @@ public final class Locks {
                 Lease::release,
                 (lease, failure) -> {
                     Mono<Void> release = lease.release();
-                    if (failure instanceof LeaseLostException) { // may be disconnected, so fail without waiting
+                    // The client may be disconnected, so report the failure without waiting for the release.
+                    if (failure instanceof LeaseLostException) {
                         release.subscribe();
                         return Mono.empty();
                     }
@@ -79,7 +80,8 @@ public final class Locks {
     }
 
     /**
-     * Cancels the work before signalling the error. Merely injecting an error downstream would leave the work running.
+     * Runs the work until the lease is over, then cancels the work and signals {@link LeaseLostException}. Signalling
+     * the error alone would notify the subscriber but leave the work running.
      */
     private static <T> Flux<T> whileHeld(Lease lease, LockSpec spec, Flux<T> work) {
         AtomicBoolean lost = new AtomicBoolean();

@@ -33,7 +33,8 @@ final class WaitQueue {
     private volatile Zxid seen;
 
     /**
-     * Whether all predecessors are known to sort before this node by name, so that reading the first child is enough.
+     * Whether the names of all predecessors are known to sort before this node's name. If so, this node holds the lock
+     * as soon as it is the first child, and the rest of the queue need not be read.
      */
     private volatile boolean namesInOrder;
 
@@ -91,7 +92,10 @@ final class WaitQueue {
                 .then();
     }
 
-    /** Waits for one matching change. A full-state resync counts too, because it may hide missed changes. */
+    /**
+     * Waits for one matching change. A full-state resync also ends the wait, because the change may be among the events
+     * that the resync skipped.
+     */
     private Mono<Void> awaitChange(WatchSpec change) {
         return client.watch(change)
                 .filter(event -> event instanceof TreeEvent.Changed || event instanceof TreeEvent.Exact)
@@ -153,7 +157,9 @@ final class WaitQueue {
     }
 
     /**
-     * If the predecessor already holds permits, waits for any release. Otherwise waits for the predecessor to change.
+     * Chooses the watch for a client that waits for permits. If the predecessor already holds its permits, this client
+     * is the first waiter and watches for the deletion of any node in the queue. Otherwise this client watches the
+     * predecessor, which is updated when it obtains permits or deleted when it gives up.
      */
     private Mono<WatchSpec> permitWatch(String before, Zxid scanZxid) {
         return client.existence(before, Freshness.local()).map(there -> {
@@ -186,8 +192,9 @@ final class WaitQueue {
         }
 
         /**
-         * Keeps the first page's zxid as the start of the watch. Seeing a change both in a later page and in the watch
-         * is harmless.
+         * Adds one page of children to the scan. The watch will start at the zxid of the first page, so it misses no
+         * change made during the scan. The watch may repeat a change that a later page already showed, which is
+         * harmless.
          */
         void add(ServerReply.ChildNames page) {
             zxid = zxid.equals(Zxid.ZERO) ? page.zxid() : zxid;

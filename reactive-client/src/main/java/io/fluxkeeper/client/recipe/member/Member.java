@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param name unique within the group
  * @param data the data that the member publishes, or null
  * @param session the session that owns the member's znode
- * @param joined the czxid of that znode, which increases with every join and so distinguishes a rejoin
+ * @param joined the czxid of that znode. A member that leaves and rejoins under the same name gets a higher value
  */
 public record Member(String name, byte @Nullable [] data, SessionId session, long joined) implements WithData {
     @Override

@@ -88,7 +88,9 @@ public final class Membership {
     public Mono<Void> update(byte @Nullable [] changed) {
         return Mono.defer(() -> {
             data = changed;
-            FluxkeeperClient where = owningSession; // read after setting data: if null, create() will use the new data
+            // Read this after setting data. If it is null, the znode does not exist yet, and create() will send the
+            // new data.
+            FluxkeeperClient where = owningSession;
             return where == null ? Mono.empty() : publish(where, changed);
         });
     }
@@ -169,7 +171,8 @@ public final class Membership {
     }
 
     /**
-     * Falls back to the last accepted data, because data set between sessions may turn out to be too large.
+     * Restores the last data that the service accepted, after the service has rejected newer data. Data set while the
+     * client had no session is first checked when the znode is recreated, and may then turn out to be too large.
      *
      * @return whether there is earlier data to fall back to
      */
@@ -227,8 +230,8 @@ public final class Membership {
     }
 
     /**
-     * Deletes the znode if this session owns it. A create may still be in flight, so a no-op write is sent first as a
-     * barrier.
+     * Deletes the znode if this session owns it. A create may still be in flight, so this method first sends a no-op
+     * write. A session's writes execute in order, so the create has finished once the no-op completes.
      */
     private Mono<Void> delete() {
         SessionId last = session;

@@ -30,7 +30,7 @@ public record ServiceInstance(
         if (name == null || id == null || address == null) {
             throw new IllegalArgumentException("a service instance must have a name, an id and an address");
         }
-        enabled = enabled == null || enabled; // absent in older data
+        enabled = enabled == null || enabled; // older registrations lack this field and count as enabled
     }
 
     /** Creates an enabled instance without a payload. */

@@ -31,7 +31,8 @@ public final class ServicePicker implements Disposable {
     }
 
     /**
-     * Picks an instance. Waits while none is available, so apply a {@code timeout}. Empty once this picker is disposed.
+     * Picks an instance. If no instance is available, waits indefinitely, so the caller should apply a {@code timeout}.
+     * Completes empty once this picker is disposed.
      */
     public Mono<ServiceInstance> pick() {
         return instances

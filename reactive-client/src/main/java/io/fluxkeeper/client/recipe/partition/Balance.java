@@ -23,8 +23,8 @@ final class Balance {
     }
 
     /**
-     * Returns the new assignment of each worker that must change; empty if the partitions are balanced or must first be
-     * released by their workers. A pure function.
+     * Returns the new assignment of each worker that must change. The result is empty if the partitions are balanced,
+     * or if nothing can move until workers release their revoked partitions. Has no side effects.
      */
     static SortedMap<String, WorkerAssignment> changes(int partitions, SortedMap<String, WorkerAssignment> workers) {
         return new Balance(partitions, workers).changes();

@@ -40,8 +40,8 @@ final class PartitionWorkerRunner {
     private final Disposable.Composite following = Disposables.composite();
 
     /**
-     * Partitions gained and not yet released. Read on any thread, so that the thread that detects lease expiry can end
-     * them all.
+     * The partitions that this worker has gained and not yet released. Any thread may read this map, so the thread that
+     * detects lease expiry can stop the work on all partitions immediately.
      */
     private final Map<Integer, Holding> holdings = new ConcurrentHashMap<>();
 
@@ -111,7 +111,8 @@ final class PartitionWorkerRunner {
                 .then(Mono.fromRunnable(() -> executor.execute(() -> setLeaseValid(true))))
                 .then(Mono.defer(leaseTimer::awaitExpiry))
                 .then(Mono.fromRunnable(() -> {
-                    holdings.values().forEach(Holding::end); // stop at once, even if a subscriber blocks
+                    // Stop the work on this thread, because a blocked subscriber could delay the executor.
+                    holdings.values().forEach(Holding::end);
                     executor.execute(() -> setLeaseValid(false));
                 }))
                 .repeat()
@@ -198,7 +199,8 @@ final class PartitionWorkerRunner {
 
     private void gain(int partition, Registration mine) {
         LeaseTimer leaseTimer = currentLeaseTimer;
-        if (leaseTimer != null && leaseTimer.left().isZero()) { // after a pause, the lease timer may not have fired yet
+        // After a process pause, the lease may have run out although its timer has not fired yet.
+        if (leaseTimer != null && leaseTimer.left().isZero()) {
             laterGain.dispose();
             laterGain = leaseTimer.awaitValid().subscribe(null, null, () -> executor.execute(this::reconcile));
             return;

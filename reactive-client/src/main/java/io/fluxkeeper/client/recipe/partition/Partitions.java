@@ -46,8 +46,8 @@ public final class Partitions {
     private static final int PARTITIONS_MAX = 100_000;
 
     /**
-     * Bounds the backlog of gained partitions waiting to start, as a multiple of the partition count. An overflow fails
-     * the work.
+     * At most this number times the partition count of gained partitions may wait for their work to start. Beyond that,
+     * the stream returned by {@link #work} fails.
      */
     private static final int WAITING_ROUNDS_MAX = 10;
 
@@ -119,8 +119,8 @@ public final class Partitions {
 
     /**
      * Like {@link #work}, but emits gains and losses for callers that start and stop the work themselves. The caller
-     * must {@link Holding#release} each lost partition, which cannot be gained again until then. Cancelling declares
-     * that all work has stopped.
+     * must {@link Holding#release} each lost partition, which cannot be gained again until then. Cancelling the stream
+     * gives up all partitions, so the caller must stop all work first.
      */
     public Flux<PartitionEvent> join(FluxkeeperClient client, Worker worker) {
         if (client.sessionTimeout().isZero()) {
@@ -137,8 +137,8 @@ public final class Partitions {
     }
 
     /**
-     * Joins the election of the worker that assigns partitions, and rejoins after any failure for as long as the worker
-     * runs.
+     * Enters this worker in the leader election; the elected worker assigns the partitions. After any failure, the
+     * worker rejoins the election, for as long as the worker runs.
      */
     private Flux<Void> candidacy(FluxkeeperClient client, Worker worker) {
         LockSpec leaderLock = LockSpec.exclusive(path.child("leader").value()).heldBy(worker.name());

@@ -38,7 +38,10 @@ final class Registration {
     private final Runnable onChange;
     private final Consumer<Throwable> onFailure;
 
-    /** The path of the worker's znode. It is unique and never reused, so the znode's existence can serve as a fence. */
+    /**
+     * The path of the worker's znode. The path is never reused, so a write that checks for this znode succeeds only
+     * while this registration is alive.
+     */
     private final ZnodePath path;
 
     private final Disposable.Composite following = Disposables.composite();
@@ -49,8 +52,8 @@ final class Registration {
     private int version = -1;
 
     /**
-     * Whether the znode has been seen since the last {@code Reset} event. If this is still false at the {@code Exact}
-     * event, the znode was deleted.
+     * Whether an event has reported the znode since the last resync began with {@code Reset}. If this is still false
+     * when the resync ends with {@code Exact}, the znode was deleted.
      */
     private boolean shown;
 

@@ -61,8 +61,8 @@ record Claim(
     }
 
     /**
-     * Schedules a retry with exponential backoff or, after the last attempt, moves the element to {@code failed} (the
-     * dead-letter directory).
+     * Handles a failed attempt. If the element has attempts left, schedules a retry with exponential backoff. Otherwise
+     * moves the element to {@code failed}, the dead-letter directory.
      */
     Mono<Void> failed(Throwable why, int attemptsMax) {
         String next = QueueLayout.afterFailure(name, created);

@@ -44,7 +44,7 @@ final class QueueConsumer {
     /** Maximum number of attempts per element. */
     private final int attempts;
 
-    /** Elements that are claimed, or about to be. */
+    /** The names of the elements that this consumer has claimed or is trying to claim. */
     private final Set<String> claimed = ConcurrentHashMap.newKeySet();
 
     QueueConsumer(FluxkeeperClient client, QueueLayout layout, Mono<Void> preparing, int attempts) {

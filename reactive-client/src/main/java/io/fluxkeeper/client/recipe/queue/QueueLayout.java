@@ -51,8 +51,8 @@ record QueueLayout(ZnodePath path) {
     }
 
     /**
-     * The path of an element awaiting a retry. It embeds the element's unique name, which preserves its position in the
-     * queue.
+     * The path of an element that is waiting for a retry. The path contains the element's name, so the element returns
+     * to its original position in the queue when the retry is due.
      */
     ZnodePath delayedPath(long dueMillis, String name) {
         return delayed().child(digits(dueMillis, DUE_DIGITS) + "-" + name);
@@ -77,7 +77,10 @@ record QueueLayout(ZnodePath path) {
         return failed.matches() ? Integer.parseInt(failed.group(1)) : 0;
     }
 
-    /** The name to restore when a retry is due; null for a delayed element that has never been ready. */
+    /**
+     * Returns the name under which a retried element returns to the ready queue. Returns null for an element that was
+     * added with a delay and has not failed, because it has no earlier position.
+     */
     static @Nullable String nameBefore(String laterName) {
         return failures(laterName) == 0 ? null : laterName.substring(DUE_DIGITS + 1);
     }
@@ -111,7 +114,10 @@ record QueueLayout(ZnodePath path) {
         return Integer.parseInt(laterName.substring(DUE_DIGITS + 1, DUE_DIGITS + 1 + PRIORITY_DIGITS));
     }
 
-    /** The wall-clock time of the scheduler that times the delays, which tests can replace. */
+    /**
+     * The wall-clock time, read from the Reactor scheduler that also times the delays. A test that replaces this
+     * scheduler therefore controls both.
+     */
     static long nowMillis() {
         return Schedulers.parallel().now(TimeUnit.MILLISECONDS);
     }

@@ -19,8 +19,9 @@ public record LeaseTimer(FluxkeeperClient client, SessionId session, Duration ma
     private static final int NOTICE_SHARE = 10;
 
     /**
-     * Caps the margin at half the session timeout. Heartbeats are sent every third of the timeout, so with a larger
-     * margin {@link #left} could reach zero between two heartbeats.
+     * The margin may be at most the session timeout divided by this. A heartbeat renews the lease only every third of
+     * the timeout, so with a larger margin {@link #left} could reach zero while the next acknowledgement is still in
+     * transit.
      */
     private static final int NOTICE_SHARE_MAX = 2;
 

@@ -23,7 +23,10 @@ public final class OverrunDetector {
 
     private final String description;
 
-    /** The thread that is currently subscribing to the work, or null. Subscribing should return immediately. */
+    /**
+     * The thread that is currently subscribing to the work, or null. Subscribing to non-blocking work returns
+     * immediately, so a thread that stays here is blocked by the work.
+     */
     private volatile @Nullable Thread inside;
 
     private OverrunDetector(String description) {

@@ -26,8 +26,8 @@ public final class RandomSource {
     }
 
     /**
-     * Like {@link Retry#backoff}. Reactor's jitter cannot be seeded, so a simulation randomises the first delay
-     * instead.
+     * Like {@link Retry#backoff}. Reactor's jitter cannot be seeded, so in a simulation this method disables the jitter
+     * and draws the first delay from the seeded generator instead.
      */
     public static RetryBackoffSpec backoff(long retriesMax, Duration pauseMin) {
         RandomGenerator seeded = SEEDED.get();

@@ -7,7 +7,8 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
  *
  * @param pages the number of slices into which the tasks are split for assignment to workers
  * @param attempts the maximum number of attempts per task
- * @param submission a random id that separates these inputs from those of an incomplete submission
+ * @param submission a random id in the path of this run's inputs, so that they are not confused with inputs left behind
+ *     by an interrupted submission
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 record Plan(int tasks, int pages, int attempts, String submission) {

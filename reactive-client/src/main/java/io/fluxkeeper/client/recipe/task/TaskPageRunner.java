@@ -28,7 +28,8 @@ import reactor.core.publisher.Mono;
  */
 final class TaskPageRunner<I, R> {
     /**
-     * How many times a task may start without finishing before it is treated as a poison task that kills its workers.
+     * If a task has been started this many times without finishing, it probably crashes its workers, and it is marked
+     * as permanently failed.
      */
     private static final int BEGUN_MAX = 20;
 
@@ -68,7 +69,10 @@ final class TaskPageRunner<I, R> {
         this.version = stored.stat().version();
     }
 
-    /** Completes when all tasks of the page are done. A page that is being reassigned ends after its current task. */
+    /**
+     * Runs the tasks of the page and completes when all are done. If the page is being reassigned to another worker,
+     * completes after the current task instead.
+     */
     static <I, R> Mono<Void> run(
             FluxkeeperClient client,
             RunLayout layout,
@@ -160,7 +164,10 @@ final class TaskPageRunner<I, R> {
         return now;
     }
 
-    /** Picks the task with the fewest failures, which gives transient failures time to clear. */
+    /**
+     * Picks the unfinished task with the fewest failures. A task that has just failed thus waits behind the others,
+     * which gives a transient problem time to clear.
+     */
     private @Nullable Integer nextOf(PageState now) {
         int first = plan.firstOf(holding.partition());
         return IntStream.range(first, first + inputs.size())

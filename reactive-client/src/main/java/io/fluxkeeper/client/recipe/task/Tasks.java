@@ -208,8 +208,8 @@ public final class Tasks<I, R> {
     }
 
     /**
-     * Subscribes to {@code then} once the run is submitted. If the run is deleted, cancels that subscription and waits
-     * for the next submission.
+     * Waits until the run is submitted, then calls {@code then} with the run's plan and subscribes to the result. If
+     * the run is deleted, cancels that subscription and waits for the next submission.
      */
     private <T> Flux<T> whilePlanned(FluxkeeperClient client, Function<Plan, Publisher<T>> then) {
         return Children.of(client, layout.run())
@@ -233,7 +233,10 @@ public final class Tasks<I, R> {
                         .onRetryExhaustedThrow((spec, last) -> last.failure()));
     }
 
-    /** May race with another deletion or with a worker that is leaving; the caller retries. */
+    /**
+     * Deletes the run's remaining znodes. Fails if another deletion or a departing worker changes them concurrently;
+     * the caller then retries.
+     */
     private Mono<Void> deleteRest(FluxkeeperClient client) {
         return client.observe(ObserveSpec.subtree(layout.run().value()))
                 .takeUntil(TreeEvent.Exact.class::isInstance)
