@@ -36,7 +36,10 @@ public final class AuditTrail {
     private final String address;
     private final Supplier<List<Identity>> identities;
 
-    /** The bytes of this client's reserved and queued lines. Also written by the log thread. */
+    /**
+     * The memory of this client's audit lines that are reserved or still queued. The event loop adds to this count, and
+     * the log thread subtracts each line that it has written.
+     */
     private final AtomicLong held = new AtomicLong();
 
     /** The number of identities in {@link #identitiesText}. */
@@ -53,8 +56,8 @@ public final class AuditTrail {
     }
 
     /**
-     * Whether the client may send another audited request. This back-pressure keeps a flood of requests from causing
-     * lines to be dropped.
+     * Whether the audit backlog is small enough for this client to send another audited request. Slowing the client
+     * down keeps a flood of requests from overflowing the backlog, which would drop audit lines.
      */
     public boolean hasCapacity() {
         return log.hasCapacity(held.get());
@@ -76,9 +79,9 @@ public final class AuditTrail {
     }
 
     /**
-     * Sets the trace for the following lines.
+     * Sets the trace that all later audit lines will name, until the next call.
      *
-     * @param traceParent null for no trace
+     * @param traceParent the request's traceparent, or null if the request is not traced
      */
     public void inTrace(@Nullable String traceParent) {
         trace = traceParent == null ? null : TraceParent.traceOf(traceParent);

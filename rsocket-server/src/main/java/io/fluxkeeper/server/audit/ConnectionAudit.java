@@ -39,8 +39,8 @@ public abstract class ConnectionAudit<R> {
     }
 
     /**
-     * Records a request's outcome. Also called for requests rejected before submission or answered after
-     * {@link #closed}.
+     * Records a request's outcome. The request need not be in flight: it may have been rejected before it was
+     * submitted, or its response may have arrived after {@link #closed}.
      */
     public final void answered(R request, ServerReply reply) {
         if (isAudited(request)) {

@@ -21,7 +21,10 @@ final class LogText {
     /** Paths and identities are truncated to this length. */
     static final int CHARACTERS_MAX = 1_000;
 
-    /** The minimum length kept of each digest identity, however many share {@link #CHARACTERS_MAX}. */
+    /**
+     * A client's digest identities divide {@link #CHARACTERS_MAX} among themselves, but none is truncated to fewer
+     * characters than this.
+     */
     private static final int DIGEST_CHARACTERS_MIN = 32;
 
     private static final JsonFactory JSON = new JsonFactoryBuilder()
@@ -50,8 +53,8 @@ final class LogText {
     }
 
     /**
-     * Formats all identities as a JSON list, without secrets. Digest names share one length limit, because a client can
-     * invent a hundred.
+     * Formats all identities as a JSON list, without secrets. A client can make up a hundred digest identities, so
+     * those identities share one length limit to keep the line short.
      */
     static String identities(List<Identity> known) {
         int digests = (int) known.stream().filter(LogText::isDigest).count();

@@ -20,10 +20,13 @@ import org.slf4j.LoggerFactory;
 public final class LogThread implements WorkerThread.Work {
     private static final Logger LOG = LoggerFactory.getLogger(LogThread.class);
 
-    /** The backlog at which clients get back-pressure, or at which lines are dropped if the disk hangs. */
+    /** At this backlog, clients get back-pressure. If the disk hangs, new lines beyond this backlog are dropped. */
     static final long BACKLOG_BYTES = MemoryBudgets.ofThisJvm().auditBacklog();
 
-    /** Beyond this backlog, lines that back-pressure cannot limit, such as those for expired sessions, are dropped. */
+    /**
+     * Back-pressure cannot slow down some lines, such as those for expired sessions. Such lines are dropped when the
+     * backlog exceeds this size.
+     */
     private static final long BACKLOG_BYTES_MAX = 4 * BACKLOG_BYTES;
 
     /** The heap size of a queued line, excluding its path. */
@@ -128,7 +131,10 @@ public final class LogThread implements WorkerThread.Work {
         return dropped.get();
     }
 
-    /** Writes a bounded number of lines, so that drops are still reported while the disk stays behind. */
+    /**
+     * Writes a limited number of lines and then reports any dropped lines. Without the limit, a queue that never
+     * empties would postpone the report forever.
+     */
     @Override
     public long runOnce() {
         for (int left = LINES_PER_BATCH; left > 0; left--) {

@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs slow requests, and what they waited for. A fast request costs only one comparison, because the breakdown is
- * reconstructed afterwards from this peer's recent stalls. Thread-safe.
+ * Logs slow requests, and what they waited for. Requests are not timed step by step, so a fast request costs only one
+ * comparison. For a slow request, this class works out the waits afterwards from this peer's recent stalls.
+ * Thread-safe.
  */
 public final class SlowRequests {
     /** Logs nothing. */

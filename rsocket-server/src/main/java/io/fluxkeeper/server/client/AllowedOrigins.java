@@ -16,9 +16,11 @@ import reactor.netty.http.server.HttpServerResponse;
 
 /**
  * The origins of the web pages that may connect by WebSocket. Browsers let any page connect to any host, including this
- * machine, and send the page's origin in {@code Origin}. Other programs send no origin or, like Netty's client, the
- * address they connect to. A page could make its origin match that address by DNS rebinding, so a matching origin is
- * accepted only from clients that are not browsers.
+ * machine, and send the page's origin in the {@code Origin} header.
+ *
+ * <p>Other programs send no origin, or they send the server's own address as the origin, as Netty's client does. A
+ * malicious page could send that same origin by using DNS rebinding. An unlisted origin that equals the server's
+ * address is therefore accepted only if the client is not a browser.
  */
 public final class AllowedOrigins {
     /** Allows no web pages. */

@@ -96,7 +96,10 @@ final class ClientConnection implements RSocket, FrontConnection {
         return reply;
     }
 
-    /** RSocket delivers the first payload only after the subscription. */
+    /**
+     * Opens a pipeline. Its route is not checked here, because RSocket delivers the first payload only after the
+     * pipeline has subscribed to {@code payloads}.
+     */
     @Override
     public Flux<Payload> requestChannel(Publisher<Payload> payloads) {
         PipelineResponder pipeline =
@@ -141,7 +144,7 @@ final class ClientConnection implements RSocket, FrontConnection {
             connection.listener.metrics().closedForUnsentBytes();
             close("the client reads too slowly: this connection has " + unsentBytes + " unsent bytes, more than "
                     + connection.listener.limits().unsentBytesMax());
-            ChannelFuture unused = connection.channel.close(); // the close reason would queue behind the unread output
+            ChannelFuture unused = connection.channel.close(); // a graceful close would wait for the client to read
         }
     }
 

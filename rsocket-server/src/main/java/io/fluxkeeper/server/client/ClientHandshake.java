@@ -88,8 +88,9 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
                 LiveConnection.accepted(gate, channel, services.limits()::keepAlive, new LiveConnection.Listener() {});
         return RSocketServer.create((setup, requester) -> accept(setup, monitored.requested(), gate, unsent))
                 .payloadDecoder(PayloadDecoder.ZERO_COPY)
-                // FrameGate already enforces a much lower limit on requests, and rejects fragments. RSocket requires
-                // this limit to fit a whole frame, and responses may use the largest frame size.
+                // Requests never reach this limit: FrameGate enforces a much lower one and rejects fragments. The limit
+                // cannot be lowered, because RSocket requires it to fit the largest frame, and responses need frames of
+                // that size.
                 .maxInboundPayloadSize(FrameGate.FRAME_BYTES_MAX)
                 // Let our handshake deadline fire first, because it logs the reason and also covers the WebSocket
                 // handshake.
@@ -120,7 +121,7 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
                 new ConnectionServices(services, channel, gate, unsent, ApiCodec.of(format), ticket), composite);
         connection = accepted;
         services.port().add(accepted);
-        if (!channel.isActive()) { // closed() has already run, before the connection was registered
+        if (!channel.isActive()) { // the channel closed before this connection was registered, so clean up again
             closed();
         }
         byte[] credential = composite ? SetupCredential.parse(setup) : null;

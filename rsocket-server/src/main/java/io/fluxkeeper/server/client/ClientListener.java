@@ -34,10 +34,10 @@ public final class ClientListener {
     private static final int TCP_FRAMING_BYTES = 3;
 
     /**
-     * Limits the unsent bytes that the kernel buffers beyond the client's TCP window. By default, the kernel buffers
-     * megabytes for a client that does not read, and a stream would produce all of that before it pauses at
-     * {@code streamBytesHigh}. On systems without TCP_NOTSENT_LOWAT, the send buffer is limited instead, which also
-     * limits throughput to distant clients.
+     * Limits the unsent bytes that the kernel buffers beyond the client's TCP window. By default, the kernel accepts
+     * megabytes for a client that does not read. A stream would have to fill that buffer before its backlog reached
+     * {@code streamBytesHigh} and the stream paused. Systems without TCP_NOTSENT_LOWAT get a small send buffer instead,
+     * which also limits throughput to distant clients.
      */
     private static final long NOT_SENT_BYTES_MAX = 16 << 10;
 
@@ -171,7 +171,7 @@ public final class ClientListener {
 
     private static Mono<Void> serve(DuplexConnection transport, Connection connection, int framingBytes) {
         ClientHandshake handshake = ClientHandshake.of(connection.channel());
-        if (handshake == null) { // not admitted, and already closed
+        if (handshake == null) { // the channel was rejected when it was accepted, and is already closed
             transport.dispose();
             return Mono.empty();
         }

@@ -36,7 +36,7 @@ final class ClientPortMetrics {
         this.closedForUnsentBytes = counter("closed.unsent", "Connections closed because of too many unsent bytes");
         this.closedForUnfinishedBytes =
                 counter("closed.unfinished", "Connections closed because of an incomplete frame");
-        this.watchItems = counter("watch.items", "Items sent on watches");
+        this.watchItems = counter("watch.items", "Items sent to clients on watch and observe streams");
         gauge("connections", front.admission()::connections, "Connections that finished their SETUP");
         gauge("handshakes", front.admission()::handshakes, "Connections that have not finished their SETUP");
         gauge("connection.bytes", front.admission()::bytes, "Estimated heap of open connections");

@@ -35,8 +35,8 @@ final class ClientRequestProcessor {
     private int unanswered;
 
     /**
-     * The pending heartbeat that is exempt from the budget, if any. A session must not expire because its requests have
-     * filled the budget.
+     * The pending heartbeat that was not charged to the request budget, or null. One heartbeat at a time is free, so
+     * that a session does not expire just because other requests have filled the budget.
      */
     private @Nullable PendingRequest freeHeartbeat;
 
@@ -256,8 +256,8 @@ final class ClientRequestProcessor {
     }
 
     /**
-     * Discards a response that is no longer wanted. If the response is a page of children for which the replica retains
-     * the listing for later pages, releases that listing.
+     * Discards a response that is no longer wanted. If the response is a page of children, the replica may be keeping
+     * the full listing to serve the later pages. This method then tells the replica to release that listing.
      */
     void discard(ServerReply answer) {
         if (answer instanceof ServerReply.ChildNames names && names.pin() != null) {
@@ -268,8 +268,8 @@ final class ClientRequestProcessor {
     }
 
     /**
-     * Called when a response has been sent or discarded. Its size is credited back to the replica once the connection
-     * is not congested.
+     * Called when a response has been sent or discarded. The replica counts the response's size against this connection
+     * until the size is reported back. That report is delayed while the connection is congested.
      */
     void sent(ServerReply answer) {
         long bytes = ResponseSize.counted(answer);

@@ -26,8 +26,8 @@ import org.slf4j.LoggerFactory;
  * The state that the parts of a client connection share: the client's identities, the paths to the replica and to the
  * client, and whether the connection is closing. Confined to the connection's event loop.
  *
- * <p>Inputs that must reach the replica even when its mailbox is full wait in the {@link ReplicaInputQueue}, at most two per
- * watch. Requests are rejected while any are waiting.
+ * <p>Some inputs, such as a watch's demand or cancellation, must reach the replica even when its mailbox is full. They
+ * wait in the {@link ReplicaInputQueue}, at most two per watch. New requests are rejected while any input waits there.
  */
 final class ConnectionServices {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionServices.class);
@@ -142,7 +142,10 @@ final class ConnectionServices {
         flushPipeline.run();
     }
 
-    /** Runs the task on the event loop. Needed because RSocket may cancel on its keep-alive thread. */
+    /**
+     * Runs the task on the event loop. RSocket may cancel a stream from its keep-alive thread, which must not touch the
+     * connection's state.
+     */
     void onLoop(Runnable task) {
         if (channel.eventLoop().inEventLoop()) {
             task.run();

@@ -30,8 +30,8 @@ final class DedicatedStreamResponder extends Flux<Payload> implements Subscripti
     }
 
     /**
-     * RSocket subscribes once. The watch is started first, because RSocket's initial demand arrives before this
-     * returns.
+     * RSocket calls this method once. The watch must start before {@code onSubscribe} is called, because RSocket
+     * requests the first items from inside that call.
      */
     @Override
     public void subscribe(CoreSubscriber<? super Payload> actual) {

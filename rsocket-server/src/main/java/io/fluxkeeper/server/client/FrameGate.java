@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 
 /**
- * Filters frames before they reach RSocket, so that RSocket keeps no state for anything outside the API: no fragments,
- * no oversized frames, and one request-channel at a time. Also counts outgoing bytes.
+ * Filters incoming frames, so that RSocket never allocates state for traffic that the API does not support. Rejects
+ * fragments, oversized frames, and a second request-channel while one is open. Also counts outgoing bytes.
  */
 final class FrameGate extends ForwardingConnection {
     /** RSocket allows no larger frame. */
@@ -34,7 +34,7 @@ final class FrameGate extends ForwardingConnection {
     /** The allowance for the bytes of a channel frame other than its entries. */
     private static final int CHANNEL_OVERHEAD_BYTES_MAX = 1024;
 
-    /** KEEPALIVE data is echoed; this is enough for a timestamp or a trace id. */
+    /** The size limit of a KEEPALIVE frame, whose data the server echoes. A timestamp or a trace id fits. */
     private static final int KEEPALIVE_BYTES_MAX = 256;
 
     /** Frame types indexed by their 6-bit wire value; null for undefined values. */
@@ -51,7 +51,10 @@ final class FrameGate extends ForwardingConnection {
      */
     private int channel;
 
-    /** The stream id of the last admitted request-channel, which RSocket may not have opened. */
+    /**
+     * The stream id of the last request-channel that this filter passed to RSocket. RSocket may not have opened that
+     * channel.
+     */
     private int admittedChannel;
 
     /** Whether the client has ended its side of the request-channel. */
@@ -96,7 +99,8 @@ final class FrameGate extends ForwardingConnection {
         }
         switch (type) {
             case REQUEST_RESPONSE:
-                // Admit any size: even an oversized write must be parsed for its cxid.
+                // The size is checked later. An oversized write must still consume its cxid, so it has to be parsed
+                // before it is rejected.
                 return admitsRequest(frame, streamId, typeAndFlags, HEADER_BYTES, FRAME_BYTES_MAX);
             case REQUEST_STREAM:
                 return admitsRequest(
@@ -116,7 +120,7 @@ final class FrameGate extends ForwardingConnection {
             case ERROR:
                 return fits(size, HEADER_BYTES + ERROR_CODE_BYTES, limits.requestBytesMax(), "ERROR")
                         && admitsError(streamId);
-            case PAYLOAD: // outside the open channel, this is the rest of a rejected fragmented request
+            case PAYLOAD: // dropped unless on the open channel: it can only be part of a rejected request
                 return isChannel(streamId) && !requestsEnded && admitsPayload(frame, typeAndFlags);
             case EXT:
                 return false; // extension frames may be ignored
@@ -173,8 +177,9 @@ final class FrameGate extends ForwardingConnection {
     }
 
     /**
-     * Validates a PAYLOAD frame of the open channel. An invalid frame closes the whole connection, because RSocket owns
-     * the channel and an injected error would confuse both ends.
+     * Validates a PAYLOAD frame of the open request-channel. An invalid frame closes the whole connection. This filter
+     * cannot fail just the channel: if it sent an ERROR frame itself, the client would consider the channel closed
+     * while the server's RSocket kept it open.
      */
     private boolean admitsPayload(ByteBuf frame, int flags) {
         String problem = (flags & (FrameHeaderCodec.FLAGS_N | FrameHeaderCodec.FLAGS_C)) == 0

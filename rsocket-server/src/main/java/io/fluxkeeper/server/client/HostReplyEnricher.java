@@ -49,8 +49,9 @@ final class HostReplyEnricher {
     }
 
     /**
-     * Builds a page of all connections, and merges in the sessions and watches from the replica's page. The replica
-     * lists only connections with sessions or watches, up to the same limit, so no connection on this page is missed.
+     * Builds a page of all open connections, and adds each connection's sessions and watches from the replica's page.
+     * The replica's page has the same limit but skips connections without sessions or watches. It therefore reaches at
+     * least as far as this page, and no sessions or watches are missed.
      */
     private static ServerReply complete(
             ServerReply.Clients known, ClientRequest.ListClients page, ClientServices listener) {

@@ -20,7 +20,10 @@ final class MessageEncoder {
     /** The initial buffer size, which fits most responses and items. */
     private static final int BYTES_TYPICAL = 256;
 
-    /** Larger items are not cached: they are mostly data, which encoding only copies. */
+    /**
+     * Larger items are not cached. They consist mostly of znode data, which the encoder only copies, so a cache would
+     * save little.
+     */
     static final int CACHED_BYTES_MAX = 16 << 10;
 
     private @Nullable WatchItem last;

@@ -12,8 +12,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request in flight. It is both the handle that the replica replies to, and the task that then sends the response on
- * the event loop. Confined to the connection's event loop, except for {@link #deliver}.
+ * A request in flight. This object has two roles. The replica delivers its reply to it as a {@link ReplyHandle}, and
+ * the event loop then runs it as a task to send the response. Confined to the connection's event loop, except for
+ * {@link #deliver}.
  */
 final class PendingRequest implements ReplyHandle, Runnable {
     final RouteTable.RouteEntry route;
@@ -40,7 +41,10 @@ final class PendingRequest implements ReplyHandle, Runnable {
     /** Written by the replica thread before it hands this object to the event loop. */
     private @Nullable ServerReply reply;
 
-    /** A malformed write that carries a cxid. The replica rejects it under that cxid. */
+    /**
+     * A malformed write whose cxid could still be read. The replica rejects the write and consumes the cxid, so that
+     * the session's later writes are not blocked by a gap.
+     */
     record Invalid(WriteStamp stamp, ErrorCode code, String message) {}
 
     /** The destination of responses. */

@@ -19,9 +19,10 @@ import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
 
 /**
- * Carries many requests and many responses per payload ({@link PipelineFormat}). The responses of one batch are sent
- * together. {@link FrameGate} ensures that the client's demand is unlimited, so responses are bounded by the limit on
- * pending requests. Confined to the connection's event loop.
+ * Serves a request-channel that carries many requests or responses in each payload ({@link PipelineFormat}). The
+ * responses of one batch are sent together. Responses have no flow control, because {@link FrameGate} admits only
+ * channels with unlimited demand. The limit on pending requests bounds the responses instead. Confined to the
+ * connection's event loop.
  */
 final class PipelineResponder extends Flux<Payload> implements Subscription, PendingRequest.ResponseSink {
     /** The initial size of the response buffer. */
@@ -54,7 +55,8 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
     /**
      * Creates the responder of one request-channel.
      *
-     * @param reader decodes the format chosen in the SETUP, which streams use even in a compact pipeline
+     * @param reader decodes the format that the client chose in its SETUP. Watch and observe streams always use that
+     *     format, even if the pipeline's other requests use the compact encoding
      */
     PipelineResponder(
             ConnectionServices connection,

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /** Decodes requests of one format. Used on event loops. */
 final class RSocketRequestReader {
     /**
-     * Requests up to this size are copied into a scratch array of their event loop. The parser keeps no reference to
-     * it.
+     * Requests up to this size are copied into an array that each event loop reuses. Reuse is safe, because a decoded
+     * request keeps no reference to the array.
      */
     private static final int SCRATCH_BYTES = 16 << 10;
 

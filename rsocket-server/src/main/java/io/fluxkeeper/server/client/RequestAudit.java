@@ -133,7 +133,10 @@ final class RequestAudit extends ConnectionAudit<PendingRequest> {
             trail.written(write.operations(), sessionOf(write.stamp()), answer);
         }
 
-        /** For a rejected conditional write, it is unknown here which branch would have run. */
+        /**
+         * Audits the operations of the branch that ran. A rejection does not say which branch was chosen, so a rejected
+         * conditional write is audited as a whole.
+         */
         @Override
         public void onWhen(ServerReply answer, ClientRequest.When when) {
             SessionId session = sessionOf(when.stamp());
@@ -144,7 +147,7 @@ final class RequestAudit extends ConnectionAudit<PendingRequest> {
             String path = answer instanceof ServerReply.Refused refused ? refused.path() : null;
             trail.done(Routes.ZNODE_WHEN.name(), path == null ? "" : path, session, answer);
             if (answer instanceof ServerReply.Refused refused && refused.code() == ErrorCode.OUTCOME_UNKNOWN) {
-                trail.written(operationsOf(when), session, answer); // otherwise a disconnect would hide the paths
+                trail.written(operationsOf(when), session, answer); // either branch may have run, so log both
             }
         }
 

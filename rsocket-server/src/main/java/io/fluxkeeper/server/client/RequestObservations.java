@@ -16,8 +16,8 @@ import java.util.Map;
  */
 final class RequestObservations {
     /**
-     * Differs from the names of the client's observation and of the request timer, because one registry may hold all
-     * three.
+     * The name of the server's observation. It must differ from the names of the client's observation and of the
+     * request timer, because an application may put all three in one registry.
      */
     private static final String NAME = "fluxkeeper.requests";
 

@@ -37,7 +37,10 @@ final class RouteTable {
         }
     }
 
-    /** Set in an entry's first byte if the rest is a well-known MIME type id, and not the length of a name. */
+    /**
+     * A flag in the first byte of a metadata entry. If it is set, the other seven bits are the id of a well-known MIME
+     * type. Otherwise they encode the length of the MIME type's name.
+     */
     private static final int WELL_KNOWN = 0x80;
 
     private static final int ROUTING_ID = WellKnownMimeType.MESSAGE_RSOCKET_ROUTING.getIdentifier() & 0x7f;

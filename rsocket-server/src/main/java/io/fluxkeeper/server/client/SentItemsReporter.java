@@ -8,14 +8,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 
 /**
- * Returns credit to the replica when a connection's watch items have been sent, so that the replica can produce more.
- * Items are not tracked one by one. Instead, if more item bytes are outstanding than the connection has unsent bytes,
- * the difference must have been sent. Confined to the connection's event loop.
+ * Tells the replica how many bytes of a connection's watch items have been sent, so that the replica can produce more.
+ * Items are not tracked one by one. Instead, this class compares the item bytes that it has not reported yet with the
+ * connection's unsent bytes. If the item bytes are larger, at least the difference must have been sent. Confined to the
+ * connection's event loop.
  */
 final class SentItemsReporter {
     /**
-     * The smallest number of sent bytes that is reported to the replica. The replica lets every connection have twice
-     * this much outstanding.
+     * Sent bytes are reported to the replica only once they add up to this amount. Waiting cannot stall a stream,
+     * because the replica allows every connection twice this amount of unreported bytes.
      */
     private static final int REPORT_BYTES_MIN = ItemSize.ALLOWANCE_BYTES / 2;
 
@@ -78,7 +79,7 @@ final class SentItemsReporter {
         }
     }
 
-    /** Whether there will be something to report once the socket has accepted all output. */
+    /** Whether enough item bytes are outstanding that a report to the replica will be due once they are sent. */
     boolean isWaiting() {
         return outstanding >= REPORT_BYTES_MIN;
     }

@@ -21,7 +21,10 @@ import java.util.List;
 final class SharedStreamsResponder implements WatchStream.Watcher {
     private static final int ITEMS_BYTES = 4;
 
-    /** The first two letters of every stream tag. No route starts with them. */
+    /**
+     * The first two letters of every stream command's tag. No route starts with these letters, so they distinguish a
+     * stream command from a request.
+     */
     private static final int FIRST_LETTERS = PipelineFormat.STREAM.charAt(0) << 8 | PipelineFormat.STREAM.charAt(1);
 
     private final ClientServices listener;

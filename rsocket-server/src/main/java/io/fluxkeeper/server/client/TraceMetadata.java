@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * search is short. Malformed trace metadata is ignored, and does not fail the request.
  */
 final class TraceMetadata {
-    /** Set in an entry's first byte if the rest is a well-known MIME type id, and not the length of a name. */
+    /**
+     * A flag in the first byte of a metadata entry. If it is set, the other seven bits are the id of a well-known MIME
+     * type. Otherwise they encode the length of the MIME type's name.
+     */
     private static final int WELL_KNOWN = 0x80;
 
     private static final int LENGTH_BYTES = 3;

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts a connection's bytes that the socket has not accepted yet. They wait in RSocket's unbounded queue
- * (rsocket-java issues 514 and 752) or in Netty's outbound buffer. This handler sees each frame leave RSocket's queue;
- * from then on, Netty counts the frame.
+ * (rsocket-java issues 514 and 752) or in Netty's outbound buffer. This handler counts a frame until the frame leaves
+ * RSocket's queue, and relies on Netty's count after that.
  *
- * <p>Watch items count as soon as the replica emits them, because the replica reads the change log faster than an event
- * loop encodes items. Each queued frame counts an extra {@link #FRAME_OVERHEAD_BYTES}, because a megabyte of small
- * frames takes several megabytes of memory.
+ * <p>Watch items are counted as soon as the replica emits them, before they are encoded. The replica reads the change
+ * log faster than an event loop encodes items, so uncounted items would pile up. Each queued frame counts an extra
+ * {@link #FRAME_OVERHEAD_BYTES}, because a megabyte of small frames takes several megabytes of memory.
  */
 final class UnsentBytes extends ChannelDuplexHandler {
     /** The approximate memory of the buffers and queue slots of a queued frame. */
@@ -43,8 +43,8 @@ final class UnsentBytes extends ChannelDuplexHandler {
     private final AtomicLong queued = new AtomicLong();
 
     /**
-     * Whether streams are paused. Changed and reported under this object's lock, so that reports from both threads stay
-     * in order.
+     * Whether streams are paused. Both the event loop and the replica thread change this flag. They change and report
+     * it under this object's lock, so that the reports stay in order.
      */
     private volatile boolean congested;
 
@@ -110,9 +110,10 @@ final class UnsentBytes extends ChannelDuplexHandler {
     }
 
     /**
-     * Queues an empty buffer whose completion triggers a new watermark check. Many small frames can exceed our
-     * watermarks but not Netty's, which ignore the per-frame overhead. Netty would then not signal that the frames have
-     * been sent, and streams would stay paused until the next write.
+     * Queues an empty buffer as a marker, and checks the watermarks again when the marker has been written. Netty
+     * signals a drained backlog only if the backlog exceeded Netty's own watermark. Many small frames can exceed our
+     * watermarks but not Netty's, because we count a larger overhead per frame. Without the marker, streams would then
+     * stay paused until the next write.
      */
     private void watchForDrain(ChannelHandlerContext context) {
         if (!drainWatchPending && (congested || full || items != null && items.isWaiting())) {
@@ -121,7 +122,7 @@ final class UnsentBytes extends ChannelDuplexHandler {
                 drainWatchPending = false;
                 checkWatermarks();
                 ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
-                if (pending != null && !pending.isEmpty()) { // if empty, later frames re-arm this in write()
+                if (pending != null && !pending.isEmpty()) { // otherwise the next write() queues a new marker
                     watchForDrain(context);
                     context.flush();
                 }
@@ -129,7 +130,10 @@ final class UnsentBytes extends ChannelDuplexHandler {
         }
     }
 
-    /** Netty's watermarks (32 and 64 KiB) are far below ours, so this event signals that a backlog has cleared. */
+    /**
+     * Netty's watermarks (32 and 64 KiB) are far below ours. So when Netty reports that the channel is writable again,
+     * a backlog that exceeded our watermarks may have cleared.
+     */
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         checkWatermarks();

@@ -90,7 +90,8 @@ final class WatchStream implements FrontStream, ReplicaInputQueue.Waiting {
     }
 
     /**
-     * Starts this watch by itself, as opposed to {@link WatchStreamProcessor#startAll}.
+     * Starts this watch alone. Watches on a pipeline are started in groups by {@link WatchStreamProcessor#startAll}
+     * instead.
      *
      * @return the error, or null on success
      */
@@ -151,7 +152,7 @@ final class WatchStream implements FrontStream, ReplicaInputQueue.Waiting {
         return number;
     }
 
-    /** The held demand, as an input for the replica. */
+    /** Builds the input that passes {@link #heldDemand} to the replica once the mailbox accepts inputs again. */
     @Override
     public ReplicaInput input() {
         return new ReplicaInput.Demanded(number, heldDemand);

@@ -59,8 +59,8 @@ final class WatchStreamProcessor {
     }
 
     /**
-     * Starts watches whose memory is already reserved. A full mailbox delays them instead of rejecting them; the
-     * reservations limit how many can wait.
+     * Starts watches whose memory is already reserved. If the mailbox is full, the watches wait and are not rejected.
+     * The watch budget limits how many can wait, because each one holds a reservation.
      */
     void startAll(List<WatchStream> watches, List<Long> demands) {
         List<ReplicaInput.Subscribed> streams = new ArrayList<>(watches.size());

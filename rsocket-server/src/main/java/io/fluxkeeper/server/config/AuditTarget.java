@@ -16,7 +16,8 @@ public record AuditTarget(boolean on, @Nullable Path file) {
             return new AuditTarget(text.equalsIgnoreCase("on"), null);
         }
         Path file = ConfigValues.path(text);
-        if (file.getNameCount() < 2 || text.contains("%")) { // a bare word is likely a typo; Logback expands %
+        // A name without a directory is probably a mistyped "on" or "off". Logback would read % as a pattern.
+        if (file.getNameCount() < 2 || text.contains("%")) {
             throw new IllegalArgumentException();
         }
         return new AuditTarget(true, file);

@@ -211,7 +211,10 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
             key("store.commitBytes", "auto", SIZE_OR_AUTO, ConfigKey::commitBytes);
     public static final ConfigKey<Duration> COMMIT_INTERVAL =
             key("store.commitInterval", "10s", TIME, ConfigValues::duration);
-    /** Has a lower bound because the replica submits several thousand changes to the store at once. */
+    /**
+     * Must be at least 10,000, because the replica submits several thousand changes to the store at once and a smaller
+     * queue would fill up immediately.
+     */
     public static final ConfigKey<Integer> CHANGES_MAX = key(
             "store.changesMax", "200000", "a whole number, 10000 or more", text -> ConfigValues.count(text, 10_000));
 

@@ -79,7 +79,10 @@ public final class ConfigText {
         return find(key).orElseThrow();
     }
 
-    /** Returns the data directory. See {@link LegacyDataDirectory} for when it differs from the configured one. */
+    /**
+     * Returns the configured data directory. If that directory is missing, returns the one that an older release
+     * created from the same configuration, if any (see {@link LegacyDataDirectory}).
+     */
     Path dataDirectory() {
         Path configured = get(ConfigKey.DATA);
         RawConfigValue value = values.get(ConfigKey.DATA.name());

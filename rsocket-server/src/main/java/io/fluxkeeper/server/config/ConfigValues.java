@@ -28,12 +28,15 @@ final class ConfigValues {
     private static final Pattern QUANTITY = Pattern.compile("(\\d{1,18}) ?([A-Za-z]*)");
 
     /**
-     * The schemes allowed in {@code access.required}. Requiring any other scheme would be pointless, because every
-     * client can satisfy it.
+     * The schemes allowed in {@code access.required}. The other schemes would keep nobody out: every client has an
+     * {@code ip} identity and can make up a {@code digest} identity.
      */
     private static final Set<String> REQUIRABLE_SCHEMES = Set.of("user", "sasl", "x509");
 
-    /** The schemes that a connection can authenticate with; an operator with any other scheme could never match. */
+    /**
+     * The schemes allowed in {@code access.super}. Clients cannot authenticate with any other scheme, so such an entry
+     * would never make a client an operator.
+     */
     private static final Set<String> OPERATOR_SCHEMES = Set.of("digest", "sasl", "user", "x509");
 
     private static final Pattern ORIGIN =

@@ -7,10 +7,10 @@ import java.time.Duration;
  *
  * @param tickTime the length of a tick, which is the unit of the other fields; 10 ms to 10 s
  * @param pingTicks the interval between the leader's heartbeats
- * @param syncTicks the timeout after which a follower abandons a silent leader, and a leader without a quorum steps
- *     down; must exceed twice pingTicks. A longer one tolerates pauses, a shorter one fails over sooner from a hung
- *     peer. A process that exits is detected immediately.
- * @param initTicks the timeout for election, discovery and synchronisation before they restart; at least syncTicks
+ * @param syncTicks how long a follower waits for a silent leader, and how long a leader without a quorum waits before
+ *     it steps down. Must exceed twice pingTicks. A longer timeout tolerates longer pauses, and a shorter timeout
+ *     replaces a hung leader sooner. A process that exits is detected without this timeout.
+ * @param initTicks how long election, discovery and synchronisation may take before they restart; at least syncTicks
  * @param diskStallTicks how long the disk may stall before a peer stops serving or leading; must exceed pingTicks
  */
 public record EnsembleTiming(Duration tickTime, int pingTicks, int syncTicks, int initTicks, int diskStallTicks) {

@@ -12,7 +12,10 @@ record RawConfigValue(String text, String legacyText, String where) {
         return new RawConfigValue(text, text, "");
     }
 
-    /** Parses the literal text. If that fails, tries YAML's reading of it, as for {@code 1_000} or {@code 0x10}. */
+    /**
+     * Parses the literal text. If the text is invalid, parses the value that YAML's own typing gives, so that numbers
+     * such as {@code 1_000} and {@code 0x10} are accepted.
+     */
     <T> T as(ConfigKey<T> key) {
         try {
             return key.parse(text);

@@ -92,7 +92,8 @@ public record ServerConfig(
     public static final HostPort DEFAULT_CLIENTS = new HostPort("127.0.0.1", 7400);
 
     /**
-     * The heap needed, as a multiple of the request size: a request is copied several times, each time contiguously.
+     * The heap must be at least this many times the maximum request size. A request is copied several times, and each
+     * copy needs one contiguous block of memory.
      */
     private static final int HEAP_PER_REQUEST_BYTE = 16;
 
@@ -302,7 +303,10 @@ public record ServerConfig(
                 text.get(ConfigKey.VALUE_CACHE));
     }
 
-    /** Responses are first heap objects and then direct buffers, so the budget follows the smaller memory limit. */
+    /**
+     * Returns the memory budget for responses. A response lives first on the heap and then in a direct buffer, so the
+     * budget is a share of the heap or of direct memory, whichever is smaller.
+     */
     private static long responseBytesMax() {
         long heap = MemoryBudgets.ofThisJvm().heap();
         long direct = Long.parseLong(ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
@@ -341,7 +345,10 @@ public record ServerConfig(
         }
     }
 
-    /** Port 0 is exempt, because each use of it selects a different free port. */
+    /**
+     * Rejects an address that the ensemble uses twice. Port 0 may be repeated, because each use selects a different
+     * free port.
+     */
     private static void requireDistinctAddresses(SortedMap<PeerId, PeerAddress> ensemble) {
         TreeMap<String, PeerId> users = new TreeMap<>();
         ensemble.forEach((id, address) -> {

@@ -9,8 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits handshakes and connections, by number and by the memory they take. Addresses share the handshakes and the
- * memory by {@link FairShare}. Used by all event loops, when a connection begins, authenticates or ends.
+ * Limits the number of handshakes and connections, and the memory that connections take. {@link FairShare} divides the
+ * handshake limit and the memory among client addresses. Every event loop calls this class when a connection begins,
+ * authenticates or ends.
  */
 public final class Admission {
     /**
@@ -27,7 +28,10 @@ public final class Admission {
     /** The object overhead of an identity, excluding its characters. */
     private static final int IDENTITY_OVERHEAD_BYTES = 64;
 
-    /** The connection sizes above already include this much for identities, enough for an ordinary client. */
+    /**
+     * The connection sizes above already include this many bytes for identities, which is enough for an ordinary
+     * client. Only identities beyond this size are charged separately.
+     */
     private static final int INCLUDED_IDENTITY_BYTES = 512;
 
     private static final class Usage {
@@ -150,7 +154,10 @@ public final class Admission {
             return grow(TLS_BYTES);
         }
 
-        /** Charges the identities that the client has added since the last call; nearly free if there are none. */
+        /**
+         * Charges the memory of the identities that the client has added since the last call. The call is fast if no
+         * identity was added.
+         */
         @SuppressWarnings("ReferenceEquality") // the list is replaced whenever it changes
         public @Nullable String chargeIdentities(List<Identity> identities) {
             if (identities != measured) {

@@ -174,7 +174,7 @@ public final class Authenticator {
                     usersEnabled = settings instanceof ServerReply.Settings known && hasUsers(known);
                     if (usersEnabled) {
                         check(reply);
-                    } else { // before version USERS, any client could have created the account's znode
+                    } else { // do not trust the account: before users were supported, any client could write it
                         then.accept(AuthErrors.noAuth("users require semantics version " + SemanticsVersion.USERS
                                 + ", which this ensemble does not have yet; upgrade all peers first"));
                     }

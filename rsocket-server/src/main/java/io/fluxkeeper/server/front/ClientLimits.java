@@ -44,7 +44,10 @@ public record ClientLimits(
         int streamBytesHigh,
         int unsentBytesHigh,
         int unsentBytesMax) {
-    /** {@code unfinishedBytesMax} defaults to an eighth of direct memory, which responses and peer links also need. */
+    /**
+     * {@code unfinishedBytesMax} defaults to only an eighth of direct memory, because responses and peer links need
+     * direct memory too.
+     */
     private static final int DIRECT_MEMORY_SHARE = 8;
 
     public static final ClientLimits DEFAULT = new ClientLimits(
@@ -152,9 +155,10 @@ public record ClientLimits(
     }
 
     /**
-     * Returns the keep-alive settings that this peer applies, given those in a client's SETUP. The requested lifetime
-     * states how long the client waits for this peer, typically 5 minutes, 10 minutes or unlimited. A long lifetime is
-     * therefore capped instead of rejected.
+     * Returns the keep-alive settings that this peer applies to a client, based on those in the client's SETUP. The
+     * client's lifetime says how long the client will wait for this peer, and clients typically ask for 5 minutes, 10
+     * minutes or no limit. Rejecting such values would lock out ordinary clients, so this peer caps the lifetime
+     * instead.
      */
     public KeepAlive keepAlive(KeepAlive requested) {
         Duration interval = shorter(keepAliveIntervalMax, longer(keepAliveIntervalMin, requested.interval()));
@@ -170,8 +174,9 @@ public record ClientLimits(
     }
 
     /**
-     * The memory for open connections. An operator who sets {@code connectionsMax} has sized the heap for that many, so
-     * the budget grows to hold them.
+     * The memory budget for open connections, which is normally a share of the heap. If the operator has changed
+     * {@code connectionsMax}, the heap is assumed to be sized for that many connections, and the budget grows to fit
+     * them.
      */
     public long connectionBytesMax() {
         long share = MemoryBudgets.ofThisJvm().connections();

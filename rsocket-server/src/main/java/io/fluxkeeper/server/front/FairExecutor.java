@@ -18,9 +18,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs authentication work on one thread, so that one client's backlog does not delay the others. Addresses are served
- * round-robin, and so are the user names of one address. Within an address, new names and new attempts go first, so
- * that a client with the right password does not wait behind queued guesses. Thread-safe.
+ * Runs authentication work on one thread, in an order that keeps one client's backlog from delaying other clients.
+ * Client addresses take turns, and the user names of one address take turns too. Within an address, a user name that
+ * was not queued yet goes first, and so does the newest attempt for a name. A client with the right password therefore
+ * does not wait behind an attacker's queued guesses. Thread-safe.
  */
 public final class FairExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(FairExecutor.class);
@@ -46,8 +47,8 @@ public final class FairExecutor {
     /**
      * Creates an executor, whose thread starts on demand.
      *
-     * @param bytesMax the memory limit for queued tasks; beyond it, an old task of the address that uses the most
-     *     memory is rejected
+     * @param bytesMax the memory limit for queued tasks. When the limit is exceeded, the executor finds the address
+     *     that uses the most memory and rejects one of its old tasks
      */
     public FairExecutor(String threadName, long bytesMax) {
         this.bytesMax = bytesMax;

@@ -117,7 +117,7 @@ public final class Identities {
 
     private boolean addWithRights(Identity identity) {
         if (identity.scheme().length() + identity.id().length() > Operation.ACL_CHARACTERS_MAX) {
-            return false; // no ACL could hold such a long identity, yet each write would carry it
+            return false; // too long to match any ACL, and it would be sent with every write
         }
         return addWithinLimit(identity) && (!operators.include(identity) || addWithinLimit(Identity.SUPER));
     }

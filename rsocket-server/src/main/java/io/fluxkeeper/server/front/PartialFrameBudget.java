@@ -8,9 +8,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Limits the memory used by the partly received frames of all connections. Waiting for memory could deadlock, because
- * other incomplete frames may hold all of it. Instead, the connection with the oldest incomplete frame is closed when
- * memory runs out. So clients that never finish their frames cannot harm other clients. Used by all event loops.
+ * Limits the memory used by the partly received frames of all connections. When memory runs out, the connection with
+ * the oldest incomplete frame is closed, so clients that never finish their frames cannot harm other clients. Making
+ * connections wait for memory instead could deadlock: incomplete frames could hold all the memory, and each would need
+ * more to complete. Used by all event loops.
  */
 public final class PartialFrameBudget {
     private final long max;
@@ -108,7 +109,7 @@ public final class PartialFrameBudget {
                 return;
             }
             long leaving = held;
-            bytes.addAndGet(-leaving); // subtract now, or more connections would be evicted meanwhile
+            bytes.addAndGet(-leaving); // count it as freed now, to avoid evicting other connections meanwhile
             channel.eventLoop().execute(() -> {
                 evict(frameNumber);
                 bytes.addAndGet(leaving);

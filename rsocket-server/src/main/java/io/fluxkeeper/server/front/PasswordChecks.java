@@ -77,7 +77,10 @@ final class PasswordChecks {
         executor.execute(attempt.address, attempt.user, Character.BYTES * attempt.password.length(), work, rejected);
     }
 
-    /** A failed check costs at least the default number of iterations, even for an account that uses fewer. */
+    /**
+     * Checks the password. If the account is missing or uses fewer hash iterations than the default, a failed check
+     * runs the remaining iterations anyway, so that timing does not reveal which users exist.
+     */
     private static boolean verify(@Nullable PasswordHash hash, String password) {
         if (hash != null && hash.matches(password)) {
             return true;
@@ -91,8 +94,9 @@ final class PasswordChecks {
 
     /**
      * Computes the cache key of an attempt. The key covers the stored hash, so that a password change invalidates the
-     * cached result. It also covers the user name. Otherwise all unknown users would share cache entries, and a fast
-     * rejection would reveal that a name is unknown.
+     * cached result. The key also covers the user name, because all unknown users have the same dummy hash. Without the
+     * name, an attacker could try one password with two names, and a fast, cached rejection would reveal that both
+     * names are unknown.
      */
     private ByteBuffer fingerprint(Attempt attempt) {
         PasswordHash hash = attempt.hash == null ? DUMMY_HASH : attempt.hash;

@@ -16,15 +16,18 @@ import java.util.function.LongSupplier;
  * loops.
  *
  * <p>Each connection has a small private allowance, which {@link Admission} counts as part of the connection's memory.
- * So a client that sends one small request at a time is never rejected, and never touches shared state. Beyond the
- * allowance, a connection borrows from the budget according to {@link FairShare}. A large borrower may hold no more
- * than the amount that remains free.
+ * A client that sends one small request at a time stays within its allowance, so it is never rejected and never touches
+ * shared state. A connection that needs more borrows from the shared budget according to {@link FairShare}. A
+ * connection that already holds a lot may borrow more only if at least as much stays free as it would then hold.
  */
 public final class RequestBudget {
     /** Enough for one request of 1 KiB. */
     public static final int ALLOWANCE_BYTES = 1_536;
 
-    /** A borrowing connection is closed if its client reads nothing for this long while other clients are rejected. */
+    /**
+     * When requests are being rejected for lack of memory, a connection that holds much of the budget may be closed
+     * once its client has not read its responses for this long.
+     */
     static final Duration STALL = Duration.ofSeconds(20);
 
     /**
@@ -68,9 +71,9 @@ public final class RequestBudget {
     }
 
     /**
-     * Caps the charge for a request at five eighths of the budget, because a request may be larger than the whole
-     * budget. A capped request is admitted only while at most a quarter of the budget is in use. So only one is pending
-     * at a time, and the part reserved for small borrowers stays free.
+     * Caps the charge for a request at five eighths of the budget. Without the cap, a request larger than the whole
+     * budget could never be admitted. A capped request is admitted only while at most a quarter of the budget is in
+     * use. So at most one capped request is pending, and the last eighth stays free for connections that borrow little.
      */
     private long capped(long cost) {
         return Math.min(cost, ALLOWANCE_BYTES + max / 8 * 5);
@@ -82,8 +85,9 @@ public final class RequestBudget {
     }
 
     /**
-     * Closes the largest borrower whose client has stopped reading. Otherwise requests queued behind unread responses
-     * could hold the budget forever. Runs only while requests are being rejected, at most once a second.
+     * Among the connections whose clients have stopped reading, closes the one that has borrowed the most. Its requests
+     * may be waiting for the client to read earlier responses, and would otherwise hold their memory forever. Runs only
+     * while requests are being rejected, at most once a second.
      */
     private void closeStalledBorrower() {
         long now = nanoTime.getAsLong();
@@ -107,13 +111,19 @@ public final class RequestBudget {
         /** The cost of the connection's pending requests. */
         private long held;
 
-        /** The part of {@link #held} that the replica keeps even if the connection ends. */
+        /**
+         * The part of {@link #held} that belongs to requests that the replica executes even after the connection
+         * closes.
+         */
         private long outliving;
 
         /** The bytes borrowed from the budget. Also read by {@link RequestBudget#closeStalledBorrower}. */
         private volatile long credit;
 
-        /** When the last stall check found the client reading, or holding little of the budget. */
+        /**
+         * When a stall check last found this connection healthy, which means that its client was reading or that it
+         * held little of the budget.
+         */
         private volatile long healthyNanos = nanoTime.getAsLong();
 
         private boolean closed;
@@ -141,8 +151,9 @@ public final class RequestBudget {
         }
 
         /**
-         * Like {@link #tryAcquire}, for a connection that can wait and retry. Leaves a quarter of the budget free for
-         * clients that cannot wait and would get an error.
+         * Like {@link #tryAcquire}, but fails earlier, so that a quarter of the budget stays free. Use this for a
+         * connection that can wait and retry. The free quarter is for other connections, whose clients would get an
+         * error.
          */
         public boolean tryAcquireLowPriority(long cost) {
             long needed = held + capped(cost) - ALLOWANCE_BYTES;
@@ -207,9 +218,11 @@ public final class RequestBudget {
         }
 
         /**
-         * Whether the client has held much of the budget without reading for {@link RequestBudget#STALL}.
+         * Whether this connection has held much of the budget for {@link RequestBudget#STALL} while its client read
+         * nothing.
          *
-         * @param continues whether the previous check was recent enough for its observations to count
+         * @param continues whether the previous check was recent. If it was not, the client may have read in between,
+         *     so the stall timer restarts
          */
         private boolean isStalled(long now, boolean continues) {
             if (!continues || credit <= FairShare.reserveEligibleMax(max) || channel.isWritable()) {

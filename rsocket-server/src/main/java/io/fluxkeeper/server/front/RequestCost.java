@@ -21,7 +21,10 @@ public final class RequestCost {
 
     private static final int STRING_BYTES = 48;
 
-    /** The charge for listing clients. A page of that list is built at once, however slowly it is read. */
+    /**
+     * The memory charged for a request to list clients. The whole page of clients is built at once, and stays in memory
+     * until the client has read it.
+     */
     private static final int CLIENT_PAGE_BYTES = 256 << 10;
 
     private RequestCost() {}
@@ -62,13 +65,14 @@ public final class RequestCost {
     /**
      * The memory that decoding a ZooKeeper request adds to {@link #base}.
      *
-     * @param entries the number of operations in a multi, which are kept for its response even if it is rejected
+     * @param entries the number of operations in a multi. They take memory even if the multi is rejected, because the
+     *     response must list every operation
      */
     public static long decoded(FifoRequest request, int entries) {
         long bytes = (long) entries * ENTRY_BYTES;
         if (request instanceof FifoRequest.Write write) {
             for (int i = 0; i < write.operations().size(); i++) {
-                bytes += ofAcl(write.operations().get(i).newAcl(), 0); // auth entries are already expanded
+                bytes += ofAcl(write.operations().get(i).newAcl(), 0); // 0: auth entries are already expanded
             }
         } else if (request instanceof FifoRequest.Restore restore) {
             ZooKeeperWatches.RestoredWatches paths = restore.watched();
@@ -91,8 +95,8 @@ public final class RequestCost {
     }
 
     /**
-     * The memory of an ACL. Includes the client's identities, up to the size limit of an ACL, because an {@code auth}
-     * entry expands to them.
+     * The memory of an ACL. An {@code auth} entry expands to all of the client's identities, so the size of those
+     * identities is added, capped at the size limit of an ACL.
      */
     private static int ofAcl(@Nullable List<Acl> acl, int identityBytes) {
         if (acl == null) {

@@ -56,7 +56,7 @@ final class RevocationWatcher implements FrontStream {
     /** Written on the replica's thread, read by event loops. */
     private final Map<String, CachedAccount> byName = new ConcurrentHashMap<>();
 
-    /** {@link #byName} is current at least up to this zxid. Null while the accounts are being loaded. */
+    /** {@link #byName} reflects every account change up to at least this zxid. Null while the accounts are loading. */
     private volatile @Nullable Zxid currentAsOf;
 
     RevocationWatcher(Mailbox mailbox, FrontPort port) {
@@ -90,7 +90,7 @@ final class RevocationWatcher implements FrontStream {
     boolean isRevoked(Credential credential) {
         Zxid at = currentAsOf;
         if (at == null || credential.verifiedAt().isAfter(at)) {
-            return false; // the watch is behind, and will report any later removal
+            return false; // the cache is too old to tell; the watch will report any later removal
         }
         CachedAccount known = byName.get(credential.user());
         return known == null || !known.has(credential);
@@ -116,7 +116,7 @@ final class RevocationWatcher implements FrontStream {
                         : put(changed.path(), changed.stat(), changed.data());
             } else if (item instanceof WatchItem.Exact exact) {
                 currentAsOf = exact.zxid();
-                removed = true; // a removal may have been missed before the watch started
+                removed = true; // check all connections: a user may have been removed before the watch started
             }
         }
         if (currentAsOf != null) {

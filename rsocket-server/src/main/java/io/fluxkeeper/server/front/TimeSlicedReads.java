@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Limits how long an event loop reads from one connection before it turns to the next. Netty limits only the bytes, but
- * rejecting a megabyte of tiny malformed requests takes seconds. Each read is therefore sized according to the
- * processing time per byte of the previous read.
+ * Limits how long an event loop reads from one connection before it turns to the next. Netty limits only the number of
+ * bytes, which does not bound the time: rejecting a megabyte of tiny malformed requests takes seconds. This class
+ * measures how long the previous read took per byte, and sizes the next read to fit in one time slice.
  */
 public final class TimeSlicedReads extends AdaptiveRecvByteBufAllocator {
     @SuppressWarnings("deprecation") // Netty 4.1, used by Spring Boot 3, has only the deprecated name

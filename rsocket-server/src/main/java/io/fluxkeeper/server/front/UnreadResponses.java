@@ -19,13 +19,14 @@ import org.slf4j.event.Level;
 
 /**
  * The last-resort limit on output that clients have not read, across all connections. Large responses and watch items
- * are produced only as fast as clients read them, and stay well below this limit. Errors, small responses and
- * keep-alives cannot be deferred, so at the limit the connection that has gone longest without reading is closed. Used
- * by all event loops.
+ * stay well below this limit, because the replica produces them only as fast as clients read. Errors, small responses
+ * and keep-alives have no such back-pressure, so they can pile up. When the limit is reached, this class closes the
+ * connection whose client has gone longest without reading. Used by all event loops.
  */
 public final class UnreadResponses {
     /**
-     * Backlogs are rounded down to a multiple of this, so that a connection that keeps up never touches shared state.
+     * A connection's backlog is rounded down to a multiple of this size. A client that reads promptly then has a
+     * backlog of zero, so its connection never updates the shared counter.
      */
     private static final int STEP_BYTES = 4 << 10;
 
@@ -75,8 +76,8 @@ public final class UnreadResponses {
     }
 
     /**
-     * Evicts connections until the total is within the limit. The last backlogged connection is never evicted, because
-     * the per-connection limits cover it.
+     * Closes connections until the total backlog is within the limit. If only one connection has a backlog, it stays
+     * open, because the per-connection limits already bound its memory.
      */
     private synchronized void evictUntilWithinLimit() {
         while (bytes.get() > max && backlogged.size() > 1) {
@@ -97,7 +98,10 @@ public final class UnreadResponses {
         private volatile long lastRead;
         private boolean sampling;
 
-        /** The frame at the head of the queue, and how much of it was sent, at the last sample. */
+        /**
+         * The identity hash of the first queued frame at the last sample. The next field holds how much of that frame
+         * had been sent. A change in either shows that the client is reading.
+         */
         private int headIdentity;
 
         private long headProgress;

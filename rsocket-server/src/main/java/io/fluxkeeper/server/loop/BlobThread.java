@@ -47,7 +47,7 @@ public final class BlobThread implements BlobTasks, WorkerThread.Work {
                 () -> damage.count(BlobCondition.LOST));
         meters.counter(
                 "fluxkeeper.values.repaired",
-                "Damaged large values that were replaced by a copy",
+                "Damaged large values that were replaced by an intact copy from another peer",
                 damage::repairedCount);
         thread = new WorkerThread("fluxkeeper-values", this, failure);
         reader = new BlobReader(values, mailbox::internal, thread::wake);

@@ -7,7 +7,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * connections round-robin under load.
  */
 public final class ClientSource {
-    // Each counter has one writer, which saves two atomic operations per request.
+    // Two counters are used instead of one, so that each has a single writer. That saves two atomic operations per
+    // request.
     private int added;
     private final AtomicInteger taken = new AtomicInteger();
 

@@ -36,7 +36,7 @@ final class FairQueue<S, T> {
         return item;
     }
 
-    /** The number of sources with queued items. That many polls serve each source once. */
+    /** The number of sources with queued items. Calling {@link #poll} this many times serves each source once. */
     int sources() {
         return turns.size();
     }

@@ -27,16 +27,18 @@ import org.slf4j.LoggerFactory;
  * is needed, because batches accumulate while the disk is busy. Any journal failure ends this thread and stops the
  * peer.
  *
- * <p>The queue is bounded indirectly. A leader stops proposing while too many bytes are undelivered, and an entry is
- * delivered only once it is durable here. A follower receives a bounded synchronization, and then at most one window
- * beyond what it has acknowledged as durable. So neither client load nor a slow disk can grow the queue further.
+ * <p>The queue needs no limit of its own, because consensus limits how far a peer can run ahead of its disk. A leader
+ * stops proposing while too many bytes are undelivered, and it delivers an entry only after this thread has made the
+ * entry durable. A follower first receives a synchronization of bounded size. After that, the leader sends it at most
+ * one flow-control window beyond the entries that the follower has acknowledged as durable.
  */
 public final class JournalThread implements WorkerThread.Work {
     private static final Logger LOG = LoggerFactory.getLogger(JournalThread.class);
 
     /**
-     * When free space is within this many bytes of the minimum, it is checked more often. Otherwise fast writers could
-     * use up the space reserved for deletes between two checks.
+     * When free space is less than this many bytes above {@code journal.freeBytesMin}, the journal thread checks it
+     * more often. The space below that minimum is reserved for deletes, and fast writers could otherwise use it up
+     * between two checks.
      */
     private static final long NEAR_FLOOR_BYTES = 1L << 30;
 
@@ -275,7 +277,10 @@ public final class JournalThread implements WorkerThread.Work {
         }
     }
 
-    /** Applies hysteresis to avoid flapping: a level is left only when free space is 25% above its threshold. */
+    /**
+     * Classifies the free space. To avoid flapping, the level improves only when free space has risen 25% above the
+     * threshold at which the level got worse.
+     */
     private DiskSpaceLevel classifyFreeSpace(long free) {
         long floor = settings.freeBytesMin();
         long half = floor / 2;

@@ -4,8 +4,9 @@ import io.fluxkeeper.core.replica.contract.ReplicaInput;
 
 /**
  * The replica's input queue. Thread-safe and non-blocking. It consists of four queues, called lanes, with separate
- * limits. They are served in this order, each up to a quota: internal, live, log, clients. Inputs are processed in
- * order within a lane; in the clients' lane, only within each connection.
+ * limits. The replica takes up to a quota of inputs from each lane in this order: internal, live, log, clients. The
+ * first three lanes are FIFO. The clients' lane keeps each connection's inputs in order, but may reorder the inputs of
+ * different connections.
  */
 public interface Mailbox {
     /** Queues a tick, a journal or store completion, a link event or a connection close. Never rejected. */
@@ -19,11 +20,11 @@ public interface Mailbox {
     boolean live(ReplicaInput input);
 
     /**
-     * Queues the messages of one frame from a peer's log lane, in order. Never rejected, because the link's credit
-     * bounds the frames.
+     * Queues the messages of one frame from a peer's log lane, in order. The frame is never rejected, because the
+     * link's flow control already limits how many frames the peer can send.
      *
-     * @param handled called on the replica thread after the batch that handled the last message, so that the link can
-     *     request the next frame
+     * @param handled called on the replica thread once the frame's last message has been handled and that batch has
+     *     ended, so that the link can request the next frame
      */
     void log(Iterable<? extends ReplicaInput> inputs, Runnable handled);
 
@@ -35,8 +36,9 @@ public interface Mailbox {
     boolean client(ReplicaInput input);
 
     /**
-     * Queues a request from a connection. Under load, connections are served round-robin, and a full lane still accepts
-     * a few requests from each. The default implementation suits a mailbox that does not queue.
+     * Queues a request from a connection. Under load, connections are served round-robin, and each connection may queue
+     * a few requests even when the lane is full. The default implementation ignores the source, which is enough for a
+     * mailbox that handles inputs immediately.
      */
     default boolean client(ClientSource source, ReplicaInput input) {
         return client(input);

@@ -7,14 +7,15 @@ import java.util.function.LongSupplier;
 
 /**
  * Measures the share of time for which the whole process is paused, by observing how late a sleeping thread wakes up.
- * The operating system schedules such a thread promptly even when the other threads are busy. Unlike missed ticks, this
- * measurement can therefore distinguish a stopped or throttled process from a fully loaded one.
+ * The operating system wakes a sleeping thread promptly even when the other threads are busy, so a late wake-up means
+ * that the process was stopped or throttled. Counting missed ticks would not work, because a fully loaded peer also
+ * misses ticks.
  */
 public final class PauseMonitor implements WorkerThread.Work {
 
     /**
-     * The sleep time after a late wake-up. It is not used all the time, because waking up 50 times a second costs a
-     * busy peer one percent of its CPU time.
+     * After a late wake-up, the monitor switches to this short sleep to measure pauses more precisely. It normally
+     * sleeps longer, because waking up 50 times a second costs a busy peer one percent of its CPU time.
      */
     private static final long SHORT_SLEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -54,7 +55,8 @@ public final class PauseMonitor implements WorkerThread.Work {
         long elapsed = now - lastWakeUp;
         lastWakeUp = now;
         if (elapsed >= sleepNanos + LATE_NANOS_MIN) {
-            // On average, a pause starts halfway through a short sleep. After a long sleep, count only the overrun.
+            // The pause began at an unknown point during the sleep. For a short sleep, assume that it began halfway
+            // through. For a long sleep, count only the time by which the wake-up was late.
             pausedNanos += elapsed - (sleepNanos == SHORT_SLEEP_NANOS ? sleepNanos / 2 : sleepNanos);
             sleepNanos = SHORT_SLEEP_NANOS;
         }

@@ -45,13 +45,14 @@ public final class PeerMeters implements AutoCloseable {
         return new PeerMeters(registry, tags);
     }
 
-    /** Recent journal append times, available for status queries regardless of the registry in use. */
+    /** Recent journal append times. They are kept here so that status queries can read them with any meter registry. */
     public RecentTimes journalAppends() {
         return journalAppends;
     }
 
     /**
-     * Free disk space, available for status queries regardless of the registry; -1 until the journal has checked it.
+     * The free disk space in bytes, or -1 until the journal thread has checked it. The value is kept here so that
+     * status queries can read it with any meter registry.
      */
     public AtomicLong diskFreeBytes() {
         return diskFreeBytes;

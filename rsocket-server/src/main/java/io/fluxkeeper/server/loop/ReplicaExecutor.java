@@ -5,8 +5,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Runs a {@link ReplicaLoop} one task at a time, with each task seeing the effects of earlier ones. It also generates
- * the loop's ticks, because waking a separate timer thread would be most of an idle peer's cost per tick.
+ * Runs the tasks of a {@link ReplicaLoop} one at a time. Each task sees the memory writes of earlier tasks. The
+ * executor also generates the loop's ticks. A separate timer thread would have to wake up for every tick, and that
+ * wake-up would be most of the tick's cost on an idle peer.
  */
 public interface ReplicaExecutor extends Executor {
     /** Must be called before the first task. */

@@ -42,8 +42,9 @@ public final class ReplicaLoop {
     private final StallHistory slowIterations = new StallHistory();
 
     /**
-     * The start of the busy period that has not been recorded in the stall history yet. Written by the replica thread,
-     * and by the thread that schedules an iteration.
+     * The start of the next interval to record in {@link #slowIterations}: the time when the iteration was scheduled,
+     * or when the previous interval ended. Written by the replica thread, and by the thread that schedules an
+     * iteration.
      */
     private long dueNanos;
     /** The wall clock time of the current batch. Confined to the replica thread. */
@@ -128,7 +129,7 @@ public final class ReplicaLoop {
             return;
         }
         scheduled.set(false);
-        if (!mailbox.isEmpty()) { // a producer added an input after our check and skipped the wake-up
+        if (!mailbox.isEmpty()) { // an input that arrived while scheduled was still true did not wake the loop
             wakeUp();
         }
     }

@@ -18,12 +18,13 @@ import org.jspecify.annotations.Nullable;
  * The replica's mailbox. Many threads add inputs, and the replica thread processes them in batches. A batch serves the
  * lanes (see {@link Mailbox}) in rounds, each up to a quota, so that no lane starves.
  *
- * <p>A batch that handles a tick also handles every input that was queued at that time. Session expiry at the end of
- * the batch can therefore trust that a session past its deadline really was silent.
+ * <p>A batch that handles a tick also handles every input that was queued at that time. Sessions are expired at the end
+ * of the batch, so a session cannot expire while its heartbeat is still waiting in the mailbox.
  *
- * <p>If a batch exceeds its time slice, clients have queued more work than the replica can do promptly. Connections are
- * then served round-robin until the backlog is gone, and a batch with a tick needs to serve each connection only once.
- * So a flood of expensive requests delays neither other clients nor the ticks.
+ * <p>If a batch exceeds its time slice, clients have queued more work than the replica can do promptly. The mailbox
+ * then serves connections round-robin until the backlog is gone. During that time, a batch with a tick needs to handle
+ * only one input from each connection. A flood of expensive requests therefore delays neither other clients nor the
+ * ticks.
  */
 public final class ReplicaMailbox implements Mailbox {
     private static final ReplicaInput TICK = new ReplicaInput.Consensus(new Input.Tick());
@@ -48,7 +49,8 @@ public final class ReplicaMailbox implements Mailbox {
 
     private final Lane[] lanes;
     /**
-     * Set by the timer and cleared when the tick is handled, so the ticks that a paused replica missed count as one.
+     * Set by the timer, and cleared when the replica handles the tick. Because this is a flag and not a count, a
+     * replica that was paused for several ticks handles only one.
      */
     private final AtomicBoolean tickPending = new AtomicBoolean();
 
@@ -153,8 +155,8 @@ public final class ReplicaMailbox implements Mailbox {
 
     /**
      * Notifies the links whose log frames this batch has handled, so that they can grant new credit. Runs on the
-     * replica thread after the batch's effects. The effects have already woken the links' event loops, which saves a
-     * system call per link.
+     * replica thread after the batch's effects. By then the effects have already woken the links' event loops, so the
+     * notification needs no further system call.
      */
     void releaseFrames() {
         log.handled.forEach(Runnable::run);
@@ -255,7 +257,7 @@ public final class ReplicaMailbox implements Mailbox {
             while (count < quota) {
                 ReplicaInput input = queue.poll();
                 if (input == null) {
-                    break; // a producer that has counted its input but not yet added it will wake us
+                    break; // empty; a producer that is still adding an input will wake the loop afterwards
                 }
                 countRemoved();
                 handler.accept(input);
@@ -326,7 +328,7 @@ public final class ReplicaMailbox implements Mailbox {
             while (count < quota && (!sliceIsOver || required > 0)) {
                 ClientInput input = backlog.sources() > 0 ? backlog.poll() : arrived.poll();
                 if (input == null) {
-                    break; // a producer that has counted its input but not yet added it will wake us
+                    break; // empty; a producer that is still adding an input will wake the loop afterwards
                 }
                 countRemoved();
                 input.source.taken();

@@ -42,7 +42,10 @@ public final class ScrubSchedule {
     private long stepAtNanos;
     private long fileCheckAtNanos;
 
-    /** Whether a file has vanished, or a transfer has found damage, since the last pass began. */
+    /**
+     * Whether the next pass should start early, because a file has vanished or a transfer has found damage since the
+     * last pass began.
+     */
     private boolean passDue;
 
     public ScrubSchedule(StoreTasks store, BlobFiles values, Settings settings, PeerMeters meters) {

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * {@link System#nanoTime}.
  */
 public final class StallHistory {
-    /** Enough to cover at least ten seconds. */
+    /** The number of stalls kept. Each stall lasts at least 10 ms, so the history covers at least ten seconds. */
     private static final int CAPACITY = 1_024;
 
     private static final long NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(10);

@@ -42,7 +42,10 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
     /** Compaction looks for unreferenced blobs at least this often, however little is written. */
     private static final Duration COMPACTION_INTERVAL = Duration.ofMinutes(1);
 
-    /** When disk space is low, compaction runs this long after each checkpoint. The journal is trimmed by then. */
+    /**
+     * When disk space is low, compaction runs after each checkpoint with this delay. The delay gives the journal thread
+     * time to trim the journal first.
+     */
     private static final Duration COMPACTION_AFTER_COMMIT = Duration.ofMillis(300);
 
     private volatile BooleanSupplier diskLow = () -> false;
@@ -100,7 +103,10 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
         thread.start();
     }
 
-    /** While the condition holds, writers are waiting for disk space, so compaction runs after every checkpoint. */
+    /**
+     * Makes compaction run after every checkpoint while the condition is true. The condition should be true when writes
+     * are blocked by low disk space.
+     */
     public void compactAfterCommitsWhile(BooleanSupplier condition) {
         diskLow = condition;
     }
@@ -115,7 +121,8 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
         long bytes = waitingBytes.addAndGet(pendingDelta.bytes());
         queue.add(pendingDelta);
         if ((changes >= settings.changesMax() || bytes >= settings.bytesMax()) && !behind) {
-            // Both threads send their signal before changing the flag, so the replica receives the signals in order.
+            // The store thread sends StoreBehind(false) only after it sees the flag set. Sending before setting the
+            // flag therefore keeps the two signals in order.
             mailbox.internal(new ReplicaInput.StoreBehind(true));
             behind = true;
         }
@@ -224,8 +231,9 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
     }
 
     /**
-     * Releases back-pressure once the queue is at most half full. Must also be called when the queue is empty: the
-     * queue may have drained just before the replica set the flag, and a throttled replica sends no further deltas.
+     * Releases back-pressure once the queue is at most half full. This thread must also call this method when the queue
+     * is empty, because the queue may have drained just before the replica thread set {@link #behind}. A throttled
+     * replica sends no further deltas, so nothing else would release it.
      */
     private void releaseBackPressure() {
         if (behind
@@ -238,8 +246,8 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
 
     /**
      * Returns the delay until the next checkpoint. When writes are scattered over the tree, a checkpoint rewrites most
-     * pages, regardless of the number of changes. Slow checkpoints are therefore spaced out to use about 2% of this
-     * thread's time, within the limits on interval and uncommitted bytes.
+     * pages, however few changes it holds. After a slow checkpoint, the delay therefore grows so that checkpoints use
+     * about 2% of this thread's time. The delay stays between one and ten times the configured interval.
      */
     private long intervalNanos() {
         long least = settings.commitInterval().toNanos();

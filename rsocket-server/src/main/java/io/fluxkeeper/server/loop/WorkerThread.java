@@ -60,7 +60,7 @@ public final class WorkerThread {
         try {
             boolean last;
             do {
-                state.set(RUNNING); // before reading stopping, or this could erase the wake-up from stop()
+                state.set(RUNNING); // must precede the read of stopping, or a wake-up from stop() could be lost
                 last = stopping;
                 long parkNanos = work.runOnce();
                 if (!last && parkNanos > 0) {

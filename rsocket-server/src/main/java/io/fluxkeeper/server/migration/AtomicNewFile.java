@@ -68,7 +68,7 @@ public final class AtomicNewFile {
         } catch (FileAlreadyExistsException taken) {
             throw taken;
         } catch (UnsupportedOperationException | FileSystemException unsupported) {
-            return false; // if the cause is something else, the fallback fails too
+            return false; // if the link failed for another reason, the fallback will fail too and report it
         }
     }
 

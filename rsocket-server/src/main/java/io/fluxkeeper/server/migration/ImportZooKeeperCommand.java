@@ -39,8 +39,8 @@ public final class ImportZooKeeperCommand extends Tool {
     @Parameters(
             index = "0",
             paramLabel = "DIR",
-            description = "ZooKeeper's dataDir, or its version-2 subdirectory. Given a zoo.cfg instead, prints the"
-                    + " equivalent Fluxkeeper configuration.")
+            description = "ZooKeeper's dataDir, or its version-2 subdirectory. If you pass a zoo.cfg instead, the"
+                    + " command prints the equivalent Fluxkeeper configuration.")
     private Path data = Path.of("");
 
     @Option(names = "--logs", paramLabel = "DIR", description = "ZooKeeper's dataLogDir, if zoo.cfg sets one.")

@@ -68,7 +68,10 @@ final class JuteFileReader {
         return bytes == null ? "" : new String(bytes, StandardCharsets.UTF_8);
     }
 
-    /** Reads the optional path list at the end of a record. Returns an empty list if nothing, or a digest, follows. */
+    /**
+     * Reads the optional list of paths at the end of a record. Returns an empty list if the record ends here, or if the
+     * remaining bytes are ZooKeeper's digest and not a list of paths.
+     */
     List<String> readPathsIfAny() throws IOException {
         List<String> paths = new ArrayList<>();
         try {

@@ -6,7 +6,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.Adler32;
 
-/** One entry of a ZooKeeper transaction log, read with the length in its header. No checksum covers that length. */
+/**
+ * One entry of a ZooKeeper transaction log. The length field in the entry's header decides how many bytes are read. The
+ * checksum does not cover that field, so the length may be corrupt.
+ */
 final class TxnLogEntry {
     private static final int END = 'B';
 
@@ -49,8 +52,10 @@ final class TxnLogEntry {
     }
 
     /**
-     * Fails unless this invalid entry is a torn write. An entry whose length field is corrupt and too large also looks
-     * torn, because it extends over intact transactions into the zero padding or past the end of the file.
+     * Throws if this invalid entry has a corrupt length field, as opposed to being a write that a crash cut short. The
+     * two cases look alike: a length that is too large also makes the entry end in the zero padding or past the end of
+     * the file. The length is corrupt if the checksum matches a shorter body, or if the bytes contain another intact
+     * entry.
      */
     void requireTorn() throws DamagedFileException {
         if (endsEarlier() || coversAnother()) {
@@ -73,7 +78,7 @@ final class TxnLogEntry {
         ByteBuffer all = ByteBuffer.wrap(bytes);
         for (int at = 0; at + HEAD_BYTES < bytes.length; at++) {
             int size = all.getInt(at + Long.BYTES);
-            boolean isSum = all.getInt(at) == 0; // an Adler-32 checksum has zero upper bits
+            boolean isSum = all.getInt(at) == 0; // Adler-32 fills only the lower half of the 8-byte field
             if (isSum && size >= BODY_BYTES_MIN && isBody(at + HEAD_BYTES, size, all.getLong(at))) {
                 return true;
             }

@@ -153,7 +153,7 @@ final class ZooCfg {
                 return;
             }
             if (id < 1 || id > ID_MAX) {
-                notes.add("server." + id + ": ids must be 1 to " + ID_MAX + "; change this id above");
+                notes.add("server." + id + ": ids must be 1 to " + ID_MAX + "; change this id under ensemble:");
             }
             members.add(
                     "  " + id + ": \"" + server.group("host") + ":" + server.group("port") + ":" + CLIENT_PORT + "\"");
@@ -190,7 +190,10 @@ final class ZooCfg {
         }
     }
 
-    /** Emits a note, because session timeouts are ensemble settings here and not part of a peer's configuration. */
+    /**
+     * Adds a note with the command that sets the session timeouts. Fluxkeeper stores them as ensemble settings, so they
+     * cannot go into a peer's configuration file.
+     */
     private void sessions() {
         int tick = number(settings.remove("tickTime"), TICK_DEFAULT);
         int least = number(settings.remove("minSessionTimeout"), SESSION_TICKS_MIN * tick);

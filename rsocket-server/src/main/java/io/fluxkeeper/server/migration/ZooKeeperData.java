@@ -93,7 +93,7 @@ final class ZooKeeperData {
             }
             replay(tree, zxidOf(snapshot, SNAPSHOT), notes);
             long known = Math.max(tree.highestZxid(), zxidOf(snapshots.get(snapshots.size() - 1), SNAPSHOT));
-            if (known > tree.last && (int) known != 0) { // counter 0 of an epoch is not a transaction
+            if (known > tree.last && (int) known != 0) { // a zxid with counter 0 only marks a new epoch
                 throw missing(tree.last, known);
             }
             return tree;
@@ -153,7 +153,7 @@ final class ZooKeeperData {
         }
         for (Path log : logs.subList(first, logs.size())) {
             long begins = zxidOf(log, LOG);
-            if (begins > tree.last + 1 && (int) begins != 1) { // each epoch counts from 1
+            if (begins > tree.last + 1 && (int) begins != 1) { // counter 1 starts a new epoch, so it is no gap
                 throw missing(tree.last, begins - 1);
             }
             try (InputStream in = open(log)) {
@@ -202,7 +202,10 @@ final class ZooKeeperData {
         }
     }
 
-    /** Checks that only preallocated zeros follow the last transaction; anything else would be silently lost. */
+    /**
+     * Checks that the rest of the log holds only preallocated zeros. Any other bytes could be transactions, which the
+     * import would silently lose.
+     */
     private static void requireOnlyZeros(InputStream rest) throws IOException {
         byte[] zeros = new byte[BUFFER_BYTES];
         byte[] found = new byte[BUFFER_BYTES];

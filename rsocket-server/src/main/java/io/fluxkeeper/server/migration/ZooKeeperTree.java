@@ -64,8 +64,9 @@ final class ZooKeeperTree {
     }
 
     /**
-     * Closes a session. Since ZooKeeper 3.6, the record lists the session's ephemeral znodes, which the snapshot may
-     * lack.
+     * Closes a session and deletes its ephemeral znodes. Since ZooKeeper 3.6, the log record lists their paths. The
+     * listed paths are processed too, because a fuzzy snapshot may lack such a znode while its parent still needs
+     * updating.
      */
     private void close(long session, long zxid, JuteFileReader record) throws IOException {
         for (String path : Objects.requireNonNullElse(owned.remove(session), Set.<String>of())) {
@@ -153,7 +154,10 @@ final class ZooKeeperTree {
         put(path, created); // safe to overwrite: the log has all later changes to the znode
     }
 
-    /** Updates the parent even if the znode is missing: a fuzzy snapshot may have the old parent without the child. */
+    /**
+     * Deletes the znode and advances its parent's pzxid. The parent is updated even if the znode is already missing,
+     * because a fuzzy snapshot may have copied the parent before the deletion and its children after.
+     */
     private void delete(String path, long zxid) {
         znodes.remove(path);
         ZooKeeperZnode parent = znodes.get(parentOf(path));

@@ -62,8 +62,9 @@ final class ZooKeeperZnode {
     }
 
     /**
-     * Returns the TTL in milliseconds, or null. The session ids of server 255 also start with 0xff, but a TTL has zeros
-     * after that byte.
+     * Returns the TTL in milliseconds, or null if this is not a TTL znode. ZooKeeper encodes a TTL in the owner field,
+     * with 0xff as the first byte. The session ids of server 255 start with the same byte, so this method also checks
+     * that the next two bytes are zero.
      */
     @Nullable Long ttl() {
         return owner >>> TTL_BITS == ownerOfTtl(0) >>> TTL_BITS ? owner & (1L << TTL_BITS) - 1 : null;
