@@ -1,8 +1,8 @@
 /**
- * Entry points for running a peer: {@link io.fluxkeeper.server.Main} as a process,
- * {@link io.fluxkeeper.server.FluxkeeperServer} and {@link io.fluxkeeper.server.EmbeddedEnsemble} within another
- * program. Depends on all of {@code server.*} and core; only {@code PeerAssembly} knows the implementations. Start with
- * {@code RunningPeer}.
+ * Entry points for running a peer. {@link io.fluxkeeper.server.Main} runs a peer as a process.
+ * {@link io.fluxkeeper.server.FluxkeeperServer} and {@link io.fluxkeeper.server.EmbeddedEnsemble} run peers within
+ * another program. This package depends on all of {@code server.*} and core, but only {@code PeerAssembly} refers to
+ * the implementations of a peer's components. Start reading at {@code RunningPeer}.
  */
 @NullMarked
 package io.fluxkeeper.server;

@@ -62,7 +62,10 @@ final class ClientProxy {
         }
     }
 
-    /** Forwards nothing during a partition: a single request would keep the session alive. */
+    /**
+     * Forwards a connection to the peer. During a partition it forwards nothing, because even one request that got
+     * through would keep the client's session alive.
+     */
     private Publisher<Void> forward(HostPort peer, NettyInbound in, NettyOutbound out) {
         if (cut) {
             return Mono.empty();

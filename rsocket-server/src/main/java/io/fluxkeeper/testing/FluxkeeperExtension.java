@@ -62,7 +62,10 @@ public final class FluxkeeperExtension
     /** The number of classes and tests in progress; the ensemble runs while it is positive. */
     private int scopes;
 
-    /** The test or class that killed each peer. The peer is not restarted automatically until that scope ends. */
+    /**
+     * For each killed peer, the test or test class that killed it. The extension does not restart the peer
+     * automatically until that test or class has ended.
+     */
     private final Map<PeerId, Scope> killers = new ConcurrentHashMap<>();
 
     private volatile @Nullable EmbeddedEnsemble ensemble;

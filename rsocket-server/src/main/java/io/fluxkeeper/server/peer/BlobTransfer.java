@@ -39,7 +39,7 @@ final class BlobTransfer {
 
     private static final int PARTS_IN_FLIGHT = 8;
 
-    /** A peer that sends nothing for this long is assumed to have no copy. */
+    /** If the other peer sends nothing for this long, the fetch ends as if that peer had no copy of the blobs. */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
 
     private final BlobTasks values;

@@ -8,16 +8,18 @@ import io.fluxkeeper.core.store.StateChunk;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits snapshot chunks into parts for a link, and reassembles them. A row may be larger than any frame, yet a chunk
- * must end on a row boundary, because the CRC, the store and the state machine all work on whole rows.
+ * Splits snapshot chunks into parts that fit a link's frames, and reassembles them. The chunks themselves cannot be cut
+ * to frame size: a chunk must hold whole rows, because the CRC, the store and the state machine all work on whole rows,
+ * and a single row may be larger than any frame.
  */
 final class ChunkParts {
     /** Maximum size of a part. Small, so that little data is in flight on a slow link. */
     static final int PART_BYTES_MAX = 128 << 10;
 
     /**
-     * Maximum size of a reassembled chunk, and so of a row: enough for one transaction that fills a change log of the
-     * default size. A larger chunk is rejected before it is buffered.
+     * The maximum size of a reassembled chunk, which also limits the size of a row. The limit leaves room for the row
+     * of a transaction that by itself fills a change log of the default size. The receiver rejects a chunk as soon as
+     * the next part would exceed the limit.
      */
     static final int CHUNK_BYTES_MAX = 128 << 20;
 

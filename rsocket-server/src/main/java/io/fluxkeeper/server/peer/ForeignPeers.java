@@ -12,9 +12,10 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Tracks the configured peers whose ensemble id differs from the id in this peer's data directory. A single such peer
- * may itself be misconfigured, so it is only denied a link. If a quorum reports the same foreign id, this peer's
- * directory or configuration is wrong. This peer can then never join a quorum, so stopping it is safe.
+ * Tracks the configured peers whose ensemble id differs from the id in this peer's data directory. If only one peer
+ * reports a different id, that peer may be the misconfigured one, so this peer merely refuses to link with it. If a
+ * quorum reports the same foreign id, this peer's own directory or configuration is wrong. This peer can then never
+ * join a quorum, so it can safely stop.
  *
  * <p>Synchronized, because links run on different event loops.
  */
@@ -25,7 +26,7 @@ public final class ForeignPeers {
     private final PeerId self;
     private final LongSupplier ensembleId;
     private final Consumer<String> whenOutvoted;
-    /** The last ensemble id that each unlinked peer reported, if it differs from ours. */
+    /** For each peer that has no link and has reported an ensemble id other than ours, the id that it last reported. */
     private final SortedMap<PeerId, Long> ensembles = new TreeMap<>();
 
     private boolean outvoted;

@@ -17,21 +17,23 @@ import org.reactivestreams.Subscription;
 import reactor.core.CoreSubscriber;
 
 /**
- * One lane of a link: an ordered, bidirectional message stream, implemented as an RSocket request-channel. A channel
- * opens only with its first element, so each side starts with a hello frame that names the lane. Confined to the link's
- * event loop. A failing connection may signal on other threads, but such signals only close the link, which is
- * thread-safe.
+ * One lane of a link: an ordered, bidirectional message stream, implemented as an RSocket request-channel. RSocket
+ * opens a channel only when the first frame is sent, so each side starts with a hello frame that names the lane.
+ *
+ * <p>Confined to the link's event loop. When the connection fails, RSocket may call this class on other threads. Those
+ * calls are safe, because they only close the link, and closing is thread-safe.
  */
 final class LaneStream implements CoreSubscriber<Payload> {
     /**
-     * The flow-control credit of the replication stream (the log lane), whose frames may be large. Replenished when
-     * half is used.
+     * The number of frames that the other peer may send ahead on the log lane, which carries replication. The number is
+     * low because these frames may be large. The receiver grants more credit once it has handled half that many.
      */
     static final int LOG_PREFETCH = 4;
 
     /**
-     * The flow-control credit of the live lane, whose frames are small. Replenished only when half is used, because
-     * granting credit after each frame would double the traffic on an idle link.
+     * The number of frames that the other peer may send ahead on the live lane, which carries small frames such as
+     * pings and votes. The receiver grants more credit only once it has handled half that many, because a credit frame
+     * after every frame would double the traffic on an idle link.
      */
     static final int LIVE_PREFETCH = 16;
 
@@ -50,15 +52,15 @@ final class LaneStream implements CoreSubscriber<Payload> {
     private @Nullable Lane lane;
     private boolean helloReceived;
     private @Nullable Subscription subscription;
-    /** Handled frames whose credit has not been returned yet. */
+    /** The number of live-lane frames that this side has handled since it last granted credit to the sender. */
     private int handled;
 
     /**
      * Creates one end of a lane.
      *
      * @param lane null on the accepting side, which learns the lane from the dialler's hello
-     * @param incoming the inbound frames on the accepting side, where they are subscribed to together with the outbound
-     *     frames; null on the dialling side
+     * @param incoming on the accepting side, the inbound frames; this stream subscribes to them when RSocket subscribes
+     *     to the outbound frames. Null on the dialling side
      */
     LaneStream(PeerLink link, @Nullable Lane lane, @Nullable Publisher<Payload> incoming) {
         this.link = link;
@@ -82,8 +84,8 @@ final class LaneStream implements CoreSubscriber<Payload> {
     }
 
     /**
-     * Queues the encoded messages in the first {@code size} bytes of the array. They are appended to the last queued
-     * frame if they fit, because flow control counts frames.
+     * Queues the encoded messages in the first {@code size} bytes of the array. If they fit, the messages are appended
+     * to the last queued frame. That saves credit, because flow control counts frames and not bytes.
      */
     void offer(byte[] messages, int size) {
         if (size > PeerLink.PAYLOAD_BYTES_MAX) {
@@ -107,8 +109,9 @@ final class LaneStream implements CoreSubscriber<Payload> {
     }
 
     /**
-     * Whether the queue exceeds {@code bytesMax}. The replication window lets a single message of any length through,
-     * so the parts of {@link LongMessages} get an extra allowance.
+     * Whether more than {@code bytesMax} bytes are queued. The parts of {@link LongMessages} do not count, up to the
+     * size of two maximal messages. They are exempt because replication may send a single message that is larger than
+     * its whole window, and such a message must not close the link.
      */
     boolean holdsMoreThan(long bytesMax) {
         if (outgoing.queuedBytes <= bytesMax) {

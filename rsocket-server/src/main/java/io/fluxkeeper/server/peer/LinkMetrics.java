@@ -23,7 +23,7 @@ final class LinkMetrics {
         meters.gauge("fluxkeeper.peer.link.up", "1 while the link to the remote peer is up", up::get, REMOTE, id);
         meters.gauge(
                 "fluxkeeper.peer.queue.bytes",
-                "Encoded bytes queued until the remote peer requests them",
+                "Bytes that wait to be sent until the remote peer grants flow-control credit",
                 queuedBytes::get,
                 REMOTE,
                 id);

@@ -41,7 +41,8 @@ final class LongMessages {
     }
 
     /**
-     * Returns a reader of the messages that this frame completes. It is empty for any part but the last.
+     * Returns a reader of the messages that are complete once this frame has arrived. If the frame is a part of a long
+     * message, but not the last part, the reader is empty.
      *
      * @throws MalformedBytesException if the parts are inconsistent
      */

@@ -45,7 +45,7 @@ final class PeerDialer {
     // Confined to the event loop.
     private long backoffMillis;
     private final DialFailureLog failureLog = new DialFailureLog();
-    /** Whether the other peer ended the attempt, so that the failure reason came from that peer. */
+    /** Whether the other peer responded to the current attempt. If so, a failure is logged without a grace period. */
     private boolean answered;
 
     /** Attempts since the link was last up. */
@@ -147,7 +147,7 @@ final class PeerDialer {
         attempted.onLoop(() -> {
             refusedByHost = error instanceof ConnectException;
             if (refusedByHost) {
-                attempts = 0; // a refused connection says nothing about TLS support
+                attempts = 0; // retry with TLS: a refused connection says nothing about TLS support
             }
             answered = !(error instanceof IOException);
             attempted.close(PeerLink.reasonOf(error));

@@ -29,7 +29,10 @@ record PeerHandshake(int peer, int target, long ensembleId, String consensus, lo
 
     private static final int MAGIC = 0x464b5031;
 
-    /** An RSocket SETUP rejection carries only text, so the ensemble id is parsed from the message. */
+    /**
+     * Matches the rejection of a peer from another ensemble, and captures the rejecting peer's ensemble id. The id has
+     * to be parsed from the message, because an RSocket SETUP rejection carries only text.
+     */
     private static final Pattern FOREIGN =
             Pattern.compile("peer \\d+ belongs to the ensemble \\p{XDigit}+, but peer \\d+ to (\\p{XDigit}{1,16})");
 

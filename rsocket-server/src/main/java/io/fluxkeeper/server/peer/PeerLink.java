@@ -177,8 +177,8 @@ final class PeerLink implements LiveConnection.Listener {
             liveLane = stream;
         }
         if (logLane != null && liveLane != null) {
-            // Notify the slot before answering the last hello. If the slot rejects the link, the other side then never
-            // sees the link come up.
+            // Notify the slot before replying to the last hello. The other peer considers the link up once it has that
+            // reply, which must not happen if the slot rejects the link.
             slot.established(this);
         }
         stream.flush();
@@ -235,7 +235,8 @@ final class PeerLink implements LiveConnection.Listener {
 
     private void returnCredit() {
         if (handledLogFrames.get() >= LaneStream.LOG_PREFETCH / 2 && !closed && logLane != null) {
-            // Return all credit now: frames handled past the halfway mark trigger no wake-up.
+            // Return the credit for all handled frames, even if they are more than half of the prefetch. The replica
+            // wakes this loop only when the count is exactly half, so any remainder might never be returned.
             logLane.request(handledLogFrames.getAndSet(0));
         }
     }
@@ -302,7 +303,10 @@ final class PeerLink implements LiveConnection.Listener {
         slot.metrics().sent(bytes);
     }
 
-    /** Handles any frame but the hello. LinkDown is reported on the same event loop, so no message can follow it. */
+    /**
+     * Passes the messages of a frame other than the hello to the replica. The link reports LinkDown on this same event
+     * loop, so the replica is never handed a message of this link after LinkDown.
+     */
     void received(LaneStream stream, BinaryReader in) {
         if (closed) {
             return;

@@ -56,7 +56,8 @@ public final class PeerLinks implements PeerPort {
      *
      * @param foreign supplies this peer's ensemble id, and tracks peers that report a different id
      * @param codec encodes and decodes all peer messages
-     * @param loaders creates the loader for a received snapshot, given the zxid of the current state's last change
+     * @param loaders creates the loader that builds a state from a received snapshot; its argument is the zxid of the
+     *     last change in this peer's own state
      * @param loops the event loops; the caller must dispose of them after {@link #stop}
      */
     public PeerLinks(
@@ -151,7 +152,10 @@ public final class PeerLinks implements PeerPort {
         wanted.step().handledBy(new Steps(wanted.lastChange()));
     }
 
-    /** Returns a function that sends a repair request, for each linked peer that supports repair. Thread-safe. */
+    /**
+     * Maps each linked peer that supports repair to a function, which sends that peer a repair request and returns the
+     * response. Thread-safe.
+     */
     public SortedMap<PeerId, Function<byte[], Mono<byte[]>>> repairSources() {
         SortedMap<PeerId, Function<byte[], Mono<byte[]>>> sources = new TreeMap<>();
         for (PeerId peer : remotePeers.peers()) {

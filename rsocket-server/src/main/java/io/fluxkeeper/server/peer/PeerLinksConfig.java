@@ -71,17 +71,18 @@ public record PeerLinksConfig(
     /**
      * Timeouts and retry delays.
      *
-     * @param connectTimeout the time from dialling until both lanes are open; the accepting side counts it from the TCP
-     *     connection
+     * @param connectTimeout the time allowed for opening both lanes of a link. The dialling side measures from the
+     *     start of its attempt, and the accepting side from the TCP connection
      * @param retryMin the delay after the first failed attempt; doubles each time, with jitter, up to retryMax
      * @param retryMax the longest retry delay
-     * @param refusedRetryMax the longest retry delay while the other host refuses connections. Its process is then down
-     *     or starting, attempts are cheap, and it should be reached soon
+     * @param refusedRetryMax the longest retry delay while the other host refuses connections. A refusal means that the
+     *     other peer's process is down or starting. Refused attempts are cheap, and a short delay reaches that peer
+     *     soon after it has started
      * @param keepAliveInterval how often each side checks for traffic, and the idle time after which it sends a
      *     keep-alive
-     * @param keepAliveMaxLifetime the idle time after which a socket is considered dead, detected within one more
-     *     interval; says nothing about the health of the replica
-     * @param stateTransferMax how long a snapshot transfer may pin its version of the state
+     * @param keepAliveMaxLifetime the idle time after which a socket is considered dead. Detection may take one more
+     *     keepAliveInterval. Keep-alives test only the connection, not the health of the other replica
+     * @param stateTransferMax how long a snapshot transfer may keep its version of the state from being reclaimed
      */
     public record Timing(
             Duration connectTimeout,
@@ -118,8 +119,9 @@ public record PeerLinksConfig(
         public static final Bounds DEFAULT = new Bounds(16L << 20, 4L << 20, 16_384, 64);
 
         /**
-         * Returns bounds whose live lane also has space for this many bytes of forwarded requests. An overflow would
-         * close the link and lose all of those requests.
+         * Returns bounds whose live-lane queue is larger by {@code bytes}, to make room for client requests that are
+         * forwarded to the leader. If that queue overflowed, the link would close and all queued requests would be
+         * lost.
          */
         public Bounds withRequests(long bytes) {
             return new Bounds(logQueueBytesMax, liveQueueBytesMax + bytes, unencodedFramesMax, connectionsMax);

@@ -47,7 +47,10 @@ final class PeerListener {
     private final RemotePeers remotePeers;
     private final PeerLink.Shared shared;
     private final AtomicInteger connections = new AtomicInteger();
-    /** The last logged rejection for each claimed id (0 to 255), so that retries do not repeat it. */
+    /**
+     * The last logged rejection for each peer id (0 to 255) that callers have claimed. It keeps a caller's retries from
+     * logging the same rejection again.
+     */
     private final Map<Integer, Logged> refusals = new ConcurrentHashMap<>();
 
     private record Logged(String reason, long atNanos) {}
@@ -174,16 +177,17 @@ final class PeerListener {
             return handshake.foreignEnsembleRejection(ours);
         }
         if (current != null && current.incarnation() != handshake.incarnation()) {
-            // If the linked process is dead, its link will go down shortly and the caller's retry will succeed.
+            // Another process with the caller's id is still linked. If that process has died, its link will go down
+            // shortly, and the caller's retry will then succeed.
             return handshake.duplicateProcessRejection(current.remote());
         }
         return null;
     }
 
     /**
-     * Notifies the replica when a caller that is not in this peer's configuration treats this peer as a member of
-     * another ensemble. Such a claim can stop a peer that has data. If this peer has data and uses TLS, the claim
-     * therefore counts only when the caller's certificate matches the caller's address.
+     * Notifies the replica when an unconfigured caller from another ensemble dials this peer as one of its members.
+     * Such a claim can make a peer that has data stop serving. To prevent forged claims, a peer that has data and uses
+     * TLS marks the report as a claim only if the caller's certificate matches the caller's address.
      *
      * @return whether the caller was reported to the replica
      */

@@ -108,8 +108,8 @@ final class PeerSlot {
     }
 
     /**
-     * Reports that the other peer rejected the link, because another process with this peer's id is already connected
-     * there.
+     * Tells the replica that the other peer rejected the link as a duplicate: the other peer is already linked with a
+     * different process that uses this peer's id.
      */
     void reportDuplicateProcess(String why) {
         mailbox.internal(new ReplicaInput.Consensus(new Input.DuplicateId(peer, why)));

@@ -26,7 +26,10 @@ record PeerVersions(int protocolMin, int protocolMax, int semanticsMax) {
     /** The first version of the peer protocol in which each side starts by sending {@link MembershipState}. */
     private static final int MEMBERSHIP_STATE = 3;
 
-    /** The versions that this release supports. Protocol version 2 differs from 1 only by this metadata. */
+    /**
+     * The versions that this release supports. Protocol version 2 added only the exchange of these version numbers, and
+     * is otherwise the same as version 1.
+     */
     static PeerVersions local() {
         return new PeerVersions(1, MEMBERSHIP_STATE, SemanticsVersion.known());
     }
@@ -44,7 +47,10 @@ record PeerVersions(int protocolMin, int protocolMax, int semanticsMax) {
                 .toByteArray();
     }
 
-    /** Parses the payload's metadata; later versions may append to it. */
+    /**
+     * Reads the versions from the payload's metadata, or returns {@link #FIRST} if it has none. Trailing bytes are
+     * ignored, so that later releases can add fields.
+     */
     static PeerVersions of(Payload payload) {
         if (!payload.hasMetadata()) {
             return FIRST;

@@ -22,7 +22,10 @@ final class RepairTransfer {
 
     private static final byte[] MARK = {'R'};
     private static final int PARTS_IN_FLIGHT = 8;
-    /** The limit on responses in memory, across all peers. A rejected peer retries. */
+    /**
+     * The maximum number of repair responses that this peer serves at once, to all peers together. Further requests are
+     * rejected, and the requesting peers retry.
+     */
     private static final int RESPONSES_MAX = 4;
 
     private static final Duration SILENCE_MAX = Duration.ofSeconds(30);

@@ -109,7 +109,8 @@ final class SnapshotReceiver implements CoreSubscriber<Payload> {
     }
 
     /**
-     * Requests at least half a window at a time, so that the leader reads the parts in one go. Runs on the event loop.
+     * Requests more parts once at least half of the window is free. Requesting many parts together lets the leader read
+     * them in one batch. Runs on the event loop.
      */
     private void requestMore(Subscription from) {
         int parts = window.parts();
@@ -231,7 +232,10 @@ final class SnapshotReceiver implements CoreSubscriber<Payload> {
         });
     }
 
-    /** An I/O error in the new file must fail only this transfer, not the peer, so these tasks never throw. */
+    /**
+     * Runs a task on the store thread. The task must not throw: an exception on that thread stops the whole peer,
+     * whereas an I/O error in the new file should fail only this transfer.
+     */
     private void onStoreThread(Runnable task) {
         shared.storeThread.execute((inUse, files) -> task.run());
     }

@@ -30,10 +30,11 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * The leader's side of snapshot transfers. Pins a version of the state, which keeps that version readable, and streams
- * it in parts as fast as the follower requests them. Offers are confined to the store thread. That thread unpins each
- * version exactly once: when the stream ends, {@link #release} is called, the link goes down, or
- * {@code stateTransferMax} passes.
+ * The leader's side of snapshot transfers. The sender pins a version of the state, so that the version stays readable
+ * while writes continue. It then streams that version in parts, as fast as the follower requests them.
+ *
+ * <p>Only the store thread accesses the offered snapshots. It unpins each version exactly once, at the first of these
+ * events: the stream ends, {@link #release} is called, the link goes down, or {@code stateTransferMax} passes.
  */
 final class SnapshotSender {
     /** The target size of a chunk. A single larger row makes a larger chunk. */
@@ -70,11 +71,12 @@ final class SnapshotSender {
     }
 
     /**
-     * Pins the current state for a transfer and sends SnapshotPinned to the replica. SnapshotReleased always follows.
+     * Pins the current state for a transfer, and sends SnapshotPinned to the replica unless the link is already down.
+     * In either case, the replica receives SnapshotReleased when the state is unpinned.
      */
     void offer(Effect.PinSnapshot wanted) {
         storeThread.execute((inUse, files) -> {
-            inUse.commit(); // the last checkpoint may be ten seconds old
+            inUse.commit(); // checkpoint now, because the last checkpoint may be ten seconds old
             Offer offer = new Offer(wanted, inUse.pin());
             offers.put(wanted.transfer(), offer);
             if (!links.isUp(wanted.to(), wanted.link())) {

@@ -4,17 +4,17 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides how many snapshot parts may be in flight. Heartbeats queue behind the parts on the same connection, and a
- * peer whose heartbeats are late is considered dead. The window is therefore limited to what the link can carry in a
- * fraction of the heartbeat timeout. A fast link needs a large window, because the leader can read parts only between
- * checkpoints, and then reads all requested parts at once.
+ * Decides how many snapshot parts may be in flight. On a slow link the window must be small: heartbeats queue behind
+ * the parts on the same connection, and a peer whose heartbeats are late is considered dead. On a fast link the window
+ * must be large: the leader can read parts only between checkpoints, and it reads only as many as have been requested.
+ * The window is therefore as many parts as the link can carry in a fraction of the heartbeat timeout.
  */
 final class SnapshotWindow {
     static final int PARTS_MIN = 4;
     static final int PARTS_MAX = 64;
     static final int PARTS_FIRST = 16;
 
-    /** A fifth of the default time for which a peer may be silent. */
+    /** The time within which the link should deliver all parts in flight: a fifth of the default heartbeat timeout. */
     private static final long IN_FLIGHT_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
     /**

@@ -32,7 +32,7 @@ public final class AuditFile {
         try {
             DiskFiles unused = new DiskFiles(data); // create the directory now; Logback would make it world-readable
         } catch (IOException cannot) {
-            System.clearProperty(AUDIT); // startup will fail too, and report the cause
+            System.clearProperty(AUDIT); // not reported here: starting the peer fails for the same reason
         }
     }
 }

@@ -11,8 +11,9 @@ import java.nio.file.Path;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks a {@code --data} flag that overrides {@code data:} in the file. Service units pass the flag, so an operator
- * who moves the data and edits only the file would otherwise start a peer with an empty tree.
+ * Checks a {@code --data} flag that overrides {@code data:} in the configuration file. Service units pass this flag. An
+ * operator might move the data and update only the file, so that the flag still names the old directory. Without this
+ * check, the peer would then start with an empty tree.
  */
 public final class DataOverride {
     /** Every data directory that has been used contains this file, even if the journal is elsewhere. */
@@ -55,7 +56,8 @@ public final class DataOverride {
     }
 
     /**
-     * Several peers on one machine may share a configuration file, and each override its data directory with a flag.
+     * Whether a peer with a different id wrote this directory. That is not a mistake: several peers on one machine may
+     * share a configuration file, and each pass its own directory with {@code --data}.
      */
     private static boolean belongsToAnotherPeer(ServerConfig config, Path directory) {
         try {

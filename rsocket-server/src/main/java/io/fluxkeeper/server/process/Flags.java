@@ -9,7 +9,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Option;
 
-/** The server's flags. Values are kept as text, so that the same {@link ConfigKey}s parse flags and the file. */
+/**
+ * The server's command-line flags. Their values are kept as text, so that the same {@link ConfigKey}s can parse both
+ * the flags and the configuration file.
+ */
 @Command(
         name = "fluxkeeper-server",
         sortOptions = false,
@@ -84,7 +87,7 @@ public final class Flags {
 
     @Option(
             names = "--accept-loss",
-            description = "Unsafe recovery: continue despite lost writes. Use only if no quorum is intact.")
+            description = "Unsafe recovery: accept the loss of committed writes. Use only if no quorum is intact.")
     boolean acceptLoss;
 
     @Option(

@@ -7,8 +7,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Halts the process when the heap is exhausted. The peer could neither serve nor stop gracefully, and its open sockets
- * would delay failover. This class does not allocate when it halts.
+ * Halts the process when the heap is exhausted. A peer without free heap can neither serve nor stop gracefully. If it
+ * kept running, its sockets would stay open, and the other peers would take longer to fail over. The code that halts
+ * the process allocates no memory.
  */
 public final class HeapExhausted {
     private static final byte[] LINE =

@@ -26,8 +26,8 @@ public record RepairDirectory(
     private static final Duration STORE_TIMEOUT = Duration.ofSeconds(30);
 
     /**
-     * Returns the voters, or an empty set if this peer is a quorum by itself, in which case no other peer could repair
-     * it.
+     * Returns the voters of the ensemble. Returns an empty set if they are unknown, or if this peer alone is a quorum:
+     * no other peer then holds the data that a repair would need.
      */
     public Set<PeerId> votersIfReplicated() {
         try {

@@ -31,25 +31,29 @@ import reactor.core.publisher.Mono;
 
 /**
  * Decides when to repair damage to the state file or the journal, and runs {@link DirectoryRepair}. Every repair ends
- * with an in-process restart, so that recovery stays the only code that validates a data directory.
+ * by restarting the peer within the process. The repaired directory thus goes through normal startup recovery, and no
+ * second piece of code has to validate it.
  */
 public final class RepairThread implements WorkerThread.Work {
 
     private static final Logger LOG = LoggerFactory.getLogger(RepairThread.class);
 
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-    /** A snapshot from a leader is the simpler repair, so wait this many checks for an election to finish. */
+    /**
+     * The number of checks without a leader to wait before repairing. If an election finishes in that time, the leader
+     * sends a snapshot, which is a simpler way to repair this peer.
+     */
     private static final int LEADERLESS_CHECKS = 2;
     /**
-     * With {@code --accept-loss}, wait this many checks for absent peers, which may have intact copies. This is well
-     * below the time after which that flag forces a new ensemble.
+     * With {@code --accept-loss}, the number of checks to wait for absent peers before a repair that loses data. Those
+     * peers may have intact copies. The wait ends well before the same flag makes this peer force a new ensemble.
      */
     private static final int ABSENT_PEER_CHECKS = 10;
     /** Look for deleted files once in this many checks. */
     private static final int FILE_CHECKS = 5;
     /**
-     * The backoff after a failed attempt doubles up to this many checks. It is reset when the set of linked peers
-     * changes.
+     * The maximum number of checks to skip between two repair attempts. The pause doubles after each failed attempt,
+     * and is reset when the set of linked peers changes.
      */
     private static final int PAUSE_CHECKS_MAX = 64;
 
@@ -162,8 +166,9 @@ public final class RepairThread implements WorkerThread.Work {
     }
 
     /**
-     * Restarts the peer if data files have been deleted, because an orderly stop rewrites them. Does not restart while
-     * the journal is missing too: a stop cannot rewrite the journal, and the start would fail.
+     * Restarts the peer if its state file or metadata files have been deleted, because a graceful stop writes those
+     * files again. If the journal has been deleted too, the peer keeps running: a stop cannot write the journal again,
+     * so the following start would fail.
      *
      * @return whether a restart was triggered
      */
@@ -172,7 +177,7 @@ public final class RepairThread implements WorkerThread.Work {
         if (directory.states().names().isEmpty()) {
             deleted.add("the state file");
         }
-        boolean confirmed = filesWereMissing; // one listing can miss a file that is being replaced
+        boolean confirmed = filesWereMissing; // check twice: a listing can miss a file that is being replaced
         filesWereMissing = !deleted.isEmpty() && peer.membership() == Membership.FOUNDED && peer.isServing();
         if (!filesWereMissing || !confirmed) {
             return false;
@@ -246,8 +251,9 @@ public final class RepairThread implements WorkerThread.Work {
     }
 
     /**
-     * Restarts only if all voters are linked and other peers have the damaged rows. With a voter missing, a restart
-     * could cost the ensemble its quorum while the tree in memory is still intact.
+     * Restarts the peer to replace its damaged state file, but only if all voters are linked and other peers have
+     * intact copies of the damaged rows. Waiting is safe, because the tree in memory is still intact. Restarting while
+     * a voter is missing could leave the ensemble without a quorum.
      */
     private void restartIfCovered(Set<PeerId> linked, List<RepairSource> others) throws IOException {
         if (!areAllLinked(linked)) {

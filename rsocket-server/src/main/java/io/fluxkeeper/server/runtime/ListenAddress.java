@@ -64,8 +64,9 @@ final class ListenAddress {
     }
 
     /**
-     * Whether other machines are expected to connect. They are if any peer is remote, or if a single peer's name
-     * resolves to 127.0.1.1, a mapping that comes from the OS rather than from the user.
+     * Whether other machines are expected to connect. In an ensemble of several peers, they are expected if any peer
+     * has a non-loopback host. For a single peer, they are expected if its host name resolves to 127.0.1.1: the OS
+     * creates that mapping, so it does not mean that the user wants local connections only.
      */
     private boolean expectsRemoteConnections(String host) {
         return config.isAlone()

@@ -107,8 +107,9 @@ public final class PeerAssembly implements PeerComponents {
     private static final int FEW_PROCESSORS = 2;
 
     /**
-     * How long a new single peer waits for an existing ensemble to connect before it bootstraps: one connect timeout
-     * plus the longest retry delay.
+     * How long a single peer with an empty data directory waits before it bootstraps a new ensemble. The peer may
+     * belong to an existing ensemble, whose members need time to dial it: one connect timeout plus the longest retry
+     * delay.
      */
     private static final Duration BOOTSTRAP_DELAY =
             PeerLinksConfig.Timing.DEFAULT.connectTimeout().plus(PeerLinksConfig.Timing.DEFAULT.retryMax());
@@ -138,7 +139,8 @@ public final class PeerAssembly implements PeerComponents {
     }
 
     /**
-     * Creates an assembly without the bootstrap delay, for newly allocated ports, which no existing ensemble can know.
+     * Creates an assembly that bootstraps without delay. Use it only with newly allocated ports: no existing ensemble
+     * can know those ports, so there is no need to wait for one to connect.
      */
     public static PeerAssembly onFreshPorts() {
         return new PeerAssembly(false);
@@ -182,7 +184,7 @@ public final class PeerAssembly implements PeerComponents {
                 recovered.versionNeeded(),
                 watchBudget);
         StateSize stateSize = new StateSize();
-        Closeable lock = recovered.lock(); // capture only the lock, so the recovered entries can be collected
+        Closeable lock = recovered.lock(); // the lambda below must not keep the recovered entries in memory
         return new Opened(
                 ReplicaSteps.of(replica, stateSize),
                 stateSize,
@@ -207,7 +209,10 @@ public final class PeerAssembly implements PeerComponents {
         return opened != null && !opened.votersIfReplicated().isEmpty();
     }
 
-    /** Without a peer port, a member of a larger ensemble would wait for the others for ever. */
+    /**
+     * Refuses to start a member of a larger ensemble that has no peer port, because it would wait for the other members
+     * for ever.
+     */
     private static void requirePeerPort(ServerConfig config, PeerRecovery.Recovered recovered) throws IOException {
         if (!hasPeerPort(config)
                 && !recovered.log().acceptsLoss()
@@ -235,8 +240,8 @@ public final class PeerAssembly implements PeerComponents {
     }
 
     /**
-     * Returns the id of this run. It comes from the clock and a random number instead of the disk, so that a wiped peer
-     * never reuses an id.
+     * Returns the id of this run of the peer. The id is built from the clock and a random number. A counter on disk
+     * would start again when the data directory is wiped, and would then repeat earlier ids.
      */
     private static long incarnation() {
         return System.currentTimeMillis() << INCARNATION_RANDOM_BITS
@@ -276,8 +281,8 @@ public final class PeerAssembly implements PeerComponents {
     }
 
     /**
-     * Runs an fsync on a new thread. This happens only when the journal goes idle, so a long-lived thread would not pay
-     * off.
+     * Runs an fsync on a new thread. The journal requests such an fsync only when it goes idle, which is too rare to
+     * justify a permanent thread.
      */
     private static void inBackground(Runnable fsync) {
         Thread thread = new Thread(fsync, "fluxkeeper-sidecar");
@@ -519,7 +524,7 @@ public final class PeerAssembly implements PeerComponents {
         if (member != null && (!alone || config.zooKeeperAdvertised().address() != null)) {
             listener.advertise(config.zooKeeperAdvertised().or(Listening.at(member.host(), server.address())), server);
         } else if (hasMemberList) {
-            listener.advertise(null, server); // in a copied data directory, this removes the original's addresses
+            listener.advertise(null, server); // a copied data directory still lists the original peers; unlist them
         }
         return new ZooKeeperPort(listener, server);
     }

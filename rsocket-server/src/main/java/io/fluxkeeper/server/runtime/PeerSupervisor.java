@@ -19,7 +19,10 @@ public final class PeerSupervisor {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerSupervisor.class);
 
-    /** Limits the restarts, so that a disk that keeps corrupting data stops the peer and an operator notices. */
+    /**
+     * The maximum number of restarts within {@link #RESTART_WINDOW}. If a disk keeps corrupting data, the peer stops
+     * instead of repairing itself for ever, so that an operator notices.
+     */
     static final int RESTARTS_MAX = 5;
 
     static final Duration RESTART_WINDOW = Duration.ofMinutes(10);

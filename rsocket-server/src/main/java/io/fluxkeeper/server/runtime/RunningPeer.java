@@ -271,7 +271,7 @@ public final class RunningPeer implements ReplicaListener {
         meters.gauge("fluxkeeper.quotas.exceeded", "Paths that exceed a soft quota limit", size::quotasExceeded);
         meters.counter(
                 "fluxkeeper.states.differ",
-                "State divergences that this leader detected and no quorum could resolve",
+                "Times this leader saw peers' states differ, with no quorum to show which is right",
                 differences::sum);
         meters.counter(
                 "fluxkeeper.access.would.refuse",
@@ -422,9 +422,10 @@ public final class RunningPeer implements ReplicaListener {
     }
 
     /**
-     * Reports the peer as ready. In a new ensemble, it first waits for the initial transaction, which raises the
-     * semantics version; until then, requests that need a newer version are rejected and ACLs are ignored. The wait has
-     * a timeout, because that transaction is not proposed while a peer is missing or runs an older release.
+     * Reports the peer as ready. In a new ensemble, the peer first waits for the initial transaction, which raises the
+     * semantics version. Before that transaction, the peer would ignore ACLs and reject requests that need a newer
+     * version. The wait has a timeout, because the leader does not propose the transaction while any peer is missing or
+     * runs an older release.
      */
     private void becomeReady() {
         if (status.applied().equals(Zxid.ZERO)) {

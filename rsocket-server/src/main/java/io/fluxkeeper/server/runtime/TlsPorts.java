@@ -19,7 +19,7 @@ final class TlsPorts {
         }
         try {
             PeerTls tls = PeerTls.of(settings.files(), settings.peers() == TlsUse.BOTH);
-            if (settings.clients() == TlsUse.OFF) { // otherwise the client port reports these certificates
+            if (settings.clients() == TlsUse.OFF) { // otherwise the client port registers the same gauges
                 tls.registerMeters(meters);
             }
             tls.registerPlainMeters(meters);

@@ -12,8 +12,8 @@ final class PlainConnections {
     private final AtomicInteger open = new AtomicInteger();
 
     /**
-     * A running total, because connections from the command line and from health checks are too short to show in the
-     * gauge.
+     * The number of connections without TLS that have ever been opened. Connections from the command line and from
+     * health checks close too quickly to show in the gauge of open connections.
      */
     private final AtomicLong opened = new AtomicLong();
 

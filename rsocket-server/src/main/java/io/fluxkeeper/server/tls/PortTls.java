@@ -39,7 +39,7 @@ public final class PortTls implements AutoCloseable {
 
     static final String VERSION = "TLSv1.3";
 
-    /** ZooKeeper clients up to 3.8 offer nothing newer by default. */
+    /** Accepted for ZooKeeper clients up to version 3.8, which by default offer no newer TLS version. */
     private static final String OLD_VERSION = "TLSv1.2";
 
     /** Set on a connection that did not use TLS although the port requires it. */
@@ -113,7 +113,8 @@ public final class PortTls implements AutoCloseable {
     }
 
     /**
-     * Whether the connection lacks the TLS that its port requires. It must be rejected as soon as the protocol allows.
+     * Whether the client connected without TLS although the port requires TLS. The caller must then reject the
+     * connection, at the first point where its protocol can do so.
      */
     public static boolean isMissing(Channel channel) {
         return channel.hasAttr(TLS_MISSING);

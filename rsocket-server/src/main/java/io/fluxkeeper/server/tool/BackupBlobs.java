@@ -18,8 +18,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Spools the blobs of selected znodes to a temporary file, because a backup stores blobs after all znodes and in a
- * different order.
+ * Copies the blobs of selected znodes from a backup to a temporary file, where they can be looked up by znode. A backup
+ * cannot be read that way: it stores the blobs after all znodes, and not in the order of the znodes.
  */
 final class BackupBlobs implements Closeable {
     private final Set<BlobRef> wanted = new HashSet<>();

@@ -17,9 +17,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines the outcome of each journal entry, since the journal stores only requests, including rejected ones.
- * Entries after the checkpoint are re-executed in memory. Earlier entries are looked up in the change log, as far back
- * as that log goes.
+ * Determines the outcome of each journal entry. The journal itself stores only the requests, and does not show whether
+ * a request succeeded. This class re-executes the entries after the checkpoint in memory. It looks up earlier entries
+ * in the change log; the outcome of an entry that is older than the change log is unknown.
  */
 final class Outcomes {
     /** One change to a znode. */
@@ -51,7 +51,10 @@ final class Outcomes {
         return new Outcomes(new StateMachine(), Map.of(), Zxid.ZERO);
     }
 
-    /** For a journal that starts after {@code base}. The store must have applied {@code base}. */
+    /**
+     * Creates the lookup for a journal whose first entry follows {@code base}. The state in the store must include all
+     * transactions up to {@code base}.
+     */
     static Outcomes around(StateStore store, Zxid base) throws IOException {
         StateMachine.Loader loader = StateMachine.loader();
         Map<Zxid, List<Changed>> logged = new HashMap<>();

@@ -30,7 +30,7 @@ final class VerifyCommand extends StoppedPeerTool {
         if (!results.stream().allMatch(DirectoryCheck.Result::intact)) {
             throw new IOException("The data of peer " + peer
                     + " is damaged. Start the peer while the others run: it repairs itself, or says what to do."
-                    + " A single peer reports at startup what can be recovered");
+                    + " A single peer has no other copy, and reports at startup what can be recovered");
         }
     }
 }

@@ -45,9 +45,12 @@ final class InMemoryEnsemble {
     private static final long INCARNATION = 1;
     /** The number of every link. One number is enough, because links are never reopened. */
     private static final long LINK = 1;
-    /** The limit on rounds of batches until all peers are idle. An election, the longest case, takes about twenty. */
+    /**
+     * The maximum number of rounds to run before all peers must be idle. In one round, each peer processes one batch of
+     * inputs. An election, the longest case, takes about twenty rounds.
+     */
     private static final int ROUNDS_MAX = 1_000;
-    /** The limit on ticks to wait for a response. A heartbeat on a follower takes one. */
+    /** The maximum number of ticks to wait for a response. A heartbeat that is sent to a follower needs one tick. */
     private static final int ANSWER_TICKS_MAX = 10;
 
     private final SortedMap<PeerId, InMemoryPeer> peers = new TreeMap<>();

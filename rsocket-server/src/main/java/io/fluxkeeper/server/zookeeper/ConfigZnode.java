@@ -44,8 +44,8 @@ final class ConfigZnode implements Disposable {
     private static final byte[] NO_PASSWORD = {};
 
     /**
-     * The retry delay until registration succeeds. The ensemble may have no leader yet, or another peer may write
-     * first.
+     * The delay between attempts to register. An attempt can fail because the ensemble has no leader yet, or because
+     * another peer updates the znode at the same time.
      */
     private static final long RETRY_MILLIS = 500;
 
@@ -57,12 +57,15 @@ final class ConfigZnode implements Disposable {
     private final @Nullable HostPort address;
     private final long number;
 
-    /** The number of attempts so far, negated while this peer is registered. */
+    /**
+     * The number of attempts so far. It is negated once this peer is registered, so that it matches no attempt's
+     * number, and late replies and retry timers are ignored.
+     */
     private int attempts;
 
     /**
-     * The current members. Null while the membership still comes from the peers' startup configuration; no entry is
-     * removed then, because an absent peer may return.
+     * The current members, or null while the ensemble has no member list other than the peers' startup configuration.
+     * While this is null, no other peer's entry is removed from the znode, because an absent peer may still return.
      */
     private @Nullable Set<PeerId> members;
 

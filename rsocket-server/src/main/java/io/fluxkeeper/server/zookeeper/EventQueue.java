@@ -13,8 +13,9 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Queues one connection's unencoded watch events, and the responses that must follow them. Events are encoded only as
- * fast as the socket accepts them, so a burst needs no buffers per connection. Confined to the connection's event loop.
+ * Queues one connection's watch events, and the responses that must be sent after them. The queue holds events
+ * unencoded, and encodes them only as fast as the socket accepts them. A burst of events therefore does not have to be
+ * buffered in encoded form for every connection. Confined to the connection's event loop.
  */
 final class EventQueue implements UnsentEvents.Backlog {
     /**
@@ -36,7 +37,10 @@ final class EventQueue implements UnsentEvents.Backlog {
         final EventBatch.Selection selection;
         final Iterator<WatchedEvent> rest;
 
-        /** The number that {@link UnsentEvents#add} returned, or 0 while these events are not counted. */
+        /**
+         * The sequence number that {@link UnsentEvents#add} assigned to these events, or 0 if they have not been
+         * charged to the memory limit for unsent events.
+         */
         long number;
 
         Events(EventBatch.Selection selection) {
@@ -51,7 +55,7 @@ final class EventQueue implements UnsentEvents.Backlog {
     private final Runnable tooSlow;
     private final ArrayDeque<QueueItem> entries = new ArrayDeque<>(1);
 
-    /** The entries that {@link UnsentEvents} counts, in order. */
+    /** The queued events that have been charged to the memory limit of {@link UnsentEvents}, oldest first. */
     private final ArrayDeque<Events> counted = new ArrayDeque<>(1);
 
     /** Events added since the last {@link #drain}. */

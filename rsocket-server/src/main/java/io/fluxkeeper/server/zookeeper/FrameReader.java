@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Splits the input into length-prefixed frames, and checks each length before buffering its frame. A connection may
- * start with a four-letter word instead, which is passed on as a string. Frames that are not admitted yet wait here,
- * and count as incomplete.
+ * start with a four-letter word instead, which is passed on as a string. A complete frame stays in this decoder's
+ * buffer until the {@link Gate} admits it. Until then, its memory is charged to the budget for partial frames.
  */
 final class FrameReader extends ByteToMessageDecoder {
 
@@ -45,8 +45,8 @@ final class FrameReader extends ByteToMessageDecoder {
     private boolean frameWaiting;
 
     /**
-     * Whether the client has closed its side and the remaining input is arriving. Reading must not be paused then,
-     * because Netty could not resume it.
+     * Whether the client has half-closed the connection and Netty is delivering the remaining input. Reading must not
+     * be paused from then on, because Netty cannot resume reading from a half-closed connection.
      */
     private boolean readingToEnd;
 
@@ -155,8 +155,8 @@ final class FrameReader extends ByteToMessageDecoder {
     }
 
     /**
-     * Some clients, such as health checks, close their side before they get a response. Their buffered input must still
-     * be processed.
+     * Keeps the buffered input when the client half-closes the connection. Some clients, such as health checks,
+     * half-close right after sending a request, and still expect the response.
      */
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {

@@ -48,8 +48,8 @@ final class OpCode {
     }
 
     /**
-     * Whether the request contains a list, so that its decoded form may be many times its wire size. Decoding such a
-     * request has no side effects.
+     * Whether requests with this opcode contain a list. Once decoded, such a request may take many times its wire size
+     * in memory. Decoding these requests has no side effects, so a connection may decode one just to measure it.
      */
     static boolean hasList(int operation) {
         return switch (operation) {

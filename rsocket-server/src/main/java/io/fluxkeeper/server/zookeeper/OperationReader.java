@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes one write operation, alone or within a multi. Always consumes all of its bytes, even if it is invalid. */
+/**
+ * Decodes one write operation, alone or within a multi. The reader consumes all bytes of the operation even if it
+ * rejects the operation, so that the next operation of a multi can still be read.
+ */
 final class OperationReader {
     private static final List<Acl> OPEN = List.of(Acl.OPEN);
 

@@ -22,15 +22,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session of a client that has not met {@code access.required} yet. ZooKeeper's protocol opens the session before
- * the client can authenticate. A session that is still provisional is closed when its connection ends. Used on the
- * connection's event loop, except where noted.
+ * The session of a client that has not yet authenticated as {@code access.required} demands. Such sessions exist
+ * because ZooKeeper's protocol opens the session before the client can authenticate. If the connection ends while the
+ * client is still unauthenticated, this peer closes the session. Used on the connection's event loop, except where
+ * noted.
  */
 final class ProvisionalSession {
     private static final long ADMISSION_RETRY_MILLIS = 50;
     private static final long CLOSE_RETRY_MILLIS = 2_000;
 
-    /** The time allowed for the client's first credentials to arrive, before the session may be evicted. */
+    /**
+     * How long a session is protected from eviction after it opens, or after its client last sent credentials. This
+     * gives the client time to authenticate.
+     */
     private static final long GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private static final byte[] NO_PASSWORD = {};
@@ -49,7 +53,10 @@ final class ProvisionalSession {
     private boolean opening;
     private boolean resolved;
 
-    /** Notifies the replica that the connection has closed. Deferred until the session is known. */
+    /**
+     * The pending action that tells the replica that the connection has closed. If the session is still being opened,
+     * the action waits for the replica's reply, because this object needs the session id to close the session.
+     */
     private @Nullable Runnable heldDisconnect;
 
     // Read by the event loops of other connections.
@@ -87,7 +94,10 @@ final class ProvisionalSession {
                 .value();
     }
 
-    /** Tries to get a provisional slot. Retries until one is free, or until the setup timeout closes the connection. */
+    /**
+     * Runs {@code connect} if this peer has room for another provisional session. Otherwise retries until there is
+     * room, or until the setup timeout closes the connection.
+     */
     private void admit(long sessionsMax, Runnable connect) {
         if (resolved) {
             return;
@@ -149,8 +159,9 @@ final class ProvisionalSession {
     }
 
     /**
-     * Closes the session, and retries until that succeeds. Attaches the session first, because the client may have
-     * moved the session to another connection to keep it alive.
+     * Closes the session, and retries until that succeeds. The client may have moved the session to another connection
+     * to keep it alive. This method therefore first attaches the session to an internal connection, and then sends the
+     * close request on that connection.
      */
     private void close(ServerReply.SessionOpened opened) {
         evictable = false;

@@ -14,19 +14,19 @@ import java.util.Set;
  */
 final class ProvisionalSessions {
     /**
-     * A peer's provisional sessions are limited to {@code sessionsMax} divided by this number. Even seven peers then
-     * leave some sessions for authenticated clients.
+     * The limit on provisional sessions per peer is {@code sessionsMax} divided by this number. Even if all peers of a
+     * seven-peer ensemble reach that limit, an eighth of the sessions remains for authenticated clients.
      */
     private static final int SHARE_DIVISOR = 8;
 
-    /** Oldest first; an address without sessions has no entry. */
+    /** The provisional sessions of each client address, oldest first. An address without sessions has no entry. */
     private final Map<InetAddress, Set<ProvisionalSession>> byAddress = new HashMap<>();
 
     private int count;
 
     /**
-     * Adds the session if the limit allows. Otherwise returns false, and evicts a session of the address that has the
-     * most, so that a retry can succeed.
+     * Adds the session and returns true if the limit allows. Otherwise returns false, and makes room for a retry: it
+     * finds the client address with the most provisional sessions, and evicts that address's oldest evictable session.
      */
     boolean tryAdd(ProvisionalSession session, long sessionsMax) {
         Optional<ProvisionalSession> victim;

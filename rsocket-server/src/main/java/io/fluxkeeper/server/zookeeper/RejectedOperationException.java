@@ -2,7 +2,10 @@ package io.fluxkeeper.server.zookeeper;
 
 import io.fluxkeeper.core.protocol.ErrorCode;
 
-/** Rejects a request during decoding, without going through the log. The error is still sent in request order. */
+/**
+ * Thrown when decoding shows that a request is invalid. The request is then not written to the replicated log, but its
+ * error response is still sent after the responses to earlier requests.
+ */
 final class RejectedOperationException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

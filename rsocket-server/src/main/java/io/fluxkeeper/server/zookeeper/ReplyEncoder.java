@@ -37,7 +37,10 @@ final class ReplyEncoder {
     private static final int AUTH_FAILED = -115;
     private static final int RECONFIG_DISABLED = -123;
 
-    /** {@code Code.SessionClosedRequireSaslAuth}, whatever the scheme. */
+    /**
+     * ZooKeeper's {@code Code.SessionClosedRequireSaslAuth}. Despite its name, the code is also sent when the required
+     * authentication scheme is not SASL.
+     */
     private static final int AUTHENTICATION_REQUIRED = -124;
 
     private final ByteBufAllocator allocator;
@@ -70,7 +73,10 @@ final class ReplyEncoder {
         return end(out);
     }
 
-    /** The frame that puts a client into the state {@code AuthFailed}, whichever response it is waiting for. */
+    /**
+     * Encodes an authentication failure. This frame puts the client into the state {@code AuthFailed}, even if the
+     * client is waiting for the response to another request.
+     */
     ByteBuf notAuthenticated(Zxid applied) {
         ByteBuf out = begin();
         out.writeInt(AUTHENTICATION_XID).writeLong(applied.value()).writeInt(AUTH_FAILED);

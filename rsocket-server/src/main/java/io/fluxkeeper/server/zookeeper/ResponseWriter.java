@@ -16,8 +16,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /**
- * Writes a connection's output, on its event loop. Large responses are flow-controlled: the replica gets credit for
- * more when the client has read one. Watch events have no flow control, and wait in an {@link EventQueue}.
+ * Writes a connection's output, on its event loop. Large responses are flow-controlled: each time one has been written
+ * to the socket, this class tells the replica, which may then produce more. Watch events have no flow control, and wait
+ * in an {@link EventQueue}.
  */
 final class ResponseWriter {
     /** The limit on unread small responses. Above it, no more requests are read from the client. */
@@ -35,7 +36,10 @@ final class ResponseWriter {
     /** Whether something was written since the last flush. */
     private boolean unflushed;
 
-    /** The pending bytes of large responses, which the replica's budget already covers. */
+    /**
+     * The unsent bytes of large responses. They do not count towards {@link #SMALL_BYTES_MAX}, because the replica's
+     * response budget already limits them.
+     */
     private long countedElsewhere;
 
     private final EventQueue events;
@@ -43,8 +47,9 @@ final class ResponseWriter {
     /**
      * Creates the writer of one connection.
      *
-     * @param whenDrained called when the client has read output that may have paused its requests
-     * @param tooSlow closes the connection because of its unread events
+     * @param whenDrained called when pending output has been sent, so that the connection can resume reading requests
+     *     if it had paused
+     * @param tooSlow closes the connection when the client has too many unread events
      */
     ResponseWriter(
             long connection,

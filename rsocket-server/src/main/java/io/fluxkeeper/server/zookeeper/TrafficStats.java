@@ -40,8 +40,8 @@ final class TrafficStats {
     }
 
     /**
-     * Records a latency. The sum is written last and read first, so that a reader never sees an average above the
-     * maximum.
+     * Records the latency of a response. This method updates the sum of latencies last, and readers read the sum first.
+     * A reader on another thread therefore never computes an average that is above the maximum.
      */
     void sent(long tookNanos) {
         if (tookNanos > longest.getPlain()) {
@@ -81,7 +81,10 @@ final class TrafficStats {
         return sent.get();
     }
 
-    /** Rounded down, while {@link #maxMillis} is rounded up, so that the average always lies between them. */
+    /**
+     * The shortest latency, rounded down. {@link #maxMillis} rounds up, so the unrounded average always lies between
+     * the two.
+     */
     long minMillis() {
         long least = shortest.get();
         return least == Long.MAX_VALUE ? 0 : least / MILLI;

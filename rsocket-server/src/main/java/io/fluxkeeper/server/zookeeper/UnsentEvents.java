@@ -8,9 +8,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the heap used by the unsent watch events of all connections. The ZooKeeper protocol has no flow control, so
- * above the limit the connection that is furthest behind is closed. An event counts once, however many connections wait
- * for it. Used by all event loops, but only for connections whose sockets are full.
+ * Limits the heap used by the unsent watch events of all connections. The ZooKeeper protocol cannot slow down events,
+ * so when the limit is exceeded, this class closes the connection with the oldest unsent event. An event that several
+ * connections share is counted only once. All event loops use this class, but only for events that they could not write
+ * immediately.
  */
 final class UnsentEvents {
     /** A connection with unread events. */
@@ -30,7 +31,10 @@ final class UnsentEvents {
     /** For each connection, the number of its queued {@link EventBatch.Selection}s. */
     private final Map<Backlog, Integer> backlogs = new HashMap<>();
 
-    /** The connection being evicted. Its events will free memory, so no other connection is evicted meanwhile. */
+    /**
+     * The connection that is being closed to free memory, if any. No other connection is evicted until this one has
+     * released its events, because that may free enough.
+     */
     private @Nullable Backlog evicted;
 
     private long bytes;
@@ -73,8 +77,9 @@ final class UnsentEvents {
     }
 
     /**
-     * Returns the bytes to charge for a batch, capped so that a single burst never evicts a client. The cap is safe
-     * because the batch's paths were already on the heap, in the tree or in a request.
+     * Returns the bytes to charge for a batch of events: at most half of the limit, so that a single large burst never
+     * evicts a client. Charging too little is safe here, because the batch's paths were already on the heap before the
+     * events existed, either in the tree or in a request.
      */
     private long weightOf(EventBatch batch) {
         return Math.min(batch.heapBytes(), max / 2);

@@ -35,23 +35,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One ZooKeeper client connection, confined to its event loop. It reads a frame only when the connection's FIFO queue,
- * the mailbox and the request budget all have capacity. So a client that sends too much gets back-pressure, as with
- * ZooKeeper, and is never rejected. Reading continues while large responses are unread, so that pings keep the session
- * alive.
+ * One ZooKeeper client connection, confined to its event loop. The connection reads a frame only when its FIFO queue,
+ * the replica's mailbox and the request budget all have capacity. As with ZooKeeper, a client that sends too much is
+ * therefore slowed down and never rejected. Large responses that the client has not read yet do not pause reading,
+ * because the client's pings must still arrive to keep the session alive.
  */
 final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         implements FrontConnection, FrameReader.Gate {
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperConnection.class);
 
-    /** The limit on pending requests. Smaller than a session's write window, so that all of them may be writes. */
+    /**
+     * The maximum number of pending requests per connection. It is below the number of writes that a session may have
+     * in flight, so a connection stays within that limit even if all of its requests are writes.
+     */
     static final int REQUESTS_MAX = 1_000;
 
     /** The initial delay before checking again whether there is memory for a request. */
     private static final long CAPACITY_RETRY_MILLIS = 5;
 
     /**
-     * The delay doubles up to this limit, so that thousands of waiting connections do not keep the event loops busy.
+     * The maximum delay between checks for free memory. The delay doubles after each failed check, so that thousands of
+     * waiting connections do not keep the event loops busy.
      */
     private static final long CAPACITY_RETRY_MILLIS_MAX = 80;
 
@@ -90,7 +94,10 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     /** The total cost of the frame that is awaiting admission, or 0 until it is known. */
     private long cost;
 
-    /** The request that has just been admitted, if it was already decoded to compute its cost. */
+    /**
+     * The decoded form of the frame that has just been admitted, kept to avoid decoding the frame twice. Null unless
+     * computing the frame's cost required decoding it.
+     */
     private @Nullable PendingZooKeeperRequest decoded;
 
     /** The request that was rejected for lack of authentication. Nothing is read after it. */
@@ -417,8 +424,9 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     }
 
     /**
-     * Charges a frame to the request budget. Computing the cost may require decoding the frame. If the frame then has
-     * to wait, the decoded request is dropped and only the bytes are kept.
+     * Charges a frame to the request budget, and returns false if the budget has no room. Computing the cost may
+     * require decoding the frame. If there is no room, this method discards the decoded request, so that a waiting
+     * frame holds only its raw bytes in memory.
      */
     private boolean chargeRequest(ByteBuf in, int offset, int bytes) {
         PendingZooKeeperRequest request = null;
@@ -569,7 +577,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
             out.answer(writer.connected(opened, withReadOnly), reply);
         } else if (reply instanceof ServerReply.Refused refused && refused.code() != ErrorCode.SESSION_EXPIRED) {
             services.warn("disconnected a ZooKeeper client, which will retry: " + refused.message());
-            close(refused.message()); // the protocol's only connect error means "session expired"
+            close(refused.message()); // send no reply: clients read any connect error as "session expired"
         } else {
             out.answer(writer.notConnected(withReadOnly), reply);
             closing = true;

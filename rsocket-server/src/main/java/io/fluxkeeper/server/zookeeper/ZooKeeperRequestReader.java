@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ZooKeeperRequestReader {
     /**
-     * Implements ZooKeeper's sync as a no-op write through the log: a check of a znode that always exists and is
-     * world-readable.
+     * The request that implements ZooKeeper's sync. It goes through the replicated log like a write, but changes
+     * nothing: it only checks a znode that always exists and that everyone may read.
      */
     static final FifoRequest.Write SYNC = new FifoRequest.Write(
             List.of(new Operation.Check(new ZnodePath(ConfigZnode.PATH), Operation.ANY_VERSION)), true);

@@ -102,8 +102,8 @@ final class FaultInjector {
     }
 
     /**
-     * Injects the fault unless the victim is already paused, killed or cut off. Otherwise the end of this fault could
-     * undo a fault that the scenario injected.
+     * Injects the fault unless the victim is already paused, killed or cut off. The scenario may have caused that state
+     * on purpose, and ending the random fault would restart or reconnect the victim against the scenario's intent.
      */
     private void injectIfHealthy(VirtualLoop victim, Duration longest, Consumer<Duration> fault) {
         if (nanosLeft() > 0 && victim.isRunning() && !world.network().isCutOff(victim.machine())) {

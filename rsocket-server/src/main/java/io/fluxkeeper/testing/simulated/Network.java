@@ -67,8 +67,8 @@ final class Network {
     }
 
     /**
-     * Injects the fault shortly after the process next sends a message, when that request or its response is likely to
-     * be in flight.
+     * Injects the fault shortly after the process sends its next message. At that moment, the message or the response
+     * to it is probably still in flight.
      */
     void injectOnNextSend(VirtualLoop process, Runnable fault) {
         pendingFaults.put(process, fault);

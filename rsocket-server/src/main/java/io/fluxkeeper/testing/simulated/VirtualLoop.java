@@ -24,8 +24,8 @@ final class VirtualLoop extends AbstractEventLoop {
     private final String machine;
 
     /**
-     * The tasks that became due during a pause. Bounded by the number of timers, plus the messages that arrive before
-     * their senders time out.
+     * The tasks that became due while the process was paused. The queue needs no limit: it holds only the process's
+     * timers and incoming messages, and senders stop sending once they time out.
      */
     private final ArrayDeque<Runnable> overdue = new ArrayDeque<>();
 

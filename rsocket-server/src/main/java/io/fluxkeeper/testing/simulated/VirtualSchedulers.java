@@ -29,7 +29,10 @@ final class VirtualSchedulers implements Schedulers.Factory {
     private final Scheduler single = new Switch(Schedulers.single());
     private final Scheduler elastic = new Switch(Schedulers.boundedElastic());
 
-    /** True until Reactor has created its shared schedulers from this factory, which any thread may trigger. */
+    /**
+     * True while {@link #use} is installing this factory. Any thread may make Reactor create its shared schedulers
+     * during that time, so the factory then returns a {@link Switch} on every thread.
+     */
     private volatile boolean installing = true;
 
     private VirtualSchedulers() {}

@@ -40,7 +40,10 @@ final class VirtualWorker implements Scheduler.Worker {
         return next;
     }
 
-    /** Repeats at a fixed rate, like real schedulers: runs missed during a pause follow in a burst. */
+    /**
+     * Repeats the task at a fixed rate. As with real schedulers, the executions that a paused process has missed run
+     * one after another when the process resumes.
+     */
     private void repeat(Runnable task, long dueNanos, long periodNanos, Disposable.Swap next) {
         Runnable once = () -> {
             task.run();

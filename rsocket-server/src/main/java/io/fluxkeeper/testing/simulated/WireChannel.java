@@ -24,8 +24,8 @@ final class WireChannel extends AbstractChannel {
     static final ByteBufAllocator BUFFERS = new HeapBuffers();
 
     /**
-     * The address that both ends report, from the documentation range (RFC 5737). On a loopback address, a peer would
-     * accept passwords and verify them on a real thread.
+     * The address that both ends report, from the documentation range (RFC 5737). It must not be a loopback address: a
+     * peer accepts passwords over loopback, and would verify them on a real thread, outside the simulation.
      */
     private static final InetSocketAddress ADDRESS = new InetSocketAddress("192.0.2.1", 0);
 

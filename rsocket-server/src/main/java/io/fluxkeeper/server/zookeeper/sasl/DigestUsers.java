@@ -18,7 +18,8 @@ final class DigestUsers implements SaslMechanism {
     private final Map<String, String> passwords;
 
     /**
-     * Used as the password of unknown users, so that they fail at the same step as a known user with a wrong password.
+     * A random password that is assigned to every unknown user. An unknown user then fails at the same step as a known
+     * user with a wrong password, so a client cannot tell which user names exist.
      */
     private final String unguessable = UUID.randomUUID().toString();
 

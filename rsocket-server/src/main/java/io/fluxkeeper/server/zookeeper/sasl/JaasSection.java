@@ -29,7 +29,8 @@ final class JaasSection {
     private static final String FILE_PREFIX = "FILE:";
 
     /**
-     * Extracts only the line number from the JDK's error, which also quotes the file and so might reveal a password.
+     * Finds the line number in the JDK's parse error. Only that number is reported, because the JDK's message also
+     * quotes the JAAS file, and so might reveal a password.
      */
     private static final Pattern LINE = Pattern.compile("[Ll]ine (\\d+)");
 
@@ -112,7 +113,10 @@ final class JaasSection {
         }
     }
 
-    /** Returns the default realm, whose principals ZooKeeper shortens. */
+    /**
+     * Returns the default Kerberos realm, or the realm of this peer's principal if there is no default. As in
+     * ZooKeeper, only principals of this realm get shortened names in ACLs.
+     */
     private static String defaultRealm(KerberosPrincipal own) {
         try {
             return new KerberosPrincipal("anybody").getRealm();

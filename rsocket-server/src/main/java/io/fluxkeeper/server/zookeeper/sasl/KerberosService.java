@@ -36,7 +36,8 @@ final class KerberosService implements SaslMechanism {
 
     @Override
     public SaslServer begin(CallbackHandler callbacks) throws SaslException {
-        // Pass no host: the JDK would resolve it, and the keys belong to a single principal anyway.
+        // Pass null as the host name, because the JDK would otherwise look the name up. The name is not needed to
+        // select keys, since this peer has the keys of only one principal.
         PrivilegedExceptionAction<@Nullable SaslServer> create =
                 () -> Sasl.createSaslServer("GSSAPI", service, null, Map.of(), callbacks);
         SaslServer server;
