@@ -29,8 +29,8 @@ record DamagedHistory(PartialState.Written state, List<ReplicatedEntry> entries)
     /**
      * Salvages the intact rows, and the log entries that follow them.
      *
-     * @param abandonedFile the state file that this startup found damaged; empty if there is none, or if the damage was found
-     *     in an earlier run as part of an ensemble
+     * @param abandonedFile the state file that this startup found damaged; empty if there is none, or if the damage was
+     *     found in an earlier run as part of an ensemble
      * @return null if nothing can be salvaged
      */
     static @Nullable DamagedHistory salvage(

@@ -61,7 +61,8 @@ public final class PeerRecovery {
      * @param founding the initial settings of a new ensemble; must be the same on all peers
      * @param ensemble the configured peers, including this one; null for tools that only inspect the data
      * @param acceptLoss the operator's {@code --accept-loss}: continue with what is left of damaged data
-     * @param supportedVersion the newest semantics version that this release supports; data that needs a newer one is rejected
+     * @param supportedVersion the newest semantics version that this release supports; data that needs a newer one is
+     *     rejected
      * @param startBits random bits that identify this run
      */
     public record Options(

@@ -389,8 +389,8 @@ public final class ChangeLog {
     }
 
     /**
-     * Prepares a later call of {@link #lineageSince} by recording the last zxid of the other log. Call this before
-     * restoring the first row, because {@link #restore} saves the history hash when it passes that zxid.
+     * Records the last zxid of the log that {@link #lineageSince} will compare with this one. Call this before
+     * restoring anything into this log: {@link #restore} saves the history hash when it reaches that zxid.
      */
     public void mark(Zxid lastOfOther) {
         mark = lastOfOther;

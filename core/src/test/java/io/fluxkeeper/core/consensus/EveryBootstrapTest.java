@@ -18,7 +18,8 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Runs the real {@link Bootstrap} of three peers for every combination of directories and every order of messages and
@@ -29,7 +30,7 @@ class EveryBootstrapTest {
     private static final List<PeerId> IDS = Stream.of(1, 2, 3).map(PeerId::new).toList();
     private static final long OLD_ENSEMBLE = 7;
 
-    private enum Directory {
+    enum Directory {
         EMPTY(null),
         RESTORED(new InitialState(1, 1_000)),
         RESTORED_LATER(new InitialState(1, 2_000)),
@@ -47,15 +48,14 @@ class EveryBootstrapTest {
     /** @param from the peer whose message arrives; the peer itself for a restart */
     private record Step(int peer, int from) {}
 
-    @Test
-    void noInterleavingLosesABackupOrBootstrapsTwoEnsembles() {
-        for (Directory first : Directory.values()) {
+    @ParameterizedTest
+    @EnumSource
+    void noInterleavingLosesABackupOrBootstrapsTwoEnsembles(Directory first) {
             for (Directory second : Directory.values()) {
                 for (Directory third : Directory.values()) {
                     explore(List.of(first, second, third));
                 }
             }
-        }
     }
 
     private static void explore(List<Directory> directories) {

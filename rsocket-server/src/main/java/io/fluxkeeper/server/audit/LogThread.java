@@ -97,8 +97,8 @@ public final class LogThread implements WorkerThread.Work {
      * Queues a line, or drops it if the backlog is too large.
      *
      * @param bytes the heap size of the queued line
-     * @param admitted whether the line's request passed {@link AuditTrail#hasCapacity}; such lines are dropped only if the
-     *     disk hangs
+     * @param admitted whether the line's request passed {@link AuditTrail#hasCapacity}; such lines are dropped only if
+     *     the disk hangs
      * @return false if the line was dropped
      */
     boolean write(Runnable line, long bytes, boolean admitted) {

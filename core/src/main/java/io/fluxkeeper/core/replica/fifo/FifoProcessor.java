@@ -371,7 +371,7 @@ public final class FifoProcessor
             }
             for (QueuedRequest pending : queue.takeHeld()) {
                 if (queue.isHeld()) {
-                    hold(pending); // the previous write was held again; keep the order
+                    hold(pending); // an earlier write must still wait, so this one waits behind it
                 } else if (!queue.isEnded()) {
                     ((FifoRequest.Logged) pending.input.request()).submittedBy(this, pending); // held ones are Logged
                 }

@@ -18,7 +18,8 @@ final class LeaderOnlyInterceptor implements MethodInterceptor {
     private final Function<Method, Optional<LeaderTask>> leaderTasks;
 
     /**
-     * @param leaderTasks returns the {@link LeaderTask} for a method's election; empty unless this instance is the leader
+     * @param leaderTasks returns the {@link LeaderTask} for a method's election; empty unless this instance is the
+     *     leader
      */
     LeaderOnlyInterceptor(Function<Method, Optional<LeaderTask>> leaderTasks) {
         this.leaderTasks = leaderTasks;

@@ -145,7 +145,7 @@ final class QueueConsumer {
     }
 
     /**
-     * Atomically moves a delayed element that is due to the ready queue. Does nothing if another consumer was faster.
+     * Atomically moves an element whose delay has expired to the ready queue. Does nothing if another consumer was faster.
      */
     private Mono<Void> makeReady(FluxkeeperClient session, String name) {
         String delayedPath = layout.delayed().child(name).value();
