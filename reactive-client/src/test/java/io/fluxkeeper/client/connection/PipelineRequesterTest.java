@@ -285,7 +285,7 @@ class PipelineRequesterTest {
             sync("b");
         });
         onLoop(() -> peer.answer(entry(1, 0, new byte[] {1}), entry(2, 0, SYNCED)));
-        assertThat(heard).hasSize(1).first().asString().startsWith("a: lost: not a Synced");
+        assertThat(heard).hasSize(1).first().asString().startsWith("a: lost: cannot decode the reply as Synced");
         assertThat(peer.closed).isTrue();
         onLoop(() -> peer.incoming.tryEmitError(new ClosedChannelException()));
         onLoop(() -> {});
@@ -356,10 +356,10 @@ class PipelineRequesterTest {
 
         heard.clear();
         onLoop(() -> peer.answer(entry(-2, 0, new byte[] {1})));
-        assertThat(heard).hasSize(1).first().asString().startsWith("shared 2: lost: not a WatchItem");
+        assertThat(heard).hasSize(1).first().asString().startsWith("shared 2: lost: cannot decode the reply as WatchItem");
         assertThat(peer.closed).isTrue();
         onLoop(() -> peer.streams.get(1).tryEmitNext(ByteBufPayload.create(new byte[] {1})));
-        assertThat(heard).hasSize(2).last().asString().startsWith("own 2: lost: not a WatchItem");
+        assertThat(heard).hasSize(2).last().asString().startsWith("own 2: lost: cannot decode the reply as WatchItem");
     }
 
     private void watch(String name) {
