@@ -84,9 +84,9 @@ public record MemoryBudgets(long heap) {
         return Math.max(MIB, (heap - HEAP_MIN) / 16);
     }
 
-    /** The smallest heap whose {@link #tree} budget holds a tree of this size. */
+    /** The smallest supported heap whose {@link #tree} budget holds a tree of this size. */
     public static long heapFor(long treeBytes) {
-        return (treeBytes + TREE_DEDUCTION + 22) / 23 * 64;
+        return Math.max(HEAP_MIN, (treeBytes + TREE_DEDUCTION + 22) / 23 * 64); // 3/8 less 1/64 is 23/64
     }
 
     /** The reserve above the tree's budget, which keeps locks and administration working while the tree is full. */

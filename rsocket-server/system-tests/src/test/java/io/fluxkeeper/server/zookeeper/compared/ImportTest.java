@@ -211,8 +211,8 @@ class ImportTest {
         assertThat(importing(files, "--out", backup, "--skip"))
                 .contains(
                         "/long: the identities of an ACL",
-                        "/long/child: its parent",
-                        "takes 1 MiB of the heap: each peer needs -Xmx171m");
+                        "/long/child: the parent znode is not imported",
+                        "takes 1 MiB of the heap: each peer needs -Xmx256m");
         try (RestoredPeers peers = new RestoredPeers(directory, "multi-paxos")) {
             peers.restore(1, backup);
             peers.start(2);
