@@ -60,23 +60,35 @@ public record MemoryBudgets(long heap) {
      * The budget for znodes. Less than half of the heap, because a peer holds two trees while it receives a snapshot.
      */
     public long tree() {
-        return Math.max(heap / 8, heap / 8 * 3 - TREE_DEDUCTION) - treeCache();
+        return Math.max(heap / 8, heap / 8 * 3 - TREE_DEDUCTION) - treeCacheMin();
     }
 
-    /** The budget for recently used znodes, which are kept unpacked. */
-    public long treeCache() {
+    /**
+     * The budget for recently used znodes, which are kept unpacked. It includes half of what the tree leaves free.
+     *
+     * @param treeBytes the heap that the tree takes
+     */
+    public long treeCache(long treeBytes) {
+        return treeCacheMin() + halfOfFreeTree(treeBytes);
+    }
+
+    private long treeCacheMin() {
         return heap / 64;
+    }
+
+    private long halfOfFreeTree(long treeBytes) {
+        return Math.max(0, tree() - treeBytes) / 2;
     }
 
     /**
      * The most znode rows that one checkpoint may change. The store holds every changed page in the heap until it
-     * commits, and scattered rows change a page each. The pages may use what the tree leaves of its budget.
+     * commits, and scattered rows change a page each. The pages may use half of what the tree leaves free.
      *
      * @param treeBytes the heap that the tree takes
      * @param rowBytes the heap that all pages together would take
      */
     public int checkpointRowsMax(long treeBytes, long rowBytes) {
-        long budget = checkpointPages() + Math.max(0, tree() - treeBytes);
+        long budget = checkpointPages() + halfOfFreeTree(treeBytes);
         return rowBytes <= budget ? Integer.MAX_VALUE : (int) (budget / STORE_PAGE);
     }
 
@@ -182,7 +194,7 @@ public record MemoryBudgets(long heap) {
     /** Everything that a serving peer holds when all budgets are full, by name. */
     public Map<String, Long> all() {
         Map<String, Long> all = new LinkedHashMap<>();
-        all.put("tree", tree() + treeReserve(tree()) + treeCache());
+        all.put("tree", tree() + treeReserve(tree()) + treeCacheMin());
         all.put("sessions", sessions());
         all.put("recorded replies", RECORDED_REPLIES);
         all.put("watches", watches());

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +16,7 @@ final class EntryCache {
     /** The entry, the znode, the map node, the queue slot, the path's string object and the data's array header. */
     private static final int ENTRY_BYTES = 256;
 
-    private final long bytesMax;
+    private final LongSupplier bytesMax;
     private final Consumer<ZnodeEntry> beforeEviction;
     private final Map<String, ZnodeEntry> byPath = new HashMap<>();
 
@@ -24,7 +25,7 @@ final class EntryCache {
 
     private long bytes;
 
-    EntryCache(long bytesMax, Consumer<ZnodeEntry> beforeEviction) {
+    EntryCache(LongSupplier bytesMax, Consumer<ZnodeEntry> beforeEviction) {
         this.bytesMax = bytesMax;
         this.beforeEviction = beforeEviction;
     }
@@ -37,12 +38,18 @@ final class EntryCache {
         return entry;
     }
 
-    /** Adds an entry. It stays cached at least until the next call that adds or flushes one. */
-    void add(ZnodeEntry entry) {
-        evict();
+    /**
+     * Adds an entry. It stays cached at least until the next call that adds or flushes one.
+     *
+     * @param created whether the znode is new; the caller must then make the entry dirty
+     */
+    void add(ZnodeEntry entry, boolean created) {
+        trim();
         byPath.put(entry.path, entry);
         entry.cached = true;
-        charge(entry);
+        if (!created) {
+            charge(entry);
+        }
     }
 
     void remove(ZnodeEntry entry) {
@@ -51,10 +58,17 @@ final class EntryCache {
         entry.parent = null; // or a cached child would keep all its evicted ancestors alive
     }
 
-    /** Makes an entry evictable again after its row was flushed, and charges its new size. */
+    /**
+     * Makes an entry evictable again after its row was flushed, and charges its new size. A new znode that nobody has
+     * used since is evicted at once, so that loading many znodes does not fill the cache.
+     */
     void flushed(ZnodeEntry entry) {
-        charge(entry);
-        evict();
+        if (entry.weight == 0 && !entry.used) {
+            evict(entry);
+        } else {
+            charge(entry);
+            trim();
+        }
     }
 
     private void charge(ZnodeEntry entry) {
@@ -69,8 +83,8 @@ final class EntryCache {
         entry.weight = weight;
     }
 
-    private void evict() {
-        while (bytes > bytesMax) {
+    private void trim() {
+        for (long limit = bytesMax.getAsLong(); bytes > limit; ) {
             ZnodeEntry oldest = queue.remove();
             bytes -= oldest.weight;
             oldest.weight = 0;
@@ -81,9 +95,13 @@ final class EntryCache {
                 oldest.used = false;
                 charge(oldest);
             } else {
-                beforeEviction.accept(oldest);
-                remove(oldest);
+                evict(oldest);
             }
         }
+    }
+
+    private void evict(ZnodeEntry entry) {
+        beforeEviction.accept(entry);
+        remove(entry);
     }
 }

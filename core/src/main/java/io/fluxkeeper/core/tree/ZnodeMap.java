@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +30,7 @@ final class ZnodeMap {
     /** The path that was last found to be absent. A create looks its path up several times. */
     private @Nullable String lastAbsent;
 
-    ZnodeMap(long cacheBytes) {
+    ZnodeMap(LongSupplier cacheBytes) {
         cache = new EntryCache(cacheBytes, this::writeBack);
     }
 
@@ -63,7 +64,7 @@ final class ZnodeMap {
             return null;
         }
         entry = records.unpack(path, record);
-        cache.add(entry);
+        cache.add(entry, false);
         return entry;
     }
 
@@ -82,10 +83,10 @@ final class ZnodeMap {
         return parent;
     }
 
-    /** Adds a znode, and caches it. */
+    /** Adds a znode, and caches it until its row is flushed. The caller must make the entry dirty. */
     ZnodeEntry add(String path, Znode znode, long hash) {
         ZnodeEntry entry = addUncached(path, znode, hash);
-        cache.add(entry);
+        cache.add(entry, true);
         return entry;
     }
 

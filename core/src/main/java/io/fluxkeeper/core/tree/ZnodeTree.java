@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -77,8 +78,8 @@ public final class ZnodeTree {
         void znodeRowRemoved(String path);
     }
 
-    private ZnodeTree(long cacheBytes) {
-        znodes = new ZnodeMap(cacheBytes);
+    private ZnodeTree(LongUnaryOperator cacheBytes) {
+        znodes = new ZnodeMap(() -> cacheBytes.applyAsLong(heapBytes()));
         scans = new TreeScans(znodes);
         quotas = new Quotas(scans);
     }
@@ -88,11 +89,11 @@ public final class ZnodeTree {
      * root's {@code cversion} starts at -1 and its first sequential child gets number 0.
      */
     public static ZnodeTree withBuiltIns() {
-        return withBuiltIns(MemoryBudgets.ofThisJvm().treeCache());
+        return withBuiltIns(MemoryBudgets.ofThisJvm()::treeCache);
     }
 
-    /** @param cacheBytes the budget for unpacked znodes */
-    static ZnodeTree withBuiltIns(long cacheBytes) {
+    /** @param cacheBytes computes the budget for unpacked znodes from the size of the tree */
+    static ZnodeTree withBuiltIns(LongUnaryOperator cacheBytes) {
         ZnodeTree tree = new ZnodeTree(cacheBytes);
         tree.restore(ROOT, Znode.builtIn(1), 0);
         tree.restore(SYSTEM, Znode.builtIn(2), 0);
@@ -103,7 +104,7 @@ public final class ZnodeTree {
 
     /** Returns an empty tree, to be filled by {@link #restore} in path order. */
     public static ZnodeTree toRestore() {
-        return new ZnodeTree(MemoryBudgets.ofThisJvm().treeCache());
+        return new ZnodeTree(MemoryBudgets.ofThisJvm()::treeCache);
     }
 
     /** Returns null if the znode does not exist. */

@@ -33,12 +33,12 @@ class MemoryBudgetsTest {
     }
 
     @Test
-    void aCheckpointMayFillWhatTheTreeLeavesOfItsBudget() {
+    void aCheckpointMayFillHalfOfWhatTheTreeLeavesOfItsBudget() {
         MemoryBudgets budgets = new MemoryBudgets(512 << 20);
         long pages = budgets.all().get("checkpoint pages");
 
         assertThat(budgets.checkpointRowsMax(20 << 20, 60 << 20)).isEqualTo(Integer.MAX_VALUE);
-        assertThat(budgets.checkpointRowsMax(budgets.tree() - 8_192, 1L << 30)).isEqualTo(pages / 4_096 + 2);
+        assertThat(budgets.checkpointRowsMax(budgets.tree() - 16_384, 1L << 30)).isEqualTo(pages / 4_096 + 2);
         assertThat(budgets.checkpointRowsMax(2 * budgets.tree(), 1L << 30)).isEqualTo(pages / 4_096);
     }
 

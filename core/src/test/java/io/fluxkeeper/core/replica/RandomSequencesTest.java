@@ -6,6 +6,7 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
  * {@code -Dsequences.seeds=10000} runs more seeds, and {@code -Dsequences.seed=N} runs one.
  */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class RandomSequencesTest {
     private static final long SEEDS = 400;
 

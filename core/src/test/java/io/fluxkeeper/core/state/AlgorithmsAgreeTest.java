@@ -26,12 +26,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The state is independent of the consensus algorithm: the same requests at the same times give the same tree, sessions
  * and outcomes, once each zxid is replaced by its request number.
  */
+@Tag("slow")
 class AlgorithmsAgreeTest {
     private static final int HISTORIES = 1_000;
 

@@ -37,13 +37,13 @@ class PackedTreeTest {
         public void znodeRowRemoved(String path) {}
     };
 
-    private final ZnodeTree tree = ZnodeTree.withBuiltIns(0);
+    private final ZnodeTree tree = ZnodeTree.withBuiltIns(treeBytes -> 0);
     private Zxid zxid = Zxid.of(1, 0);
 
     @Test
     void everyFieldSurvivesPackingWhateverItsValue() {
         SplittableRandom random = new SplittableRandom(1);
-        ZnodeMap map = new ZnodeMap(0);
+        ZnodeMap map = new ZnodeMap(() -> 0);
         List<@Nullable Object> contents = Arrays.asList(
                 null, new byte[0], new byte[511], new byte[512], new BlobRef(Long.MAX_VALUE, 7, 70_000, -1));
         for (int i = 0; i < 1_000; i++) {
@@ -122,6 +122,19 @@ class PackedTreeTest {
         assertThat(Objects.requireNonNull(tree.get("/b")).acl()).isEqualTo(acl("x".repeat(500)));
         apply(new Operation.Delete(ZnodePath.of("/b"), -1));
         assertThat(tree.heapBytes()).isEqualTo(empty);
+    }
+
+    @Test
+    void aNewZnodeStaysUnpackedOnlyIfItIsUsed() {
+        ZnodeMap map = new ZnodeMap(() -> 1 << 20);
+        ZnodeEntry used = map.add("/used", Znode.builtIn(0), 0);
+        ZnodeEntry unused = map.add("/unused", Znode.builtIn(0), 0);
+        assertThat(map.get("/used")).isSameAs(used);
+        map.flushed(used);
+        map.flushed(unused);
+
+        assertThat(map.get("/used")).isSameAs(used);
+        assertThat(map.get("/unused")).isNotNull().isNotSameAs(unused);
     }
 
     private void create(String path, @Nullable List<Acl> acl) {

@@ -39,7 +39,7 @@ class ZnodeTreeModelTest {
     private static final List<String> NAMES = List.of("a", "b", "b!", "c");
 
     /** Has room for about six unpacked znodes, so that they are evicted even within a transaction. */
-    private final ZnodeTree tree = ZnodeTree.withBuiltIns(1_600);
+    private final ZnodeTree tree = ZnodeTree.withBuiltIns(treeBytes -> 1_600);
 
     private final NaiveTree model = new NaiveTree();
 
