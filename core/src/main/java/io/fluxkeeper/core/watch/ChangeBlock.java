@@ -274,9 +274,9 @@ public final class ChangeBlock {
         }
     }
 
-    /** Loads stored bytes, which must hold only complete transactions. */
-    void restore(byte[] stored) {
-        writer = new BinaryWriter(stored.length + SPARE_BYTES).writeRaw(stored, 0, stored.length);
+    /** Copies stored bytes, which must hold only complete transactions, into the buffer. */
+    void restore(byte[] stored, byte[] buffer) {
+        writer = new BinaryWriter(buffer).writeRaw(stored, 0, stored.length);
     }
 
     /**

@@ -233,7 +233,7 @@ public final class ChangeLog {
     }
 
     /**
-     * Appends a block loaded from the store. The log takes ownership of the array.
+     * Appends a block loaded from the store.
      *
      * @return the row's contribution to the digest
      * @throws MalformedBytesException if the bytes are not a valid block, or the block does not follow the previous one
@@ -314,7 +314,8 @@ public final class ChangeLog {
         }
         ChangeBlock block =
                 new ChangeBlock(first, previous, historyBeforeNext(previous), new byte[ChangeBlock.HEAD_BYTES]);
-        block.restore(value);
+        // Loading evicts older blocks into the pool, which would grow to the size of the log if nothing took from it.
+        block.restore(value, spare.acquire(value.length + ChangeBlock.SPARE_BYTES));
         put(first, block);
         bytes += ChangeBlock.HEAD_BYTES;
         return block;

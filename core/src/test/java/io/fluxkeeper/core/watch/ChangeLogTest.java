@@ -9,8 +9,11 @@ import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.WatchScope;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -91,6 +94,21 @@ class ChangeLogTest {
         assertThat(scene.items(1))
                 .extracting(item -> item.getClass().getSimpleName())
                 .containsExactly("Started", "Reset", "Present", "Exact");
+    }
+
+    @Test
+    void loadingReusesTheArraysOfEvictedBlocks() {
+        WatchFixture scene = new WatchFixture(WatchFixture.BOUNDS, 100_000, 1 << 26);
+        for (int i = 1; i <= 2_000; i++) {
+            scene.happens("/" + "n".repeat(8_000) + i);
+        }
+        ChangeLog restored = new ChangeLog(100_000, 1 << 26);
+        Set<byte[]> arrays = Collections.newSetFromMap(new IdentityHashMap<>());
+        scene.rows.forEach((key, value) -> {
+            restored.restore(key, value, WatchFixture.NO_HASH);
+            arrays.add(restored.block(key).bytes());
+        });
+        assertThat(arrays).as("4 of 16 MiB stay in memory").hasSizeLessThan(scene.rows.size() / 3);
     }
 
     @Test
