@@ -92,7 +92,7 @@ final class ContextFile {
         } catch (CharacterCodingException binary) {
             throw new ContextException(file + " is not UTF-8; save it as UTF-8");
         } catch (IOException unreadable) {
-            throw new ContextException(file + " cannot be read: " + unreadable.getMessage());
+            throw new ContextException(UsageErrors.unreadable(file, unreadable));
         }
         return contexts;
     }

@@ -128,7 +128,7 @@ final class DataOptions {
         } catch (AccessDeniedException denied) {
             throw usageError("--file: " + name + ": permission denied");
         } catch (IOException cannot) {
-            throw usageError("--file: " + name + " cannot be read: " + cannot.getMessage());
+            throw usageError("--file: " + UsageErrors.unreadable(name, cannot));
         }
     }
 

@@ -136,7 +136,7 @@ final class ImportCommand extends ServiceCommand {
             print(() -> written + " znodes", () -> new JsonLine().put("znodes", written.get()));
             return Cli.OK;
         } catch (IOException cannot) {
-            throw usageError(file + " cannot be read: " + cannot.getMessage());
+            throw usageError(UsageErrors.unreadable(file, cannot));
         } catch (NodeExistsException there) {
             environment()
                     .console()

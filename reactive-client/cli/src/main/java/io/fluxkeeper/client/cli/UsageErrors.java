@@ -1,5 +1,8 @@
 package io.fluxkeeper.client.cli;
 
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -95,13 +98,21 @@ final class UsageErrors {
         return LENGTHY.matcher(String.valueOf(wrong.getMessage())).replaceFirst("$1$2");
     }
 
+    /** For the two most common failures, the exception's own message is only the file name. */
+    static String unreadable(Object file, IOException failure) {
+        String reason = failure instanceof NoSuchFileException
+                ? "no such file"
+                : failure instanceof AccessDeniedException ? "permission denied" : failure.getMessage();
+        return file + " cannot be read: " + reason;
+    }
+
     static String noSuchCommand(@Nullable String typed, CommandLine at) {
         String word = String.valueOf(typed);
         if (ADDRESS.matcher(word).matches()) {
             return "there is no command '" + word + "'; separate addresses by commas, without blanks";
         }
-        if (word.equals("server")) {
-            return "the command 'server' must be the first argument, as in 'fluxkeeper server --help'";
+        if (word.equals("server") || word.equals("backup")) {
+            return "the command '" + word + "' must be the first argument, as in 'fluxkeeper " + word + " --help'";
         }
         String meant = COMMANDS.get(word.toLowerCase(Locale.ROOT));
         Optional<String> near = Optional.ofNullable(meant)
