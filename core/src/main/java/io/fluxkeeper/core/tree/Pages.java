@@ -154,12 +154,20 @@ final class Pages {
     }
 
     private void rebalance(Page page) {
-        Page previous = page.previous;
         if (page.length > PAGE_BYTES_MAX) {
             split(page);
-        } else if (previous != null
-                && page.length < PAGE_BYTES_MAX / 4
-                && (page.length == 0 || page.next != null && previous.length + page.length <= PAGE_BYTES_MAX / 4 * 3)) {
+        } else {
+            mergeIfSmall(page);
+        }
+    }
+
+    /** The last page merges only once it is empty, because it starts small when keys are appended. */
+    private void mergeIfSmall(Page page) {
+        Page previous = page.previous;
+        if (previous == null || page.length >= PAGE_BYTES_MAX / 4) {
+            return;
+        }
+        if (page.length == 0 || page.next != null && previous.length + page.length <= PAGE_BYTES_MAX / 4 * 3) {
             merge(page, previous);
         }
     }
@@ -177,6 +185,9 @@ final class Pages {
             appendRest(page, upper.low.length, upper);
             recordBytes -= page.length - from;
             page.truncate(from);
+            if (upper.next != null) { // repeated splits after one long record would otherwise leave tiny pages
+                mergeIfSmall(upper.next);
+            }
         }
     }
 

@@ -56,7 +56,7 @@ final class PathKeys {
     static byte[] afterName(byte[] prefix, String text) {
         ByteArrayOutputStream bound = new ByteArrayOutputStream(prefix.length + text.length() + 1);
         bound.writeBytes(prefix);
-        for (int i = 0; i < text.length() && text.charAt(i) > END; i++) {
+        for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             if (c < 0x80) {
                 bound.write(c);

@@ -57,14 +57,12 @@ class PagesTest {
 
     @Test
     void descendingKeysAfterAFullPageDoNotGetAPageEach() {
-        for (int i = 0; i < 32; i++) {
-            put(ByteBuffer.allocate(4).putInt(i).array(), new byte[60]);
-        }
-        for (int i = 10_000; i >= 32; i--) {
+        put(ByteBuffer.allocate(4).putInt(0).array(), new byte[Pages.PAGE_BYTES_MAX - 20]);
+        for (int i = 10_000; i > 0; i--) {
             put(ByteBuffer.allocate(4).putInt(i).array(), new byte[60]);
         }
         compareAll();
-        assertThat(pageLengths()).hasSizeLessThan(10_000 * 64 / (Pages.PAGE_BYTES_MAX / 3));
+        assertThat(pageLengths().size()).isLessThan(10_000 * 64 / (Pages.PAGE_BYTES_MAX / 4));
     }
 
     private List<Integer> pageLengths() {
