@@ -20,7 +20,7 @@ final class EntryCache {
     private final Consumer<ZnodeEntry> beforeEviction;
     private final Map<String, ZnodeEntry> byPath = new HashMap<>();
 
-    /** The candidates for eviction, oldest first. Removed entries stay here, and are charged, until their turn. */
+    /** The candidates for eviction, oldest first. Removed entries stay here, and are charged, until a purge. */
     private final ArrayDeque<ZnodeEntry> queue = new ArrayDeque<>();
 
     private long bytes;
@@ -56,6 +56,30 @@ final class EntryCache {
         byPath.remove(entry.path);
         entry.cached = false;
         entry.parent = null; // or a cached child would keep all its evicted ancestors alive
+        if (queue.size() > 2 * byPath.size()) {
+            purge();
+        }
+    }
+
+    /** Drops the removed entries, which would otherwise fill the whole budget when znodes come and go. */
+    private void purge() {
+        for (int left = queue.size(); left > 0; left--) {
+            ZnodeEntry oldest = dequeue();
+            if (oldest.cached) {
+                charge(oldest);
+            }
+        }
+    }
+
+    private ZnodeEntry dequeue() {
+        ZnodeEntry oldest = queue.remove();
+        bytes -= oldest.weight;
+        oldest.weight = 0;
+        return oldest;
+    }
+
+    long bytes() {
+        return bytes;
     }
 
     /**
@@ -85,9 +109,7 @@ final class EntryCache {
 
     private void trim() {
         for (long limit = bytesMax.getAsLong(); bytes > limit; ) {
-            ZnodeEntry oldest = queue.remove();
-            bytes -= oldest.weight;
-            oldest.weight = 0;
+            ZnodeEntry oldest = dequeue();
             if (!oldest.cached || oldest.dirty) {
                 continue;
             }

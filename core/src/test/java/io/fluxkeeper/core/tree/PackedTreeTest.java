@@ -137,6 +137,19 @@ class PackedTreeTest {
         assertThat(map.get("/unused")).isNotNull().isNotSameAs(unused);
     }
 
+    @Test
+    void deletedZnodesDoNotAccumulateInTheCache() {
+        EntryCache cache = new EntryCache(() -> Long.MAX_VALUE, evicted -> {});
+        cache.add(new ZnodeEntry("/stays", Znode.builtIn(0), 0, SharedAcls.OPEN, 0), false);
+        long one = cache.bytes();
+        for (int i = 0; i < 1_000; i++) {
+            ZnodeEntry lock = new ZnodeEntry("/" + i, Znode.builtIn(0), 0, SharedAcls.OPEN, 0);
+            cache.add(lock, false);
+            cache.remove(lock);
+        }
+        assertThat(cache.bytes()).isBetween(one, 2 * one);
+    }
+
     private void create(String path, @Nullable List<Acl> acl) {
         apply(new Operation.Create(path, null, CreateMode.PERSISTENT, acl));
     }
