@@ -51,11 +51,11 @@ class EveryBootstrapTest {
     @ParameterizedTest
     @EnumSource
     void noInterleavingLosesABackupOrBootstrapsTwoEnsembles(Directory first) {
-            for (Directory second : Directory.values()) {
-                for (Directory third : Directory.values()) {
-                    explore(List.of(first, second, third));
-                }
+        for (Directory second : Directory.values()) {
+            for (Directory third : Directory.values()) {
+                explore(List.of(first, second, third));
             }
+        }
     }
 
     private static void explore(List<Directory> directories) {

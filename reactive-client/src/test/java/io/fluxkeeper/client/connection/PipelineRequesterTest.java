@@ -356,7 +356,11 @@ class PipelineRequesterTest {
 
         heard.clear();
         onLoop(() -> peer.answer(entry(-2, 0, new byte[] {1})));
-        assertThat(heard).hasSize(1).first().asString().startsWith("shared 2: lost: cannot decode the reply as WatchItem");
+        assertThat(heard)
+                .hasSize(1)
+                .first()
+                .asString()
+                .startsWith("shared 2: lost: cannot decode the reply as WatchItem");
         assertThat(peer.closed).isTrue();
         onLoop(() -> peer.streams.get(1).tryEmitNext(ByteBufPayload.create(new byte[] {1})));
         assertThat(heard).hasSize(2).last().asString().startsWith("own 2: lost: cannot decode the reply as WatchItem");
