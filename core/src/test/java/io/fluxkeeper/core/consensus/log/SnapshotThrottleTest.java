@@ -34,7 +34,7 @@ class SnapshotThrottleTest {
         assertThat(pace.allowsWrites(BYTES_MAX)).isTrue();
 
         pace.tick(100, KEPT);
-        assertThat(pace.allowsWrites(KEPT)).as("whoever comes first in a tick").isTrue();
+        assertThat(pace.allowsWrites(KEPT)).as("the first write of a tick").isTrue();
         assertThat(pace.allowsWrites(KEPT + 1)).isFalse();
 
         pace.tick(100 + SnapshotThrottle.SLOW_TICKS / 2, KEPT + 1);
