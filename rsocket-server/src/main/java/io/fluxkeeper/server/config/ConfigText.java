@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.config;
 
+import io.fluxkeeper.link.file.FileErrors;
 import io.fluxkeeper.core.binary.TextFileDecoder;
 import io.fluxkeeper.core.znode.IdentityFormat;
 import java.io.IOException;
@@ -30,7 +31,7 @@ public final class ConfigText {
         } catch (CharacterCodingException binary) {
             throw new ConfigException("config: " + file + " is not UTF-8");
         } catch (IOException unreadable) {
-            throw new ConfigException("config: " + file + " cannot be read: " + unreadable.getMessage());
+            throw new ConfigException("config: " + FileErrors.unreadable(file, unreadable));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.runtime;
 
+import io.fluxkeeper.link.file.FileErrors;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Algorithm;
@@ -294,18 +295,9 @@ public final class PeerAssembly implements PeerComponents {
         return config.data() + (config.journalDirectory() == null ? "" : ", or the journal directory,");
     }
 
-    /** Describes the failure. Some exception types carry no reason, only the file name. */
+    /** Creating a directory fails with "already exists" if a file is in its place. */
     private static String reason(FileSystemException refused) {
-        if (refused instanceof FileAlreadyExistsException) {
-            return "it is not a directory";
-        }
-        if (refused instanceof AccessDeniedException) {
-            return "permission denied";
-        }
-        if (refused instanceof NoSuchFileException) {
-            return "no such file or directory";
-        }
-        return refused.getReason() == null ? refused.toString() : refused.getReason();
+        return refused instanceof FileAlreadyExistsException ? "it is not a directory" : FileErrors.reason(refused);
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.tool;
 
+import io.fluxkeeper.link.file.FileErrors;
+import java.nio.file.FileSystemException;
 import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.server.Main;
 import io.fluxkeeper.server.migration.ImportZooKeeperCommand;
@@ -38,15 +40,10 @@ public final class Tools {
         return ALL.containsKey(name);
     }
 
-    /** Describes a failure. For the most common file errors, Java's message is only the file name. */
     static String describe(Exception failure) {
-        if (failure instanceof NoSuchFileException) {
-            return failure.getMessage() + ": no such file or directory";
-        }
-        if (failure instanceof NotDirectoryException) {
-            return failure.getMessage() + ": not a directory";
-        }
-        return failure.getMessage() + (failure instanceof AccessDeniedException ? ": permission denied" : "");
+        return failure instanceof FileSystemException named
+                ? named.getFile() + ": " + FileErrors.reason(named)
+                : String.valueOf(failure.getMessage());
     }
 
     /** A subcommand failed; carries a one-line message and the exit code. */

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.link.file.FileErrors;
 import io.fluxkeeper.core.binary.TextFileDecoder;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
@@ -92,7 +93,7 @@ final class ContextFile {
         } catch (CharacterCodingException binary) {
             throw new ContextException(file + " is not UTF-8; save it as UTF-8");
         } catch (IOException unreadable) {
-            throw new ContextException(UsageErrors.unreadable(file, unreadable));
+            throw new ContextException(FileErrors.unreadable(file, unreadable));
         }
         return contexts;
     }

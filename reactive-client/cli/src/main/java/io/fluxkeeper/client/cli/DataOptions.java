@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.link.file.FileErrors;
 import io.fluxkeeper.core.protocol.ApiCodec;
 import java.io.IOException;
 import java.io.InputStream;
@@ -125,10 +126,8 @@ final class DataOptions {
             throw usageError("--file: not a valid file name: " + name);
         } catch (NoSuchFileException missing) {
             throw usageError("--file: there is no file " + name + (name.startsWith("~") ? TILDE : ""));
-        } catch (AccessDeniedException denied) {
-            throw usageError("--file: " + name + ": permission denied");
         } catch (IOException cannot) {
-            throw usageError("--file: " + UsageErrors.unreadable(name, cannot));
+            throw usageError("--file: " + FileErrors.unreadable(name, cannot));
         }
     }
 

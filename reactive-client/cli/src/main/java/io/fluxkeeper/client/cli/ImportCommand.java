@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.link.file.FileErrors;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -136,7 +137,7 @@ final class ImportCommand extends ServiceCommand {
             print(() -> written + " znodes", () -> new JsonLine().put("znodes", written.get()));
             return Cli.OK;
         } catch (IOException cannot) {
-            throw usageError(UsageErrors.unreadable(file, cannot));
+            throw usageError(FileErrors.unreadable(file, cannot));
         } catch (NodeExistsException there) {
             environment()
                     .console()

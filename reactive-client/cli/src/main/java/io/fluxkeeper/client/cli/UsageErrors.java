@@ -98,14 +98,6 @@ final class UsageErrors {
         return LENGTHY.matcher(String.valueOf(wrong.getMessage())).replaceFirst("$1$2");
     }
 
-    /** For the two most common failures, the exception's own message is only the file name. */
-    static String unreadable(Object file, IOException failure) {
-        String reason = failure instanceof NoSuchFileException
-                ? "no such file"
-                : failure instanceof AccessDeniedException ? "permission denied" : failure.getMessage();
-        return file + " cannot be read: " + reason;
-    }
-
     static String noSuchCommand(@Nullable String typed, CommandLine at) {
         String word = String.valueOf(typed);
         if (ADDRESS.matcher(word).matches()) {

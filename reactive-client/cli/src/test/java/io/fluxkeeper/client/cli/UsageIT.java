@@ -33,7 +33,7 @@ class UsageIT {
             crate /a | there is no command 'crate'; did you mean create? (see fluxkeeper --help)
             SET /a x | there is no command 'SET'; did you mean set? (see fluxkeeper --help)
             deleteall /a | there is no command 'deleteall'; did you mean delete --recursive? (see fluxkeeper --help)
-            import no-such.jsonl | no-such.jsonl cannot be read: no such file (see fluxkeeper import --help)
+            import no-such.jsonl | no-such.jsonl cannot be read: no such file or directory (see fluxkeeper import --help)
             --json backup | the command 'backup' must be the first argument, as in 'fluxkeeper backup --help' (see fluxkeeper --help)
             --json server | the command 'server' must be the first argument, as in 'fluxkeeper server --help' (see fluxkeeper --help)
             help crate | there is no command 'crate'; did you mean create? (see fluxkeeper --help)

@@ -1,5 +1,6 @@
 package io.fluxkeeper.link.tls;
 
+import io.fluxkeeper.link.file.FileErrors;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -135,10 +136,8 @@ final class Pem {
             bytes = Files.readAllBytes(file);
         } catch (NoSuchFileException absent) {
             throw new TlsFileException(file, "does not exist", absent);
-        } catch (AccessDeniedException denied) {
-            throw new TlsFileException(file, "cannot be read: permission denied", denied);
         } catch (IOException unreadable) {
-            throw new TlsFileException(file, "cannot be read: " + unreadable.getMessage(), unreadable);
+            throw new TlsFileException(file, "cannot be read: " + FileErrors.reason(unreadable), unreadable);
         }
         boolean wide = bytes.length > 1
                 && ((bytes[0] & 0xff) == 0xff && (bytes[1] & 0xff) == 0xfe
