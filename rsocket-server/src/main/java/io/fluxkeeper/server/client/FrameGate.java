@@ -3,6 +3,7 @@ package io.fluxkeeper.server.client;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.PipelineFormat;
 import io.fluxkeeper.link.ForwardingConnection;
+import io.fluxkeeper.server.front.BacklogBuffers;
 import io.fluxkeeper.server.front.ClientLimits;
 import io.netty.buffer.ByteBuf;
 import io.rsocket.DuplexConnection;
@@ -76,7 +77,7 @@ final class FrameGate extends ForwardingConnection {
     @Override
     public void sendFrame(int streamId, ByteBuf frame) {
         unsent.queue(frame.readableBytes());
-        source.sendFrame(streamId, frame);
+        source.sendFrame(streamId, BacklogBuffers.forQueueing(frame, alloc()));
     }
 
     private boolean admits(ByteBuf frame) {

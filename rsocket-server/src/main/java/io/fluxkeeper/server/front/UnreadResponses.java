@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.front;
 
 import io.fluxkeeper.core.memory.MemoryBudgets;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
@@ -35,6 +36,13 @@ public final class UnreadResponses {
 
     /** The object overhead and the smallest pooled buffer of a queued frame. */
     private static final int FRAME_OVERHEAD_BYTES = 512;
+
+    /**
+     * A connection switches to {@link BacklogBuffers} when its socket is full and its backlog exceeds the bytes in
+     * Netty's outbound buffer by this much. That is the overhead of a few dozen frames, so a few large responses stay
+     * pooled.
+     */
+    private static final int POOLED_BYTES_MAX = 16 << 10;
 
     private final ThrottledLog log = new ThrottledLog(LoggerFactory.getLogger(UnreadResponses.class), Level.WARN);
     private final long max;
@@ -90,6 +98,7 @@ public final class UnreadResponses {
     private final class Meter extends ChannelDuplexHandler {
         private final Channel channel;
         private final LongSupplier backlog;
+        private final ByteBufAllocator pool;
 
         /** Changed under this object's lock, because another event loop may evict the connection. */
         private volatile long charged;
@@ -109,6 +118,7 @@ public final class UnreadResponses {
         Meter(Channel channel, LongSupplier backlog) {
             this.channel = channel;
             this.backlog = backlog;
+            this.pool = channel.alloc();
         }
 
         @Override
@@ -137,6 +147,11 @@ public final class UnreadResponses {
             if (pending != null && now > 0) {
                 noteProgress(pending, before == 0);
                 sampleLater();
+                if (now - pending.totalPendingWriteBytes() > POOLED_BYTES_MAX) {
+                    channel.config().setAllocator(BacklogBuffers.UNPOOLED);
+                }
+            } else if (before > 0) {
+                channel.config().setAllocator(pool);
             }
             if (now != before) {
                 charge(now);

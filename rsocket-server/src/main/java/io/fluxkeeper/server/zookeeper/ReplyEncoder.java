@@ -15,6 +15,7 @@ import io.netty.buffer.ByteBufAllocator;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes responses and events as length-prefixed ZooKeeper frames. The caller must release the buffers. */
@@ -43,9 +44,10 @@ final class ReplyEncoder {
      */
     private static final int AUTHENTICATION_REQUIRED = -124;
 
-    private final ByteBufAllocator allocator;
+    /** Asked for each frame, because a channel changes its allocator while it has a long backlog. */
+    private final Supplier<ByteBufAllocator> allocator;
 
-    ReplyEncoder(ByteBufAllocator allocator) {
+    ReplyEncoder(Supplier<ByteBufAllocator> allocator) {
         this.allocator = allocator;
     }
 
@@ -314,7 +316,7 @@ final class ReplyEncoder {
 
     /** Allocates a frame with a placeholder for its length. */
     private ByteBuf begin() {
-        return allocator.buffer().writeInt(0);
+        return allocator.get().buffer().writeInt(0);
     }
 
     /**
@@ -323,7 +325,7 @@ final class ReplyEncoder {
      * @param bytes the expected size of the data or names; growing the buffer later would briefly double its memory
      */
     private ByteBuf begin(int bytes) {
-        return allocator.buffer(HEADER_AND_STAT_BYTES + bytes).writeInt(0);
+        return allocator.get().buffer(HEADER_AND_STAT_BYTES + bytes).writeInt(0);
     }
 
     private static ByteBuf end(ByteBuf out) {

@@ -125,7 +125,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
                 : new SaslHandshake(channel.eventLoop(), identities, saslService.begin((InetSocketAddress)
                         channel.remoteAddress()));
         this.reader = new ZooKeeperRequestReader(this, identities);
-        this.writer = new ReplyEncoder(channel.alloc());
+        this.writer = new ReplyEncoder(channel::alloc);
         this.outbox = services.front().port().outboxOf(channel.eventLoop());
         this.out = new ResponseWriter(
                 number,

@@ -2,6 +2,8 @@ package io.fluxkeeper.server.front;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.buffer.AdaptiveByteBufAllocator;
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOutboundBuffer;
@@ -9,6 +11,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +19,7 @@ class UnreadResponsesTest {
     private static final int MAX = 1 << 20;
 
     private final UnreadResponses unread = new UnreadResponses(MAX);
+    private final AdaptiveByteBufAllocator pool = new AdaptiveByteBufAllocator(true);
     private final List<Client> clients = new ArrayList<>();
 
     /** A client whose socket accepts only as many frames as the test allows. */
@@ -51,6 +55,7 @@ class UnreadResponsesTest {
 
     private Client connect() {
         Client client = new Client();
+        client.config().setAllocator(pool);
         unread.monitor(client, () -> UnreadResponses.pendingIn(client));
         clients.add(client);
         return client;
@@ -76,6 +81,33 @@ class UnreadResponsesTest {
         assertThat(reader.isClosed()).isFalse();
         assertThat(late.isClosed()).isFalse();
         assertThat(unread.counted()).isBetween(700_000L, (long) MAX);
+    }
+
+    @Test
+    void smallUnreadFramesDoNotHoldOnToThePoolsChunks() {
+        Client stalled = connect();
+        for (int i = 0; i < 500; i++) {
+            ByteBuf frame = pool.directBuffer(4_096).writeZero(10);
+            ChannelFuture unused = stalled.writeAndFlush(BacklogBuffers.forQueueing(frame, stalled.alloc()));
+            // The responses to other clients use up the rest of the chunk.
+            Stream.generate(() -> pool.directBuffer(4_096)).limit(31).toList().forEach(ByteBuf::release);
+        }
+
+        assertThat(unread.counted()).isLessThan(MAX);
+        assertThat(pool.usedDirectMemory()).isLessThan(MAX);
+    }
+
+    @Test
+    void onlyALongBacklogLeavesThePoolAndOnlyUntilItIsRead() {
+        Client client = connect();
+        client.send(5, 100_000);
+        assertThat(client.alloc()).isSameAs(pool);
+
+        client.send(100, 10);
+        assertThat(client.alloc()).isSameAs(BacklogBuffers.UNPOOLED);
+
+        client.read(105);
+        assertThat(client.alloc()).isSameAs(pool);
     }
 
     @Test
