@@ -493,7 +493,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
             return;
         }
         terminated = true;
-        LOG.info("{} is {}", name(), last);
+        LOG.info("{} {}", name(), last instanceof SessionState.Expired ? "has expired" : "is closed");
         heartbeats.stop();
         states.enter(last); // before failing the calls, so that their callers see the final state
         states.complete();
