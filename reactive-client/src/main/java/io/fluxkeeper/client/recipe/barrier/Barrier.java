@@ -64,12 +64,11 @@ public final class Barrier {
      * for a slower party that never sees the full group because other parties have already left.
      */
     private Mono<Void> open(FluxkeeperClient client, String waiting) {
-        return Groups.of(client)
+        return RetryPolicy.acrossSessions(client, "opening the barrier " + path, session -> Groups.of(session)
                 .members(waiting)
                 .filter(members -> members.size() >= parties)
                 .next()
-                .then(Mono.defer(() -> Directories.ensure(client, path.child("open"))))
-                .retryWhen(RetryPolicy.of("opening the barrier " + path))
-                .then();
+                .then(Mono.defer(() -> Directories.ensure(session, path.child("open"))))
+                .then());
     }
 }

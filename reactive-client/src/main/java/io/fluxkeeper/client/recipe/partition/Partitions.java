@@ -127,7 +127,7 @@ public final class Partitions {
             return Flux.error(new IllegalArgumentException("a partition worker needs a session; this client has none"));
         }
         Mono<Void> directory = prepare(client);
-        return directory.retryWhen(RetryPolicy.of(this)).thenMany(Flux.create(sink -> {
+        return RetryPolicy.acrossSessions(client, this, this::prepare).thenMany(Flux.create(sink -> {
             PartitionWorkerRunner runner = new PartitionWorkerRunner(client, workers, directory, count, worker, sink);
             Disposable candidacy = candidacy(client, worker).subscribe();
             sink.onDispose(candidacy);

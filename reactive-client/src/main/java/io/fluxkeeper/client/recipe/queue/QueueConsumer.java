@@ -88,10 +88,14 @@ final class QueueConsumer {
                         this.<R>failed(claim, failure).takeUntilOther(over).concatWith(Mono.error(failure)));
     }
 
-    /** Records a failed attempt, and completes once the element has been moved out of the ready queue. */
+    /**
+     * Records a failed attempt, and completes once the element has been moved out of the ready queue. If the session
+     * expires first, the element stays there and the attempt is not counted.
+     */
     private <R> Flux<R> failed(Claim claim, Throwable why) {
         return claim.failed(why, attempts)
                 .doOnSuccess(moved -> claimed.remove(claim.name()))
+                .onErrorComplete(SessionExpiredException.class)
                 .thenMany(Flux.empty());
     }
 

@@ -186,8 +186,7 @@ public final class SharedQueue<T> {
         }
         return Flux.defer(() -> {
             QueueConsumer consumer = new QueueConsumer(client, layout, prepare(client), attempts);
-            return prepare(client)
-                    .retryWhen(RetryPolicy.of(consumer))
+            return RetryPolicy.acrossSessions(client, consumer, this::prepare)
                     .thenMany(Flux.range(0, concurrency))
                     .flatMap(
                             each -> consumer.<T, R>consumeOne(elements::read, work)

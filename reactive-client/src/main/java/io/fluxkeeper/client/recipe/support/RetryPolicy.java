@@ -5,12 +5,16 @@ import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.OutcomeUnknownException;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.RetryableException;
+import io.fluxkeeper.client.SessionEvent;
+import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import java.time.Duration;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.util.retry.RetryBackoffSpec;
 
 /**
@@ -51,6 +55,24 @@ public final class RetryPolicy {
                         LOG.warn("{} failed and will be retried: {}", what, String.valueOf(again.failure()));
                     }
                 });
+    }
+
+    /**
+     * Runs an idempotent step with the retries of {@link #of}, and runs it again in the next session after a session
+     * expiry. Fails with {@link SessionExpiredException} if the client opens no further session.
+     *
+     * @param step must send its writes through the client that it is given
+     */
+    public static <T> Mono<T> acrossSessions(
+            FluxkeeperClient client, Object what, Function<FluxkeeperClient, Mono<T>> step) {
+        return step.apply(client)
+                .retryWhen(of(what))
+                .onErrorResume(SessionExpiredException.class, expired -> client.sessionEvents()
+                        .ofType(SessionEvent.Opened.class)
+                        .filter(opened -> !opened.session().equals(expired.session()))
+                        .next()
+                        .switchIfEmpty(Mono.error(expired))
+                        .flatMap(opened -> acrossSessions(client.inSession(opened.session()), what, step)));
     }
 
     /** Like {@link FluxkeeperClient#observe(ObserveSpec)}, but restarts with a reset after a transient failure. */

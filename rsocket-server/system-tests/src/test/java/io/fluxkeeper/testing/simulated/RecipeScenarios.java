@@ -34,7 +34,6 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.reactivestreams.Publisher;
@@ -194,20 +193,19 @@ final class RecipeScenarios {
     }
 
     private void barriers() {
-        meet(client -> Barrier.of("/barrier", 3).pass(client));
+        meet((client, arrival) -> arrival.then(Barrier.of("/barrier", 3).pass(client)));
     }
 
     private void latches() {
         Latch latch = Latch.of("/latch", 3);
-        meet(client -> latch.countDown(client).then(latch.opened(client)));
+        meet((client, arrival) -> untilDone(arrival.then(latch.countDown(client))).then(latch.opened(client)));
     }
 
     /** A restarted process enters the barrier again. */
-    private void meet(Function<FluxkeeperClient, Mono<Void>> meeting) {
+    private void meet(BiFunction<FluxkeeperClient, Mono<Void>, Mono<Void>> meeting) {
         AtomicLong arrivals = new AtomicLong();
-        inTrouble((name, client) -> untilDone(work().repeat(2)
-                        .then(Mono.fromRunnable(arrivals::incrementAndGet))
-                        .then(meeting.apply(client)))
+        Mono<Void> arrival = work().repeat(2).then(Mono.fromRunnable(arrivals::incrementAndGet));
+        inTrouble((name, client) -> meeting.apply(client, arrival)
                 .doOnSuccess(passed -> assertThat(arrivals).hasValueGreaterThanOrEqualTo(3)));
         allFinish();
     }

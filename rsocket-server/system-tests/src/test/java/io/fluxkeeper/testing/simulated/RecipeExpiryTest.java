@@ -1,0 +1,178 @@
+package io.fluxkeeper.testing.simulated;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.SessionExpiredException;
+import io.fluxkeeper.client.recipe.barrier.Barrier;
+import io.fluxkeeper.client.recipe.leader.Elections;
+import io.fluxkeeper.client.recipe.member.Groups;
+import io.fluxkeeper.client.recipe.partition.Partitions;
+import io.fluxkeeper.client.recipe.partition.Worker;
+import io.fluxkeeper.client.recipe.queue.SharedQueue;
+import io.fluxkeeper.core.PeerId;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationHandler;
+import io.micrometer.observation.ObservationRegistry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.reactivestreams.Publisher;
+import reactor.core.publisher.Mono;
+
+/** Expires the session at each step of a recipe. With a lasting client, the recipe must continue. */
+class RecipeExpiryTest {
+    private static final int CALLS_MAX = 100;
+    private static final Duration LONG_PAUSE = SimulatedEnsemble.SESSION_TIMEOUT.plusMillis(500);
+
+    /** A program that completes once the recipe has worked. */
+    private interface Recipe {
+        /** @param other a client whose session does not expire */
+        Publisher<?> run(FluxkeeperClient client, String path, FluxkeeperClient other);
+    }
+
+    static Stream<Named<Recipe>> recipes() {
+        return Stream.of(
+                Named.of("election", (client, path, other) -> Elections.of(client)
+                        .lead(path, term -> Mono.just(1))
+                        .next()),
+                Named.of("group", (client, path, other) -> Groups.of(client).join(path, "a", null)),
+                Named.of("barrier", (client, path, other) -> Barrier.of(path, 1).pass(client)),
+                Named.of("partitions", (client, path, other) -> firstPartition(client, path)),
+                Named.of("queue", RecipeExpiryTest::elementBehindAnUnreadableOne));
+    }
+
+    private static Mono<Integer> firstPartition(FluxkeeperClient client, String path) {
+        return Partitions.of(path, 1)
+                .work(client, Worker.named("a"), holding -> Mono.just(holding.partition()))
+                .next();
+    }
+
+    /** The producer starts late, so that the consumer creates the queue. */
+    private static Publisher<?> elementBehindAnUnreadableOne(
+            FluxkeeperClient client, String path, FluxkeeperClient other) {
+        SharedQueue<Integer> queue = SharedQueue.of(path, Integer.class);
+        return Mono.when(
+                queue.consume(client, 1, Mono::just).next(),
+                Mono.delay(Duration.ofSeconds(1))
+                        .then(SharedQueue.of(path, String.class).put(other, "not a number"))
+                        .then(queue.put(other, 1)));
+    }
+
+    /** The client fails over when it wakes up, so the outcome of its next write is unknown. */
+    @ParameterizedTest
+    @MethodSource("recipes")
+    void recipeSurvivesAnExpiryDuringAnyCall(Recipe recipe) {
+        Simulation.peers(1).seed(1).run(ensemble -> {
+            FluxkeeperClient other = ensemble.client();
+            for (int call = 1; call <= CALLS_MAX; call++) {
+                String name = "call" + call;
+                NthCall nth = new NthCall(call);
+                SimulatedProcess process = ensemble.start(
+                        name,
+                        options -> options.observationRegistry(nth.registry()),
+                        client -> recipe.run(client, "/" + name, other));
+                nth.action = () -> process.pause(LONG_PAUSE);
+                ensemble.runUntil(process::isDone);
+                process.kill();
+                if (nth.calls < call) {
+                    assertThat(nth.calls).isPositive();
+                    return;
+                }
+            }
+            throw new AssertionError("the recipe made more than " + CALLS_MAX + " calls");
+        });
+    }
+
+    /**
+     * A slow connect uses up most of the session timeout. The client's follower then briefly loses touch with the
+     * leader, so it still serves reads while the leader expires the session. The first write is refused.
+     */
+    @ParameterizedTest
+    @MethodSource("recipes")
+    void recipeSurvivesARefusedFirstWrite(Recipe recipe) {
+        Simulation.peers(3).seed(1).run(ensemble -> {
+            FluxkeeperClient other = ensemble.client();
+            PeerId leader = ensemble.leader();
+            int index = ensemble.peers().get(0).equals(leader) ? 1 : 0;
+            String address = List.of(ensemble.addresses().split(",")).get(index);
+            NthCall first = new NthCall(1);
+            first.action = () -> ensemble.cutLink(leader, ensemble.peers().get(index));
+            SimulatedProcess process = ensemble.start(
+                    "a",
+                    defaults -> FluxkeeperClient.builder()
+                            .addresses(address)
+                            .sessionTimeout(SimulatedEnsemble.SESSION_TIMEOUT)
+                            .lasting()
+                            .connectTimeout(Duration.ofMinutes(1))
+                            .observationRegistry(first.registry()),
+                    client -> recipe.run(client, "/recipe", other));
+            Duration roundTrip = SimulatedEnsemble.SESSION_TIMEOUT.minusMillis(50);
+            while (first.calls == 0) {
+                process.pause(roundTrip);
+                ensemble.runFor(roundTrip.plusNanos(1));
+            }
+            ensemble.runUntil(() -> ensemble.history().stream().anyMatch(line -> line.endsWith("expires")));
+            ensemble.heal();
+
+            ensemble.runUntil(process::isDone);
+
+            assertThat(ensemble.history()).anyMatch(line -> line.contains("a has lost"));
+        });
+    }
+
+    @Test
+    void recipeFailsIfTheClientIsNotLasting() {
+        Simulation.peers(1).seed(1).run(ensemble -> {
+            NthCall first = new NthCall(1);
+            List<Throwable> failures = new ArrayList<>();
+            SimulatedProcess process = ensemble.start("a", lasting -> FluxkeeperClient.builder()
+                    .addresses(ensemble.addresses())
+                    .sessionTimeout(SimulatedEnsemble.SESSION_TIMEOUT)
+                    .observationRegistry(first.registry())
+                    .connect()
+                    .flatMap(client -> firstPartition(client, "/parts"))
+                    .doOnError(failures::add)
+                    .onErrorComplete());
+            first.action = () -> process.pause(LONG_PAUSE);
+            ensemble.runUntil(process::isDone);
+
+            assertThat(failures).singleElement().isInstanceOf(SessionExpiredException.class);
+        });
+    }
+
+    /** Runs an action when a client begins its nth call. */
+    private static final class NthCall implements ObservationHandler<Observation.Context> {
+        Runnable action = () -> {};
+        int calls;
+        private final int n;
+
+        NthCall(int n) {
+            this.n = n;
+        }
+
+        ObservationRegistry registry() {
+            ObservationRegistry registry = ObservationRegistry.create();
+            registry.observationConfig().observationHandler(this);
+            return registry;
+        }
+
+        @Override
+        public boolean supportsContext(Observation.Context context) {
+            return true;
+        }
+
+        @Override
+        public void onStart(Observation.Context context) {
+            calls++;
+            if (calls == n) {
+                action.run();
+            }
+        }
+    }
+}
