@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * @param lostRoutes chance that a leader is isolated and paused until it has a successor
  * @param leftovers chance, per 1,000 messages, of a stale message from a closed link in the opposite direction
  * @param slowLeader whether, after healing, a client writes while the leader's disk is slow
- * @param treeBytesMax the tree size limit; 0 for none
+ * @param treeBytesMax the tree size limit, small enough that most runs reach it; 0 for none
  * @param lateWord whether, after healing, a client sends a request while its session's expiry is in flight
  */
 record SimulationOptions(
@@ -123,7 +123,7 @@ record SimulationOptions(
                 random.nextInt(8) == 7 ? 1 + random.nextInt(12) : 0,
                 random.nextInt(8) == 3 ? 20 + random.nextInt(180) : 0,
                 random.nextInt(4) == 0,
-                random.nextInt(8) == 5 ? 8_000 + random.nextInt(8_000) : 0,
+                random.nextInt(8) == 5 ? 1_500 + random.nextInt(2_000) : 0,
                 random.nextInt(4) == 0);
     }
 

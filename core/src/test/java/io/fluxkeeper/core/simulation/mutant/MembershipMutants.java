@@ -188,6 +188,10 @@ final class MembershipMutants {
                             "admission/TreeBudget",
                             "return operation.target().equals(MemberList.PATH);",
                             "return false;")
+                    .and( // otherwise the write is admitted as administration
+                            "admission/TreeBudget",
+                            "operation.target().startsWith(\"/zookeeper/\");",
+                            "operation.target().startsWith(\"/zookeeper/\") && !operation.target().equals(MemberList.PATH);")
                     .whereMembersAreWritten(),
             Mutant.of(
                             "a new leader says how far the service is before it knows",
