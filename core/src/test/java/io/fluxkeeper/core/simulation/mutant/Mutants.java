@@ -73,7 +73,7 @@ public final class Mutants {
                     "journal.last()"),
             Mutant.of(
                     "damage taken for a torn tail",
-                    "durable is kept",
+                    "durable is kept, replica invariant",
                     "journal/JournalRecovery",
                     "if (durable > last) {",
                     "if (false) {"),
@@ -428,7 +428,7 @@ public final class Mutants {
     private static final List<Mutant> UPGRADES = List.of(
             Mutant.of(
                             "what is deleted still counts for a quota",
-                            "write outcomes, replica invariant, watch events",
+                            "write outcomes, replica invariant, watch events, watch before data",
                             "tree/ZnodeTree",
                             "quotas.count(entry, sign, (long) sign * znode.dataLength(), sign * entry.excess());",
                             "quotas.count(entry, Math.max(0, sign), Math.max(0L, sign) * znode.dataLength(), 0);")
