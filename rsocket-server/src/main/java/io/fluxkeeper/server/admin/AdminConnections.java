@@ -13,8 +13,10 @@ import io.netty.handler.codec.http.HttpStatusClass;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.AttributeKey;
 import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -22,6 +24,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.netty.NettyPipeline;
@@ -51,6 +55,12 @@ final class AdminConnections {
     /** The limit on the estimated heap use of one connection's unanswered requests, excluding bodies. */
     static final int PIPELINED_BYTES_MAX = 64 << 10;
 
+    /**
+     * The time from a request's head to the end of its body. Reactor Netty's {@code requestTimeout} is not used: if a
+     * request is answered immediately, that timer is not cancelled, and keeps the request in memory until it fires.
+     */
+    static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
+
     private static final int REQUEST_OVERHEAD_BYTES = 512;
     private static final int HEADER_OVERHEAD_BYTES = 128;
     private static final AttributeKey<Client> KEY = AttributeKey.valueOf(AdminConnections.class, "client");
@@ -67,7 +77,10 @@ final class AdminConnections {
         clients.add(client);
         channel.attr(KEY).set(client);
         channel.pipeline().addAfter(NettyPipeline.HttpCodec, "fluxkeeper.admin", client);
-        ChannelFuture unused = channel.closeFuture().addListener(closed -> clients.remove(client));
+        ChannelFuture unused = channel.closeFuture().addListener(closed -> {
+            clients.remove(client);
+            client.cancelDeadline();
+        });
     }
 
     static Client of(Channel channel) {
@@ -130,6 +143,9 @@ final class AdminConnections {
         /** Whether an operator's request is in progress. */
         private boolean operator;
 
+        /** Null unless a request is partly received. */
+        private @Nullable Future<?> deadline;
+
         private Client(Channel channel) {
             this.channel = channel;
             this.address = ((InetSocketAddress) channel.remoteAddress()).getAddress();
@@ -155,6 +171,7 @@ final class AdminConnections {
         public void channelRead(ChannelHandlerContext context, Object message) {
             if (message instanceof HttpRequest request && clients.remove(this)) {
                 clients.add(this);
+                startDeadline();
                 int bytes = estimate(request);
                 requests.add(bytes);
                 requestBytes += bytes;
@@ -162,10 +179,29 @@ final class AdminConnections {
                     close("the client sent too many requests or headers without waiting for a response");
                 }
             }
+            if (message instanceof LastHttpContent) {
+                cancelDeadline();
+            }
             if (clients.contains(this)) {
                 context.fireChannelRead(message);
             } else {
                 ReferenceCountUtil.release(message); // the codec keeps emitting buffered messages after the close
+            }
+        }
+
+        private void startDeadline() {
+            cancelDeadline();
+            deadline = channel.eventLoop()
+                    .schedule(
+                            () -> close("the client did not finish its request in time"),
+                            REQUEST_TIMEOUT.toNanos(),
+                            TimeUnit.NANOSECONDS);
+        }
+
+        private void cancelDeadline() {
+            if (deadline != null) {
+                deadline.cancel(false);
+                deadline = null;
             }
         }
 

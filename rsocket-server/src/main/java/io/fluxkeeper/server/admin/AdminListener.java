@@ -36,7 +36,7 @@ import reactor.netty.resources.LoopResources;
 public final class AdminListener {
     private static final Logger LOG = LoggerFactory.getLogger(AdminListener.class);
 
-    /** The timeout for receiving a complete request, and for an idle connection. */
+    /** The timeout for a TLS handshake, and for an idle connection. */
     private static final Duration IDLE_MAX = Duration.ofSeconds(60);
 
     /** The timeout for the replica's response. */
@@ -87,7 +87,6 @@ public final class AdminListener {
                 .bindAddress(() -> address)
                 .runOn(loops)
                 .idleTimeout(IDLE_MAX)
-                .requestTimeout(IDLE_MAX)
                 .doOnChannelInit((observer, channel, remote) -> {
                     tls.begin(channel, IDLE_MAX);
                     connections.add(channel);

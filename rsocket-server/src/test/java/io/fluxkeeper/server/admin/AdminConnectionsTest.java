@@ -6,9 +6,14 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http.DefaultHttpRequest;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import reactor.netty.NettyPipeline;
@@ -47,6 +52,24 @@ class AdminConnectionsTest {
 
         assertThat(strangers).filteredOn(EmbeddedChannel::isOpen).hasSize(4);
         assertThat(operator.isOpen()).isTrue();
+    }
+
+    @Test
+    void onlyAnUnfinishedRequestTimesOut() {
+        EmbeddedChannel finished = connect("127.0.0.1");
+        EmbeddedChannel unfinished = connect("127.0.0.1");
+        finished.writeInbound(
+                new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/changes"),
+                LastHttpContent.EMPTY_LAST_CONTENT);
+        unfinished.writeInbound(new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.PUT, "/znode"));
+
+        for (EmbeddedChannel channel : List.of(finished, unfinished)) {
+            channel.advanceTimeBy(AdminConnections.REQUEST_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+            channel.runPendingTasks();
+        }
+
+        assertThat(finished.isOpen()).isTrue();
+        assertThat(unfinished.isOpen()).isFalse();
     }
 
     @Test
