@@ -1,8 +1,8 @@
 package io.fluxkeeper.server.config;
 
-import io.fluxkeeper.link.file.FileErrors;
 import io.fluxkeeper.core.binary.TextFileDecoder;
 import io.fluxkeeper.core.znode.IdentityFormat;
+import io.fluxkeeper.link.file.FileErrors;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;

@@ -1,6 +1,5 @@
 package io.fluxkeeper.server.runtime;
 
-import io.fluxkeeper.link.file.FileErrors;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.consensus.Algorithm;
@@ -36,6 +35,7 @@ import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.MvStateStores;
 import io.fluxkeeper.link.HostsFile;
 import io.fluxkeeper.link.Loops;
+import io.fluxkeeper.link.file.FileErrors;
 import io.fluxkeeper.server.StartException;
 import io.fluxkeeper.server.admin.HealthState;
 import io.fluxkeeper.server.admin.PrometheusExporter;
@@ -75,10 +75,8 @@ import io.fluxkeeper.server.zookeeper.sasl.SaslService;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
-import java.nio.file.NoSuchFileException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,16 +1,13 @@
 package io.fluxkeeper.server.tool;
 
-import io.fluxkeeper.link.file.FileErrors;
-import java.nio.file.FileSystemException;
 import io.fluxkeeper.core.TerminalOutput;
+import io.fluxkeeper.link.file.FileErrors;
 import io.fluxkeeper.server.Main;
 import io.fluxkeeper.server.migration.ImportZooKeeperCommand;
 import io.fluxkeeper.server.migration.Tool;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.NotDirectoryException;
+import java.nio.file.FileSystemException;
 import java.util.Map;
 import java.util.function.Supplier;
 import picocli.CommandLine;

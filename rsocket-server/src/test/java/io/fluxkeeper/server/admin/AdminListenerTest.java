@@ -31,7 +31,9 @@ class AdminListenerTest {
         try (Socket socket = new Socket("127.0.0.1", server.port())) {
             socket.setSoTimeout((int) WAIT.toMillis());
             socket.getOutputStream()
-                    .write("GET /none HTTP/1.1\r\nHost: a\r\n\r\n".repeat(REQUESTS).getBytes(US_ASCII));
+                    .write("GET /none HTTP/1.1\r\nHost: a\r\n\r\n"
+                            .repeat(REQUESTS)
+                            .getBytes(US_ASCII));
             BufferedReader in = new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII));
             assertThat(in.lines()
                             .filter(line -> line.contains("HTTP/1.1"))

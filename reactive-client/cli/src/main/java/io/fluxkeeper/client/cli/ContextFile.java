@@ -1,7 +1,7 @@
 package io.fluxkeeper.client.cli;
 
-import io.fluxkeeper.link.file.FileErrors;
 import io.fluxkeeper.core.binary.TextFileDecoder;
+import io.fluxkeeper.link.file.FileErrors;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.FileSystems;

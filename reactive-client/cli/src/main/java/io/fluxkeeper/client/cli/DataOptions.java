@@ -1,11 +1,10 @@
 package io.fluxkeeper.client.cli;
 
-import io.fluxkeeper.link.file.FileErrors;
 import io.fluxkeeper.core.protocol.ApiCodec;
+import io.fluxkeeper.link.file.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;

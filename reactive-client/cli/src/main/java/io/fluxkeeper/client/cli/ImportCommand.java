@@ -1,6 +1,5 @@
 package io.fluxkeeper.client.cli;
 
-import io.fluxkeeper.link.file.FileErrors;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,6 +13,7 @@ import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.AclFormat;
 import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.link.file.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

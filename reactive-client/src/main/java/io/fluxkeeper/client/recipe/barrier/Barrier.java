@@ -64,11 +64,14 @@ public final class Barrier {
      * for a slower party that never sees the full group because other parties have already left.
      */
     private Mono<Void> open(FluxkeeperClient client, String waiting) {
-        return RetryPolicy.acrossSessions(client, "opening the barrier " + path, session -> Groups.of(session)
-                .members(waiting)
-                .filter(members -> members.size() >= parties)
-                .next()
-                .then(Mono.defer(() -> Directories.ensure(session, path.child("open"))))
-                .then());
+        return RetryPolicy.acrossSessions(
+                client,
+                "opening the barrier " + path,
+                session -> Groups.of(session)
+                        .members(waiting)
+                        .filter(members -> members.size() >= parties)
+                        .next()
+                        .then(Mono.defer(() -> Directories.ensure(session, path.child("open"))))
+                        .then());
     }
 }

@@ -67,12 +67,14 @@ public final class RetryPolicy {
             FluxkeeperClient client, Object what, Function<FluxkeeperClient, Mono<T>> step) {
         return step.apply(client)
                 .retryWhen(of(what))
-                .onErrorResume(SessionExpiredException.class, expired -> client.sessionEvents()
-                        .ofType(SessionEvent.Opened.class)
-                        .filter(opened -> !opened.session().equals(expired.session()))
-                        .next()
-                        .switchIfEmpty(Mono.error(expired))
-                        .flatMap(opened -> acrossSessions(client.inSession(opened.session()), what, step)));
+                .onErrorResume(
+                        SessionExpiredException.class,
+                        expired -> client.sessionEvents()
+                                .ofType(SessionEvent.Opened.class)
+                                .filter(opened -> !opened.session().equals(expired.session()))
+                                .next()
+                                .switchIfEmpty(Mono.error(expired))
+                                .flatMap(opened -> acrossSessions(client.inSession(opened.session()), what, step)));
     }
 
     /** Like {@link FluxkeeperClient#observe(ObserveSpec)}, but restarts with a reset after a transient failure. */

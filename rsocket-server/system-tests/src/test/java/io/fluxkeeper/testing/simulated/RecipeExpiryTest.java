@@ -38,9 +38,11 @@ class RecipeExpiryTest {
 
     static Stream<Named<Recipe>> recipes() {
         return Stream.of(
-                Named.of("election", (client, path, other) -> Elections.of(client)
-                        .lead(path, term -> Mono.just(1))
-                        .next()),
+                Named.of(
+                        "election",
+                        (client, path, other) -> Elections.of(client)
+                                .lead(path, term -> Mono.just(1))
+                                .next()),
                 Named.of("group", (client, path, other) -> Groups.of(client).join(path, "a", null)),
                 Named.of("barrier", (client, path, other) -> Barrier.of(path, 1).pass(client)),
                 Named.of("partitions", (client, path, other) -> firstPartition(client, path)),
@@ -131,14 +133,16 @@ class RecipeExpiryTest {
         Simulation.peers(1).seed(1).run(ensemble -> {
             NthCall first = new NthCall(1);
             List<Throwable> failures = new ArrayList<>();
-            SimulatedProcess process = ensemble.start("a", lasting -> FluxkeeperClient.builder()
-                    .addresses(ensemble.addresses())
-                    .sessionTimeout(SimulatedEnsemble.SESSION_TIMEOUT)
-                    .observationRegistry(first.registry())
-                    .connect()
-                    .flatMap(client -> firstPartition(client, "/parts"))
-                    .doOnError(failures::add)
-                    .onErrorComplete());
+            SimulatedProcess process = ensemble.start(
+                    "a",
+                    lasting -> FluxkeeperClient.builder()
+                            .addresses(ensemble.addresses())
+                            .sessionTimeout(SimulatedEnsemble.SESSION_TIMEOUT)
+                            .observationRegistry(first.registry())
+                            .connect()
+                            .flatMap(client -> firstPartition(client, "/parts"))
+                            .doOnError(failures::add)
+                            .onErrorComplete());
             first.action = () -> process.pause(LONG_PAUSE);
             ensemble.runUntil(process::isDone);
 

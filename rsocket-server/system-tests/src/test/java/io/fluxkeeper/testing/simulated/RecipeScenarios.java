@@ -198,7 +198,8 @@ final class RecipeScenarios {
 
     private void latches() {
         Latch latch = Latch.of("/latch", 3);
-        meet((client, arrival) -> untilDone(arrival.then(latch.countDown(client))).then(latch.opened(client)));
+        meet((client, arrival) ->
+                untilDone(arrival.then(latch.countDown(client))).then(latch.opened(client)));
     }
 
     /** A restarted process enters the barrier again. */
