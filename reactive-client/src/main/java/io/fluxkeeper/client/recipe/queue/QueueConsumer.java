@@ -17,7 +17,7 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -44,8 +44,8 @@ final class QueueConsumer {
     /** Maximum number of attempts per element. */
     private final int attempts;
 
-    /** The names of the elements that this consumer has claimed or is trying to claim. */
-    private final Set<String> claimed = ConcurrentHashMap.newKeySet();
+    /** The elements that this consumer has claimed or is trying to claim, each with the session of its claim. */
+    private final Map<String, FluxkeeperClient> claimed = new ConcurrentHashMap<>();
 
     QueueConsumer(FluxkeeperClient client, QueueLayout layout, Mono<Void> preparing, int attempts) {
         this.client = client;
@@ -169,7 +169,7 @@ final class QueueConsumer {
 
     /** Empty if the element is already claimed or gone. */
     private Mono<Claim> claim(FluxkeeperClient session, SessionId id, String name) {
-        if (!claimed.add(name)) {
+        if (claimed.putIfAbsent(name, session) != null) {
             return Mono.empty();
         }
         return session.create(layout.claims().child(name).value(), null, CreateMode.EPHEMERAL)
@@ -188,13 +188,17 @@ final class QueueConsumer {
 
     /** Releases all claims. Call this only after all work has stopped. */
     void releaseAllClaims() {
-        List.copyOf(claimed).forEach(this::releaseClaim);
+        List.copyOf(claimed.keySet()).forEach(this::releaseClaim);
     }
 
-    /** Deletes the claim after all earlier writes. If that fails, the claim is deleted when the session ends. */
+    /**
+     * Deletes the claim after all earlier writes. If that fails, the claim is deleted when the session ends. A later
+     * session must not delete it, because the znode may belong to another consumer by then.
+     */
     private void releaseClaim(String name) {
-        if (claimed.remove(name)) {
-            client.delete(layout.claims().child(name).value())
+        FluxkeeperClient session = claimed.remove(name);
+        if (session != null) {
+            session.delete(layout.claims().child(name).value())
                     .then()
                     .onErrorComplete(NoNodeException.class)
                     .retryWhen(RetryPolicy.of("releasing the claim on queue element " + name))

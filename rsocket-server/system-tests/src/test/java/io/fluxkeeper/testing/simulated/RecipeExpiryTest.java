@@ -17,6 +17,7 @@ import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
@@ -147,6 +148,30 @@ class RecipeExpiryTest {
             ensemble.runUntil(process::isDone);
 
             assertThat(failures).singleElement().isInstanceOf(SessionExpiredException.class);
+        });
+    }
+
+    @Test
+    void expiredConsumerLeavesTheNextConsumersClaimAlone() {
+        Simulation.peers(1).seed(1).run(ensemble -> {
+            SharedQueue<Integer> queue = SharedQueue.of("/queue", Integer.class);
+            List<String> started = new ArrayList<>();
+            Function<String, SimulatedProcess> consumer = name -> ensemble.start(
+                    name,
+                    client -> queue.consume(client, 1, element -> {
+                        started.add(name);
+                        return Mono.never();
+                    }));
+            ensemble.start("producer", client -> queue.put(client, 1));
+            SimulatedProcess first = consumer.apply("a");
+            ensemble.runUntil(() -> started.size() == 1);
+
+            first.pause(LONG_PAUSE.multipliedBy(2));
+            consumer.apply("b");
+            ensemble.runUntil(() -> started.size() == 2);
+            ensemble.runFor(LONG_PAUSE.multipliedBy(4));
+
+            assertThat(started).containsExactly("a", "b");
         });
     }
 
