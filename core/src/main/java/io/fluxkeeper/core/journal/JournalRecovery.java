@@ -345,6 +345,11 @@ public final class JournalRecovery {
         state = state.withStateFile(stateFile).at(last, chain, true);
     }
 
+    /** Raises Zab's accepted and current epochs, if they are lower. */
+    public void raiseEpochsTo(long epoch) {
+        state = state.withEpochsAtLeast(epoch, epoch);
+    }
+
     /**
      * Demotes the peer to a learner until it has caught up, because it has lost acknowledged data.
      *

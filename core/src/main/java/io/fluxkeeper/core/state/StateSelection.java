@@ -152,7 +152,7 @@ final class StateSelection {
             opened.stage(new StateDelta(meta.applied(), meta.chain(), meta.digest(), state.takeChanges()));
         }
         opened.commit();
-        journal.restartAt(opened.fileName(), meta.applied(), meta.chain());
+        restartLogAt(opened.fileName(), meta);
         journal.note("Recovered up to " + meta.applied() + " from the intact rows of the damaged state. Lost: "
                 + saved.state().losses() + ".");
         return opened;
@@ -166,7 +166,7 @@ final class StateSelection {
             repairable &= journal.damageFound() != null;
             journal.loseVote("The journal ends at " + journal.last() + ", but the state file is newer, at zxid "
                     + meta.applied());
-            journal.restartAt(opened.fileName(), meta.applied(), meta.chain());
+            restartLogAt(opened.fileName(), meta);
             return opened;
         }
         journal.extendBackTo(meta.applied(), meta.chain());
@@ -182,6 +182,14 @@ final class StateSelection {
             return resetHistory("The journal and the state file have different histories at " + meta.applied());
         }
         return opened;
+    }
+
+    private void restartLogAt(String file, StateMeta checkpoint) {
+        journal.restartAt(file, checkpoint.applied(), checkpoint.chain());
+        if (consensus == Algorithm.ZAB) {
+            // A Zab log never ends in a later epoch than the peer's own, which a rolled-back journal may have lost.
+            journal.raiseEpochsTo(checkpoint.applied().epoch());
+        }
     }
 
     /**
@@ -255,7 +263,7 @@ final class StateSelection {
             state = read(opened);
             checkValues();
             StateMeta meta = opened.meta();
-            journal.restartAt(left, meta.applied(), meta.chain());
+            restartLogAt(left, meta);
             journal.note("Resuming from the state file " + left + ", at " + meta.applied() + ".");
             return opened;
         }

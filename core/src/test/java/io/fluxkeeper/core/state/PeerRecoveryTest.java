@@ -96,6 +96,25 @@ class PeerRecoveryTest {
     }
 
     @Test
+    void journalRolledBackToAnEarlierEpochThanTheStateGivesALearnerInThatEpoch() throws IOException {
+        FaultyFiles rolledBack;
+        try (StartedPeer peer = start()) {
+            peer.found();
+            rolledBack = files.copy();
+            peer.append(new DurableRecord.Epochs(1, 1));
+            peer.openSessions(5);
+            peer.commitState(Zxid.of(1, 5));
+        }
+
+        try (StartedPeer peer = new StartedPeer(rolledBack, stores, with(Algorithm.ZAB))) {
+            assertThat(peer.log().membership()).isEqualTo(Membership.LEARNER);
+            assertThat(peer.log().last()).isEqualTo(Zxid.of(1, 5));
+            assertThat(peer.log().currentEpoch()).isEqualTo(1);
+            assertThat(peer.log().acceptedEpoch()).isEqualTo(1);
+        }
+    }
+
+    @Test
     void aSecondProcessIsToldThatTheDirectoryIsInUse() throws IOException {
         try (StartedPeer peer = start()) {
             assertThatThrownBy(this::start)
