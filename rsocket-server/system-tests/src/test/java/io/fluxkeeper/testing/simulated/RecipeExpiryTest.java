@@ -167,11 +167,12 @@ class RecipeExpiryTest {
             ensemble.runUntil(() -> started.size() == 1);
 
             first.pause(LONG_PAUSE.multipliedBy(2));
-            consumer.apply("b");
+            SimulatedProcess second = consumer.apply("b");
             ensemble.runUntil(() -> started.size() == 2);
             ensemble.runFor(LONG_PAUSE.multipliedBy(4));
 
             assertThat(started).containsExactly("a", "b");
+            assertThat(second.isDone()).isFalse();
         });
     }
 
