@@ -8,7 +8,6 @@ import io.netty.resolver.NoopAddressResolverGroup;
 import io.netty.util.concurrent.Future;
 import io.rsocket.DuplexConnection;
 import io.rsocket.transport.ClientTransport;
-import io.rsocket.transport.netty.RSocketLengthCodec;
 import io.rsocket.transport.netty.TcpDuplexConnection;
 import java.net.InetSocketAddress;
 import java.nio.channels.ClosedChannelException;
@@ -95,9 +94,12 @@ public final class LinkTransport implements ClientTransport {
                     }
                 })
                 .doOnConnected(tcp -> tcp.addHandlerLast(new TextProtocolDetector())
-                        .addHandlerLast(new RSocketLengthCodec(frameBytesMax)));
-        this.withKeepAlive = tcp ->
-                LiveConnection.dialled(new TcpDuplexConnection("client", tcp), tcp.channel(), keepAlive, listener);
+                        .addHandlerLast(new FrameSplitter(frameBytesMax)));
+        this.withKeepAlive = tcp -> LiveConnection.dialled(
+                new BatchingConnection(new TcpDuplexConnection("client", tcp), tcp.channel()),
+                tcp.channel(),
+                keepAlive,
+                listener);
     }
 
     @Override

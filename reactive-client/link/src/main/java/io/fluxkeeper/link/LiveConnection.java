@@ -11,7 +11,6 @@ import io.rsocket.DuplexConnection;
 import io.rsocket.RSocketErrorException;
 import io.rsocket.frame.FrameType;
 import io.rsocket.frame.KeepAliveFrameCodec;
-import io.rsocket.transport.netty.RSocketLengthCodec;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -86,8 +85,8 @@ public final class LiveConnection extends ForwardingConnection {
         this.localKeepAlive = localKeepAlive;
         this.listener = listener;
         channel.pipeline().addFirst(new ActivityHandler());
-        ChannelHandlerContext codec = channel.pipeline().context(RSocketLengthCodec.class);
-        if (codec != null) { // absent for WebSocket, which has its own framing
+        ChannelHandlerContext codec = channel.pipeline().context(FrameSplitter.class);
+        if (codec != null) { // absent at the client port, which has its own decoders
             channel.pipeline().addAfter(codec.name(), null, new DecodeErrorHandler());
         }
         channel.closeFuture().addListener(closed -> endTicks());

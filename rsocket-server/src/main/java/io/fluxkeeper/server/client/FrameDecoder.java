@@ -17,6 +17,7 @@ final class FrameDecoder extends LengthFieldBasedFrameDecoder {
     FrameDecoder(PartialFrameBudget.FrameAccount unfinished) {
         super(FrameGate.FRAME_BYTES_MAX, 0, FrameLengthCodec.FRAME_LENGTH_SIZE, 0, 0);
         this.unfinished = unfinished;
+        setDiscardAfterReads(1); // or a run of large frames grows the buffer beyond the sizes that Netty pools
     }
 
     @Override

@@ -26,9 +26,16 @@ import reactor.core.CoreSubscriber;
 final class LaneStream implements CoreSubscriber<Payload> {
     /**
      * The number of frames that the other peer may send ahead on the log lane, which carries replication. The number is
-     * low because these frames may be large. The receiver grants more credit once it has handled half that many.
+     * low because these frames may be large. Once the receiver has handled half that many, it grants more credit
+     * along with the next frame that it sends.
      */
     static final int LOG_PREFETCH = 4;
+
+    /**
+     * After this many handled frames, the receiver grants credit even if it has nothing else to send. That costs a
+     * system call and a wake-up of the other peer, which a single write's proposal and commit must not trigger.
+     */
+    static final int LOG_CREDIT_DUE = LOG_PREFETCH - 1;
 
     /**
      * The number of frames that the other peer may send ahead on the live lane, which carries small frames such as
@@ -37,8 +44,11 @@ final class LaneStream implements CoreSubscriber<Payload> {
      */
     static final int LIVE_PREFETCH = 16;
 
-    /** Queued frames are merged up to this size. A frame is larger only if it holds a single larger message. */
-    static final int FRAME_BYTES = 1 << 20;
+    /**
+     * Queued frames are merged up to this size, which leaves room for RSocket's header in the largest buffer that Netty
+     * pools. A frame is larger only if it holds a single larger message.
+     */
+    static final int FRAME_BYTES = (1 << 20) - 64;
 
     /** A correct peer never requests more than a hello plus LIVE_PREFETCH frames. Higher demand closes the link. */
     private static final int DEMAND_MAX = 4 * LIVE_PREFETCH;
@@ -74,7 +84,8 @@ final class LaneStream implements CoreSubscriber<Payload> {
     }
 
     /** Null until the dialler's hello has arrived. */
-    @Nullable Lane lane() {
+    @Nullable
+    Lane lane() {
         return lane;
     }
 

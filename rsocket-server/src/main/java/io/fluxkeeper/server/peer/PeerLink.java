@@ -41,6 +41,9 @@ final class PeerLink implements LiveConnection.Listener {
 
     static final int TRANSPORT_FRAME_MAX = PAYLOAD_BYTES_MAX + 1024;
 
+    /** This many encoded bytes are sent without waiting for the next message, because merging would copy them again. */
+    private static final int SEND_AT_ONCE_BYTES = 256 << 10;
+
     /** The services that all links of this process share. */
     record Shared(
             PeerFrameCodec codec,
@@ -217,10 +220,13 @@ final class PeerLink implements LiveConnection.Listener {
         wake();
     }
 
-    /** Schedules {@link #drain} on the event loop, unless a drain is already pending or running. Thread-safe. */
+    /**
+     * Runs {@link #drain} on the event loop, unless a drain is already pending or running. If the replica shares that
+     * loop, the drain runs at once, so that the frames leave before the replica's next batch. Thread-safe.
+     */
     private void wake() {
         if (wakeups.getAndIncrement() == 0) {
-            onLoopLater(this::drain);
+            onLoop(this::drain);
         }
     }
 
@@ -235,8 +241,8 @@ final class PeerLink implements LiveConnection.Listener {
 
     private void returnCredit() {
         if (handledLogFrames.get() >= LaneStream.LOG_PREFETCH / 2 && !closed && logLane != null) {
-            // Return the credit for all handled frames, even if they are more than half of the prefetch. The replica
-            // wakes this loop only when the count is exactly half, so any remainder might never be returned.
+            // Return the credit for all handled frames. The replica wakes this loop only when the count is exactly
+            // LOG_CREDIT_DUE, so any remainder might never be returned.
             logLane.request(handledLogFrames.getAndSet(0));
         }
     }
@@ -273,6 +279,10 @@ final class PeerLink implements LiveConnection.Listener {
             }
             if (scratch.size() > LaneStream.FRAME_BYTES && before > 0) {
                 queuePrefix(before, stream);
+            }
+            if (scratch.size() >= SEND_AT_ONCE_BYTES) {
+                queuePrefix(scratch.size(), stream);
+                stream.flush();
             }
         }
         if (scratch.size() > 0) {
@@ -330,7 +340,7 @@ final class PeerLink implements LiveConnection.Listener {
 
     /** Called on the replica thread when it has handled a log frame. */
     private void handled() {
-        if (handledLogFrames.incrementAndGet() == LaneStream.LOG_PREFETCH / 2) {
+        if (handledLogFrames.incrementAndGet() == LaneStream.LOG_CREDIT_DUE) {
             wake();
         }
     }
@@ -407,7 +417,8 @@ final class PeerLink implements LiveConnection.Listener {
     }
 
     /** Null until the connection is established. Call on the event loop. */
-    @Nullable RSocket requester() {
+    @Nullable
+    RSocket requester() {
         return rsocket;
     }
 

@@ -3,6 +3,8 @@ package io.fluxkeeper.server.peer;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.link.BatchingConnection;
+import io.fluxkeeper.link.FrameSplitter;
 import io.fluxkeeper.link.LiveConnection;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
@@ -12,7 +14,6 @@ import io.rsocket.RSocket;
 import io.rsocket.core.RSocketServer;
 import io.rsocket.exceptions.RejectedSetupException;
 import io.rsocket.frame.decoder.PayloadDecoder;
-import io.rsocket.transport.netty.RSocketLengthCodec;
 import io.rsocket.transport.netty.TcpDuplexConnection;
 import java.net.InetSocketAddress;
 import java.util.Map;
@@ -82,7 +83,7 @@ final class PeerListener {
             connection.dispose();
             return;
         }
-        connection.addHandlerLast(new RSocketLengthCodec(PeerLink.TRANSPORT_FRAME_MAX));
+        connection.addHandlerLast(new FrameSplitter(PeerLink.TRANSPORT_FRAME_MAX));
         new Caller(connection).serve();
     }
 
@@ -99,7 +100,7 @@ final class PeerListener {
         void serve() {
             // Each side uses its own keep-alive configuration and ignores the values in the SETUP.
             LiveConnection monitored = LiveConnection.accepted(
-                    new TcpDuplexConnection("peer", connection),
+                    new BatchingConnection(new TcpDuplexConnection("peer", connection), connection.channel()),
                     connection.channel(),
                     requested -> config.timing().keepAlive(),
                     this);

@@ -60,6 +60,7 @@ final class FrameReader extends ByteToMessageDecoder {
         this.bytesMax = bytesMax;
         this.gate = gate;
         this.unfinished = unfinished;
+        setDiscardAfterReads(1); // or a run of large frames grows the buffer beyond the sizes that Netty pools
     }
 
     @Override
