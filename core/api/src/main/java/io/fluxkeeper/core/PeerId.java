@@ -2,6 +2,7 @@ package io.fluxkeeper.core;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Identifies a server in the ensemble, like ZooKeeper's {@code myid}.
@@ -26,5 +27,16 @@ public record PeerId(@JsonValue int value) implements Comparable<PeerId> {
     @Override
     public String toString() {
         return Integer.toString(value);
+    }
+
+    /** Written out, because the generated method is slow until it is fully compiled, and every write calls it. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof PeerId that && value == that.value;
+    }
+
+    @Override
+    public int hashCode() {
+        return value;
     }
 }

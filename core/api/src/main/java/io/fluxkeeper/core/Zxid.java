@@ -2,6 +2,7 @@ package io.fluxkeeper.core;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The position of a transaction in the total order: sign bit 0, 23 bits of epoch, 40 bits of counter.
@@ -87,5 +88,16 @@ public record Zxid(@JsonValue long value) implements Comparable<Zxid> {
     @Override
     public String toString() {
         return epoch() + ":" + counter();
+    }
+
+    /** Written out, because the generated method is slow until it is fully compiled, and every write calls it. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Zxid that && value == that.value;
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(value);
     }
 }

@@ -96,14 +96,14 @@ public final class FileJournal implements Journal {
     @Override
     public void append(List<JournalBatch> batches) throws IOException {
         begin();
-        persistMembership(batches);
+        boolean hasMembership = persistMembership(batches);
         for (JournalBatch batch : batches) {
             Invariant.check(
                     batch.number() == lastNumber + 1,
                     "journal batch numbers must be consecutive, but batch %s follows batch %s",
                     batch.number(),
                     lastNumber);
-            add(batch.journalRecordsOnly());
+            add(hasMembership ? batch.journalRecordsOnly() : batch);
         }
         forceBatches();
         writeSyncMarker();
@@ -136,8 +136,8 @@ public final class FileJournal implements Journal {
         return Segment.nameOf(lastNumber + 1, blobs.suffix());
     }
 
-    /** Writes the membership state before the batches, which may depend on it. */
-    private void persistMembership(List<JournalBatch> batches) throws IOException {
+    /** Writes the membership state before the batches, which may depend on it. Returns whether they had any. */
+    private boolean persistMembership(List<JournalBatch> batches) throws IOException {
         PersistedMembership newest = null;
         for (JournalBatch batch : batches) {
             for (DurableRecord record : batch.records()) {
@@ -148,6 +148,7 @@ public final class FileJournal implements Journal {
             EnsembleFile.write(files, newest);
             membership = newest;
         }
+        return newest != null;
     }
 
     @Override

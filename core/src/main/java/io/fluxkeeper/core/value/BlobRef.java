@@ -32,6 +32,15 @@ public record BlobRef(long zxid, int at, int length, long checksum) implements C
         return new BlobRef(zxid.value(), at, value.length, checksumOf(value));
     }
 
+    /** Creates the reference to a value whose CRC32C is already known. */
+    public static BlobRef of(Zxid zxid, int at, byte[] value, int crc32c) {
+        return new BlobRef(zxid.value(), at, value.length, checksumOf(value, crc32c));
+    }
+
+    public int crc32c() {
+        return (int) (checksum >>> Integer.SIZE);
+    }
+
     /** Whether the value matches this reference's length and checksum. */
     public boolean matches(byte[] value) {
         return value.length == length && checksumOf(value) == checksum;
@@ -39,10 +48,14 @@ public record BlobRef(long zxid, int at, int length, long checksum) implements C
 
     private static long checksumOf(byte[] value) {
         CRC32C high = new CRC32C();
-        CRC32 low = new CRC32();
         high.update(value, 0, value.length);
+        return checksumOf(value, (int) high.getValue());
+    }
+
+    private static long checksumOf(byte[] value, int crc32c) {
+        CRC32 low = new CRC32();
         low.update(value, 0, value.length);
-        return high.getValue() << Integer.SIZE | low.getValue();
+        return (long) crc32c << Integer.SIZE | low.getValue();
     }
 
     public BinaryWriter writeTo(BinaryWriter out) {

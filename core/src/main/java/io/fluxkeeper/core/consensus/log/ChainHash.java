@@ -14,9 +14,17 @@ public final class ChainHash {
     private ChainHash() {}
 
     public static long extend(long previousChain, Zxid zxid, byte[] payload) {
+        return extend(previousChain, zxid, payload.length, crcOf(payload));
+    }
+
+    static int crcOf(byte[] payload) {
         CRC32C crc = new CRC32C();
         crc.update(payload, 0, payload.length);
-        long content = crc.getValue() | (long) payload.length << 32;
+        return (int) crc.getValue();
+    }
+
+    static long extend(long previousChain, Zxid zxid, int payloadLength, int payloadCrc) {
+        long content = Integer.toUnsignedLong(payloadCrc) | (long) payloadLength << 32;
         return mix(mix(previousChain ^ 0x9e3779b97f4a7c15L) + mix(zxid.value() ^ content * 0xff51afd7ed558ccdL));
     }
 

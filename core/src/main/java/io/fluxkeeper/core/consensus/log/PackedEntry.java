@@ -34,7 +34,7 @@ record PackedEntry(
     static void write(ReplicatedEntry entry, boolean asBlobRef, BinaryWriter out) {
         out.writeLong(entry.zxid().value()).writeLong(entry.chain());
         if (asBlobRef) {
-            BlobRef.of(entry.zxid(), 0, entry.payload()).writeTo(out.writeInt(BlobRef.MARK));
+            BlobRef.of(entry.zxid(), 0, entry.payload(), entry.payloadCrc()).writeTo(out.writeInt(BlobRef.MARK));
         } else {
             out.writeBytes(entry.payload());
         }
@@ -63,7 +63,9 @@ record PackedEntry(
 
     /** Returns the entry with its own copy of the payload. */
     ReplicatedEntry unpacked(BlobSource journal) {
-        byte[] payload = name == null ? Arrays.copyOfRange(block, at, at + length) : journal.bytesOf(name);
-        return new ReplicatedEntry(zxid, previous, payload, chain);
+        // A blob's array may not be filled yet, so its checksum must come from the reference.
+        return name == null
+                ? new ReplicatedEntry(zxid, previous, Arrays.copyOfRange(block, at, at + length), chain)
+                : new ReplicatedEntry(zxid, previous, journal.bytesOf(name), chain, name.crc32c());
     }
 }

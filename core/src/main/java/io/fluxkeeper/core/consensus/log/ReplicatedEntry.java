@@ -12,11 +12,19 @@ import java.util.List;
  * @param previous the zxid of the preceding entry
  * @param payload opaque to consensus; must not be modified
  * @param chain a hash of the previous chain hash, the zxid and the payload; equal hashes mean equal logs
+ * @param payloadCrc the payload's CRC32C. It is computed when the entry is created or decoded, so that the checks of
+ *     the chain need not read the payload again
  */
-public record ReplicatedEntry(Zxid zxid, Zxid previous, byte[] payload, long chain) {
+public record ReplicatedEntry(Zxid zxid, Zxid previous, byte[] payload, long chain, int payloadCrc) {
+
+    public ReplicatedEntry(Zxid zxid, Zxid previous, byte[] payload, long chain) {
+        this(zxid, previous, payload, chain, ChainHash.crcOf(payload));
+    }
     /** Creates the entry that follows the one with zxid {@code previous} and chain hash {@code previousChain}. */
     public static ReplicatedEntry after(Zxid previous, long previousChain, Zxid zxid, byte[] payload) {
-        return new ReplicatedEntry(zxid, previous, payload, ChainHash.extend(previousChain, zxid, payload));
+        int crc = ChainHash.crcOf(payload);
+        return new ReplicatedEntry(
+                zxid, previous, payload, ChainHash.extend(previousChain, zxid, payload.length, crc), crc);
     }
 
     /** Copies consecutive entries, recomputing their chain hashes starting from {@code previousChain}. */
@@ -33,7 +41,8 @@ public record ReplicatedEntry(Zxid zxid, Zxid previous, byte[] payload, long cha
 
     /** Whether this entry directly follows the given one, and its chain hash is correct. */
     public boolean isChainedTo(Zxid previousZxid, long previousChain) {
-        return previous.equals(previousZxid) && chain == ChainHash.extend(previousChain, zxid, payload);
+        return previous.equals(previousZxid)
+                && chain == ChainHash.extend(previousChain, zxid, payload.length, payloadCrc);
     }
 
     /** The approximate size in bytes, in memory and on the wire. */

@@ -1,5 +1,7 @@
 package io.fluxkeeper.core.consensus.zab;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * Identifies one follower's session with one leader. A message that carries any other session is stale.
  *
@@ -11,5 +13,16 @@ public record ZabFollowerSession(long epoch, long join) {
     @Override
     public String toString() {
         return "e" + epoch + "/j" + join;
+    }
+
+    /** Written out, because the generated method is slow until it is fully compiled, and every write calls it. */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ZabFollowerSession that && epoch == that.epoch && join == that.join;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Long.hashCode(epoch) + Long.hashCode(join);
     }
 }

@@ -77,7 +77,8 @@ public final class CommittedLog implements Checker {
         Zxid last = entries.isEmpty() ? origin : entries.lastKey();
         long chain =
                 entries.isEmpty() ? originChain : entries.lastEntry().getValue().chain();
-        if (!entry.isChainedTo(last, chain)) {
+        // Hash the payload again, in case it changed after the entry was created.
+        if (!entry.previous().equals(last) || entry.chain() != ChainHash.extend(chain, entry.zxid(), entry.payload())) {
             throw new Violation("delivered prefix", "%s hands over %s, others end at %s", peer, entry, last);
         }
         if (!entry.zxid().follows(last)) {
