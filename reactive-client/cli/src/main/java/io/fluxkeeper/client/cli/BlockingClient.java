@@ -335,7 +335,9 @@ final class BlockingClient implements AutoCloseable {
         while (true) {
             long left = deadlineNanos == NEVER ? NEVER : deadlineNanos - sinceStart();
             try {
-                return answer.get(Math.min(left, pause), TimeUnit.NANOSECONDS);
+                T response = answer.get(Math.min(left, pause), TimeUnit.NANOSECONDS);
+                deadlineNanos = NEVER; // each further request of the command gets the full timeout
+                return response;
             } catch (ExecutionException failed) {
                 throw cause(failed);
             } catch (TimeoutException notYet) {
