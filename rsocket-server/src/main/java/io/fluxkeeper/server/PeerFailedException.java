@@ -1,5 +1,6 @@
 package io.fluxkeeper.server;
 
+import io.fluxkeeper.link.file.FileErrors;
 import io.fluxkeeper.server.loop.StateDivergedException;
 import java.nio.file.FileSystemException;
 
@@ -12,9 +13,11 @@ public final class PeerFailedException extends RuntimeException {
         super(cause instanceof StateDivergedException ? reason(cause) : part + " failed: " + reason(cause), cause);
     }
 
-    /** Describes the cause. Includes the type of a FileSystemException, whose message is only a path. */
     private static String reason(Throwable cause) {
+        if (cause instanceof FileSystemException file) {
+            return file.getFile() + ": " + FileErrors.reason(file);
+        }
         String message = cause.getMessage();
-        return message == null || cause instanceof FileSystemException ? cause.toString() : message;
+        return message == null ? cause.toString() : message;
     }
 }

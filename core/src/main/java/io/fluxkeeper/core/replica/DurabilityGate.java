@@ -107,6 +107,10 @@ public final class DurabilityGate {
         }
     }
 
+    boolean isLinked(PeerId peer) {
+        return links.containsKey(peer);
+    }
+
     boolean isUp(PeerId peer, long link) {
         return queuesOf(peer, link) != null;
     }

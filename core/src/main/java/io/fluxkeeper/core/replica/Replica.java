@@ -10,6 +10,7 @@ import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Effects;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.Membership;
+import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
 import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -103,6 +104,7 @@ public final class Replica {
 
     private long heldBackBatch;
     private boolean storeBehind;
+    private boolean diskLow;
 
     /**
      * @param state the loaded state; its zxid must be the applied zxid that the broadcast was created with
@@ -291,7 +293,7 @@ public final class Replica {
                 watches.size() + fifo.watches(),
                 context.state.znodeCount(),
                 context.config.version(),
-                withWarning(withWarning(status.note(), membershipWarning()), securityWarning()));
+                withWarning(withWarning(status.note(), healthWarning()), securityWarning()));
     }
 
     private static @Nullable String withWarning(@Nullable String note, @Nullable String warning) {
@@ -304,6 +306,21 @@ public final class Replica {
      */
     public @Nullable String membershipWarning() {
         return members.warning();
+    }
+
+    /** Returns the problems that both the status and the readiness probe show; null if there are none. */
+    public @Nullable String healthWarning() {
+        String disk = diskLow ? "free disk space is below journal.freeBytesMin: free space, or delete znodes" : null;
+        return withWarning(withWarning(membershipWarning(), disk), context.status.serving() ? null : missingLinks());
+    }
+
+    private @Nullable String missingLinks() {
+        List<PeerId> missing = context.config.ensemble().others().stream()
+                .filter(other -> !gate.isLinked(other))
+                .toList();
+        return missing.isEmpty()
+                ? null
+                : "no connection to peers " + missing + ": check that they run, and have this peer's address";
     }
 
     /** The number of peers of other ensembles that this peer has had contact with recently. */
@@ -607,6 +624,7 @@ public final class Replica {
 
         @Override
         public void onDiskSpace(ReplicaInput.DiskSpace input) {
+            diskLow = input.room() != DiskSpaceLevel.PLENTY;
             context.broadcast.handle(new Input.DiskSpace(input.room()), context.effects);
         }
 

@@ -503,7 +503,10 @@ final class WritePipeline {
                 end(timeoutError(host.connectionFailure()));
             } else if (!answered) {
                 expired = true;
-                fail(new OutcomeUnknownException(cxid, "no response arrived in time", lastFailure));
+                String why = lastFailure == null
+                        ? "no response arrived in time"
+                        : "timed out while retrying (last error: " + lastFailure.getMessage() + ")";
+                fail(new OutcomeUnknownException(cxid, why, lastFailure));
             }
         }
 

@@ -11,7 +11,7 @@ public final class StateSize {
     private volatile long sessionsExpired;
     private volatile int quotasExceeded;
     private volatile int foreignPeers;
-    private volatile @Nullable String membershipWarning;
+    private volatile @Nullable String healthWarning;
 
     void publish(Replica replica) {
         znodes = replica.znodes();
@@ -20,7 +20,7 @@ public final class StateSize {
         sessionsExpired = replica.sessionsExpired();
         quotasExceeded = replica.quotasExceeded();
         foreignPeers = replica.foreignPeers();
-        membershipWarning = replica.membershipWarning();
+        healthWarning = replica.healthWarning();
     }
 
     public long znodes() {
@@ -50,7 +50,7 @@ public final class StateSize {
         return foreignPeers;
     }
 
-    public @Nullable String membershipWarning() {
-        return membershipWarning;
+    public @Nullable String healthWarning() {
+        return healthWarning;
     }
 }

@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.peer;
 
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.consensus.membership.ForeignContacts;
 import io.fluxkeeper.link.HostResolver;
 import io.fluxkeeper.link.LinkTransport;
 import io.fluxkeeper.link.LiveConnection;
@@ -188,6 +189,8 @@ final class PeerDialer {
         if (remoteEnsembleId != 0) {
             foreign.recordForeign(slot.peer(), remoteEnsembleId);
             slot.reportForeignEnsemble(remoteEnsembleId);
+        } else if (PeerHandshake.isNotAMemberRejection(reason)) {
+            slot.reportForeignEnsemble(ForeignContacts.NOT_A_MEMBER);
         }
         if (PeerHandshake.isDuplicateProcessRejection(reason)) {
             slot.reportDuplicateProcess(reason);

@@ -38,6 +38,8 @@ record PeerHandshake(int peer, int target, long ensembleId, String consensus, lo
 
     private static final Pattern DUPLICATE_PROCESS = Pattern.compile("peer \\d+ runs already: .*");
 
+    private static final Pattern NOT_A_MEMBER = Pattern.compile("peer \\d+ is not a member of the ensemble .*");
+
     byte[] toBytes() {
         return new BinaryWriter(64)
                 .writeInt(MAGIC)
@@ -75,7 +77,8 @@ record PeerHandshake(int peer, int target, long ensembleId, String consensus, lo
     }
 
     /** Returns why this peer rejects the link, or null if it is acceptable. Does not check the ensemble id. */
-    @Nullable String rejectionReason(PeerId us, Set<PeerId> others, String ourConsensus) {
+    @Nullable
+    String rejectionReason(PeerId us, Set<PeerId> others, String ourConsensus) {
         int self = us.value();
         if (target != self) {
             return "peer " + peer + " tried to connect to peer " + target + ", but this is peer " + self;
@@ -114,6 +117,10 @@ record PeerHandshake(int peer, int target, long ensembleId, String consensus, lo
      */
     String duplicateProcessRejection(String whereFirst) {
         return "peer " + peer + " runs already: another process of it" + whereFirst + " is linked with peer " + target;
+    }
+
+    static boolean isNotAMemberRejection(String refusal) {
+        return NOT_A_MEMBER.matcher(refusal).matches();
     }
 
     static boolean isDuplicateProcessRejection(String refusal) {

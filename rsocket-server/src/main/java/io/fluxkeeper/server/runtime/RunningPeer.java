@@ -234,7 +234,7 @@ public final class RunningPeer implements ReplicaListener {
         registerMeters(inputs, opened.stateSize());
         mailbox = inputs;
         loop.start(new EffectExecutor(peers.port(), clients.port(), new DiskThreads(journal, store, values), this));
-        healthState.warnWith(opened.stateSize()::membershipWarning);
+        healthState.warnWith(opened.stateSize()::healthWarning);
         healthState.running(loop::lastIterationNanos);
         replicaThread.startTicks(config.timing().tickTime(), inputs::tick);
         closeLater(crash -> run(replicaThread::stopTicks));
@@ -562,7 +562,8 @@ public final class RunningPeer implements ReplicaListener {
     }
 
     /** Null unless the peer stopped for a restart. */
-    @Nullable Restart requestedRestart() {
+    @Nullable
+    Restart requestedRestart() {
         return restart;
     }
 

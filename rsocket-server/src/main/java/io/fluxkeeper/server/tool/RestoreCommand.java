@@ -39,10 +39,11 @@ public final class RestoreCommand {
                             options)
                     .run(new BackupFile(file));
             return "restored the state at " + meta.applied() + " into " + config.data() + ": start peer " + config.id()
-                    + " now"
+                    + " now with --consensus=" + config.consensus()
                     + (config.isAlone()
                             ? ""
-                            : ", and the others with empty data directories or restored from the same backup");
+                            : ", and the others with empty data directories or restored from the same backup")
+                    + ". For the other algorithm, empty the directory and restore with that --consensus";
         } catch (DataDirectoryException refused) {
             throw new StartException(String.valueOf(refused.getMessage()), refused);
         } catch (IOException cannot) {

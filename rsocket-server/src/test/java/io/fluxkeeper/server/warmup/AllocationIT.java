@@ -1,27 +1,26 @@
 package io.fluxkeeper.server.warmup;
 
-import io.fluxkeeper.core.replica.contract.ReplicaMessageCodec;
-import io.fluxkeeper.core.replica.contract.PeerFrameCodec;
-import io.fluxkeeper.core.consensus.zab.ZabTiming;
-import io.fluxkeeper.core.consensus.zab.ZabLimits;
-import io.fluxkeeper.core.consensus.zab.ZabCodec;
-import io.fluxkeeper.core.consensus.zab.Zab;
-import io.fluxkeeper.core.consensus.log.RecoveredLog;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
-
 
 import com.sun.management.ThreadMXBean;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.consensus.log.RecoveredLog;
+import io.fluxkeeper.core.consensus.zab.Zab;
+import io.fluxkeeper.core.consensus.zab.ZabCodec;
+import io.fluxkeeper.core.consensus.zab.ZabLimits;
+import io.fluxkeeper.core.consensus.zab.ZabTiming;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
+import io.fluxkeeper.core.replica.contract.PeerFrameCodec;
+import io.fluxkeeper.core.replica.contract.ReplicaMessageCodec;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.lang.management.ManagementFactory;
+import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,7 +35,9 @@ class AllocationIT {
     private static final int TICKS_MAX = 1_000;
     private static final ZnodePath PATH = ZnodePath.of("/value");
 
-    private final InMemoryEnsemble ensemble = new InMemoryEnsemble(members -> new Zab(members, ZabTiming.DEFAULT, RecoveredLog.EMPTY, ZabLimits.DEFAULT, 1), new PeerFrameCodec(List.of(new ZabCodec(), new ReplicaMessageCodec())));
+    private final InMemoryEnsemble ensemble = new InMemoryEnsemble(
+            members -> new Zab(members, ZabTiming.DEFAULT, RecoveredLog.EMPTY, ZabLimits.DEFAULT, 1),
+            new PeerFrameCodec(List.of(new ZabCodec(), new ReplicaMessageCodec())));
     private PeerId follower;
     private SessionId session;
     private long cxid;

@@ -12,7 +12,14 @@ import org.jspecify.annotations.Nullable;
  * ensemble lists this peer's id and address as one of its members. Confined to the replica's thread.
  */
 public final class ForeignContacts {
-    private record Contact(long ensembleId, boolean claims, long expiresAt) {}
+    /** Stands for the ensemble id of a peer whose rejection says only that this peer is not one of its members. */
+    public static final long NOT_A_MEMBER = 0;
+
+    private record Contact(long ensembleId, boolean claims, long expiresAt) {
+        boolean isForeign() {
+            return ensembleId != NOT_A_MEMBER;
+        }
+    }
 
     /** The latest contact with each peer. Its size is bounded by the number of valid peer ids. */
     private final Map<PeerId, Contact> contacts = new TreeMap<>();
@@ -43,8 +50,11 @@ public final class ForeignContacts {
         contacts.values().removeIf(contact -> contact.expiresAt <= now);
     }
 
+    /** The number of peers that are known to have another ensemble's data. */
     public int count() {
-        return contacts.size();
+        return contacts.isEmpty()
+                ? 0
+                : (int) contacts.values().stream().filter(Contact::isForeign).count();
     }
 
     public boolean isClaimed() {
@@ -86,7 +96,12 @@ public final class ForeignContacts {
         if (contacts.isEmpty()) {
             return null;
         }
+        if (count() == 0) {
+            return "peers " + contacts.keySet() + " do not count this peer as a member: if it was removed, stop it"
+                    + " now; if it is new, add it with `fluxkeeper ensemble` or to their --ensemble";
+        }
         List<String> peers = contacts.entrySet().stream()
+                .filter(contact -> contact.getValue().isForeign())
                 .map(contact ->
                         "peer " + contact.getKey() + " of ensemble " + Long.toHexString(contact.getValue().ensembleId))
                 .toList();

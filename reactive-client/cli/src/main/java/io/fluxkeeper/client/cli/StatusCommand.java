@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.PeerStatus;
+import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ServerReply;
 import java.util.ArrayList;
@@ -38,7 +39,28 @@ final class StatusCommand extends ServiceCommand {
             peers.forEach(peer -> rows.add(row(peer, newest)));
             OutputFormat.table(rows).forEach(environment().console().out()::println);
         }
+        warnOfSeveralLeaders(peers);
         return peers.stream().anyMatch(StatusCommand::serves) ? Cli.OK : Cli.NOT_REACHABLE;
+    }
+
+    /** The peers cannot report this themselves if the two sides never connect to each other. */
+    private void warnOfSeveralLeaders(List<PeerStatus> peers) {
+        List<PeerId> leaders = peers.stream()
+                .map(PeerStatus::status)
+                .filter(Objects::nonNull)
+                .filter(ServerReply.Status::serving)
+                .map(ServerReply.Status::leader)
+                .filter(Objects::nonNull)
+                .distinct()
+                .sorted()
+                .toList();
+        if (leaders.size() > 1) {
+            environment()
+                    .console()
+                    .printError("warning: these peers serve under different leaders " + leaders
+                            + ". If this lasts, they are separate ensembles that each accept writes:"
+                            + " back up both, and stop the one that clients must not use");
+        }
     }
 
     private static boolean serves(PeerStatus peer) {

@@ -233,6 +233,20 @@ class RecoveryScenarios {
         assertThat(run(0, CLI, "-c", address, "observe", "--count", "3", "/")).contains("/a");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void aLowDiskIsNamedToClientsAndOperators(String algorithm) throws Exception {
+        startThree(algorithm);
+        stop(1, 2, 3);
+        configure("journal.freeBytesMin: " + (Files.getFileStore(directory).getUsableSpace() >> 20) * 3 / 2 + "MiB");
+        startAll(1, 2, 3);
+        awaitServing(1, 2, 3);
+
+        assertThat(cli(1, "create /b").err()).contains("journal.freeBytesMin");
+        assertThat(status(1).note()).contains("journal.freeBytesMin");
+        assertThat(get(1, "/readyz").body()).contains("journal.freeBytesMin");
+    }
+
     // Membership and restore
 
     @ParameterizedTest
@@ -415,6 +429,27 @@ class RecoveryScenarios {
 
         launch(1, 1, unit[0], unit[1]);
         assertTree(List.of(1), "a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zab", "multi-paxos"})
+    void aRemovedMajorityThatReturnsIsReported(String algorithm) throws Exception {
+        startThree(algorithm);
+        stop(1, 2, 3);
+        commonFlags = List.of("--accept-loss");
+        start(1, 1, 2, 3);
+        awaitRefusal(1, "no connection to peers [2, 3]");
+        awaitServing(1);
+        changeMembers(1, "ensemble 2=none 3=none");
+        commonFlags = List.of();
+
+        start(2, 1, 2, 3);
+        start(3, 1, 2, 3);
+
+        awaitServing(2, 3);
+        await("the warning").until(() -> get(2, "/readyz").body().contains("do not count this peer as a member"));
+        String bothSides = peers.get(1).clientAddress + "," + peers.get(2).clientAddress;
+        assertThat(new CommandLines(bothSides).run("status").err()).contains("different leaders");
     }
 
     // Setup
