@@ -14,6 +14,7 @@ import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.journal.JournalSettings;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.session.EnsembleSettings;
+import io.fluxkeeper.core.state.LocalState;
 import io.fluxkeeper.core.state.PeerRecovery;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.state.Transaction;
@@ -25,6 +26,7 @@ import io.fluxkeeper.core.store.StateStores.StateReceiver;
 import io.fluxkeeper.core.store.UnsupportedStateVersionException;
 import io.fluxkeeper.core.tree.WriteAuthorizer;
 import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.MemberList;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -128,7 +130,9 @@ public final class Restoration {
     }
 
     private static StateMachine load(Source backup) throws IOException {
-        StateMachine.Loader loader = StateMachine.loader(EnsembleSettings.DEFAULT);
+        // Keep only the member list, so that a restore needs no heap for the tree.
+        StateMachine.Loader loader =
+                StateMachine.loader(EnsembleSettings.DEFAULT, new LocalState(Zxid.ZERO, Set.of(MemberList.PATH), 0));
         try {
             return loader.finish(backup.read(chunk -> {
                 for (int row = 0; row < chunk.keys().size(); row++) {

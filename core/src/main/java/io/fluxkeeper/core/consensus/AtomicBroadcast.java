@@ -3,6 +3,7 @@ package io.fluxkeeper.core.consensus;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.Lineage;
 import io.fluxkeeper.core.value.BlobSource;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,11 @@ public interface AtomicBroadcast {
      */
     default void storeBehind(boolean behind) {}
 
+    /** Refines the result of comparing a snapshot with the local state, using the ensemble's history. */
+    default Lineage resolve(Lineage compared) {
+        return compared;
+    }
+
     /**
      * Whether the leader can accept more writes without outrunning a snapshot transfer. The leader retains all new log
      * entries during a transfer, and that part of the log has a size limit. If this returns false, the caller should
@@ -55,7 +61,8 @@ public interface AtomicBroadcast {
      *
      * @return the new entry's zxid; null, with no effect, if {@link #availability} is not READY
      */
-    @Nullable Zxid propose(byte[] payload, Effects effects);
+    @Nullable
+    Zxid propose(byte[] payload, Effects effects);
 
     /**
      * Requests a read index. The result is a ReadIndexReady or ReadIndexLost effect with the same token. Call only on
@@ -71,7 +78,8 @@ public interface AtomicBroadcast {
     }
 
     /** The voting configuration as this peer knows it; null if it knows none yet. */
-    @Nullable JointConfig members();
+    @Nullable
+    JointConfig members();
 
     /**
      * Explains why a leader transfer cannot happen right now; null if it can.

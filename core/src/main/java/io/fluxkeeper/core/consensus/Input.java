@@ -39,6 +39,10 @@ public sealed interface Input {
 
         void onSnapshotFetchFailed(SnapshotFetchFailed failed);
 
+        void onSnapshotProgress(SnapshotProgress progress);
+
+        void onSnapshotLoading(SnapshotLoading loading);
+
         void onDiskSpace(DiskSpace disk);
 
         void onProcessPaused(ProcessPaused paused);
@@ -173,6 +177,25 @@ public sealed interface Input {
         @Override
         public void handledBy(Handler handler) {
             handler.onSnapshotFetchFailed(this);
+        }
+    }
+
+    /** Part of a snapshot was sent or received, which restarts the transfer timeout. */
+    record SnapshotProgress() implements Input {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onSnapshotProgress(this);
+        }
+    }
+
+    /**
+     * The replica has begun or finished loading a snapshot's tree. Meanwhile it cannot serve, and reports no journal
+     * batch as durable.
+     */
+    record SnapshotLoading(boolean active) implements Input {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onSnapshotLoading(this);
         }
     }
 

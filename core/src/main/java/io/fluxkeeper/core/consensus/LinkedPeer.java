@@ -65,6 +65,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
 
     private Effects effects = NO_EFFECTS;
     private long now;
+    private long snapshotProgressAt;
 
     /**
      * Restores the membership state from the recovered log.
@@ -115,6 +116,15 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     /** Ticks since construction. */
     public final long now() {
         return now;
+    }
+
+    final void snapshotProgressed() {
+        snapshotProgressAt = now;
+    }
+
+    /** The ticks since {@code start} or the last progress of a snapshot transfer, whichever is later. */
+    public final long ticksWithoutSnapshotProgress(long start) {
+        return now - Math.max(start, snapshotProgressAt);
     }
 
     public final void diskSpace(DiskSpaceLevel now) {

@@ -196,6 +196,13 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     }
 
     @Override
+    public final Lineage resolve(Lineage compared) {
+        boolean descends =
+                compared == Lineage.CONSISTENT && ContinuityCheck.isUnbroken(peer, RolePeer.this::precedesAnyLoss);
+        return descends ? Lineage.GOES_ON : compared;
+    }
+
+    @Override
     public final boolean transfersAllowWrites() {
         return leadership() == null || log.retention().transfersAllowWrites();
     }
@@ -229,8 +236,9 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         PeerId leader = present.leader();
         // A leader with a stalled disk steps down, so it does not report the stall here. The only peer of an ensemble
         // keeps serving despite a stall, because its clients have no other peer to use.
-        String stall = present.role() == Role.LEADING ? null : health.stallReason();
-        boolean stalled = stall != null && !peer.ensemble.others().isEmpty();
+        boolean loading = health.isLoadingSnapshot();
+        String stall = present.role() == Role.LEADING && !loading ? null : health.stallReason();
+        boolean stalled = loading || stall != null && !peer.ensemble.others().isEmpty();
         boolean serving = present.isServing() && !stalled;
         return new Effect.Status(
                 present.role(),
@@ -398,9 +406,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
 
         @Override
         public void onSnapshotFetched(Input.SnapshotFetched fetched) {
-            boolean descends = fetched.lineage() == Lineage.CONSISTENT
-                    && ContinuityCheck.isUnbroken(peer, RolePeer.this::precedesAnyLoss);
-            if (!snapshotFetched(descends ? fetched.of(Lineage.GOES_ON) : fetched)) {
+            if (!snapshotFetched(fetched.of(resolve(fetched.lineage())))) {
                 peer.emit(new Effect.DiscardSnapshot(fetched.transfer(), fetched.file()));
             }
         }
@@ -408,6 +414,16 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         @Override
         public void onSnapshotFetchFailed(Input.SnapshotFetchFailed failed) {
             snapshotFetchFailed(failed);
+        }
+
+        @Override
+        public void onSnapshotProgress(Input.SnapshotProgress progress) {
+            peer.snapshotProgressed();
+        }
+
+        @Override
+        public void onSnapshotLoading(Input.SnapshotLoading loading) {
+            health.loadingSnapshot(loading.active());
         }
 
         @Override

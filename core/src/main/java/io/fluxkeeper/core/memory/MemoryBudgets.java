@@ -40,11 +40,7 @@ public record MemoryBudgets(long heap) {
     /** Classes, threads and fixed buffers of an idle peer. */
     private static final long BASELINE = 16 * MIB;
 
-    /**
-     * This amount is subtracted from the tree's share of the heap. It leaves room for the budgets that have a fixed or
-     * minimum size, however small the heap is.
-     */
-    private static final long TREE_DEDUCTION = 64 * MIB;
+    private static final long TREE_RESERVE_MAX = 8 * MIB;
 
     /**
      * Read once: under the parallel collector, {@link Runtime#maxMemory} changes as the survivor spaces are resized.
@@ -56,11 +52,25 @@ public record MemoryBudgets(long heap) {
         return OF_THIS_JVM;
     }
 
-    /**
-     * The budget for znodes. Less than half of the heap, because a peer holds two trees while it receives a snapshot.
-     */
+    /** The budget for znodes: the heap that the other budgets leave. It also covers the tree of a received snapshot. */
     public long tree() {
-        return Math.max(heap / 8, heap / 8 * 3 - TREE_DEDUCTION) - treeCacheMin();
+        return Math.max(heap / 8, heap - others() - TREE_RESERVE_MAX - MIB) - treeCacheMin();
+    }
+
+    /** The sum of {@link #all} without the tree. It is spelled out because every cache miss computes it. */
+    private long others() {
+        long fixed = RECORDED_REPLIES + PINNED_NAMES + CHANGE_LOG + ACL_HISTORY + BASELINE;
+        long clients = sessions() + watches() + connections() + 2 * requests() + events();
+        long queues = 2 * authentication() + 4 * auditBacklog() + store() + checkpointPages();
+        return fixed + clients + queues + valueCache() + history();
+    }
+
+    /**
+     * Caches and internal queues are shares of this size, which grows more slowly than the heap to leave room for
+     * znodes.
+     */
+    private long base() {
+        return Math.max(Math.min(heap, HEAP_MIN), heap / 2);
     }
 
     /**
@@ -73,7 +83,7 @@ public record MemoryBudgets(long heap) {
     }
 
     private long treeCacheMin() {
-        return heap / 64;
+        return base() / 64;
     }
 
     private long halfOfFreeTree(long treeBytes) {
@@ -93,17 +103,23 @@ public record MemoryBudgets(long heap) {
     }
 
     private long checkpointPages() {
-        return Math.max(MIB, (heap - HEAP_MIN) / 16);
+        return Math.max(MIB, (heap - HEAP_MIN) / 64);
     }
 
     /** The smallest supported heap whose {@link #tree} budget holds a tree of this size. */
     public static long heapFor(long treeBytes) {
-        return Math.max(HEAP_MIN, (treeBytes + TREE_DEDUCTION + 22) / 23 * 64); // 3/8 less 1/64 is 23/64
+        long heap = HEAP_MIN;
+        for (long missing = treeBytes - new MemoryBudgets(heap).tree();
+                missing > 0;
+                missing = treeBytes - new MemoryBudgets(heap).tree()) {
+            heap += missing; // never too much, since the tree gets only a part of it
+        }
+        return heap;
     }
 
     /** The reserve above the tree's budget, which keeps locks and administration working while the tree is full. */
     public static long treeReserve(long treeBudget) {
-        return Math.min(8 * MIB, treeBudget / 8);
+        return Math.min(TREE_RESERVE_MAX, treeBudget / 8);
     }
 
     public long sessions() {
@@ -130,17 +146,17 @@ public record MemoryBudgets(long heap) {
 
     /** The budget for events that ZooKeeper clients have not read. */
     public long events() {
-        return Math.max(4 * MIB, heap / 32);
+        return Math.max(4 * MIB, Math.min(heap / 32, Math.max(32 * MIB, heap / 64)));
     }
 
     /** The budget for passwords waiting to be checked. SASL tokens have a second budget of this size. */
     public long authentication() {
-        return Math.min(8 * MIB, Math.max(2 * MIB, heap / 128));
+        return Math.min(8 * MIB, Math.max(2 * MIB, base() / 128));
     }
 
     /** The audit log backlog at which clients get back-pressure. The backlog can grow to four times this size. */
     public long auditBacklog() {
-        return Math.min(4 * MIB, Math.max(MIB, heap / 256));
+        return Math.min(4 * MIB, Math.max(MIB, base() / 256));
     }
 
     /** The budget for unanswered requests. */
@@ -155,12 +171,12 @@ public record MemoryBudgets(long heap) {
 
     /** The size of the LRU blob cache. */
     public long valueCache() {
-        return Math.min(64 * MIB, heap / 16);
+        return Math.min(64 * MIB, base() / 16);
     }
 
     /** The budget for log entries kept so that reconnecting peers can catch up. */
     public long history() {
-        return Math.min(32 * MIB, heap / 16);
+        return Math.min(32 * MIB, base() / 16);
     }
 
     /**
@@ -178,7 +194,7 @@ public record MemoryBudgets(long heap) {
 
     /** The budget for flushed rows that wait for the store's thread. */
     public long storeQueue() {
-        return Math.max(8 * MIB, heap / 32);
+        return Math.max(8 * MIB, base() / 32);
     }
 
     /** The size of the changed rows that the store commits in one checkpoint. */
@@ -189,6 +205,10 @@ public record MemoryBudgets(long heap) {
     /** The store's commit buffer: 1.5 times the size of a commit. */
     public long storeBuffer() {
         return storeCommit() / 2 * 3;
+    }
+
+    private long store() {
+        return dirtyRows() + storeQueue() + storeCommit() + storeBuffer() + STORE_CACHE;
     }
 
     /** Everything that a serving peer holds when all budgets are full, by name. */
@@ -208,7 +228,7 @@ public record MemoryBudgets(long heap) {
         all.put("change log", CHANGE_LOG);
         all.put("ACL history", ACL_HISTORY);
         all.put("history", history());
-        all.put("store", dirtyRows() + storeQueue() + storeCommit() + storeBuffer() + STORE_CACHE);
+        all.put("store", store());
         all.put("checkpoint pages", checkpointPages());
         all.put("baseline", BASELINE);
         return all;

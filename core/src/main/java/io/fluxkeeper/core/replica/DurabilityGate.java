@@ -45,6 +45,7 @@ public final class DurabilityGate {
     private long lastClosed;
     private long persisted;
     private long filled;
+    private boolean logLanePaused;
 
     /** @param lastBatch the number of the last batch in the journal */
     DurabilityGate(long lastBatch) {
@@ -89,6 +90,11 @@ public final class DurabilityGate {
                         peer, queues.link, "a log entry that the remote peer needs is corrupt on the local disk"));
             }
         });
+    }
+
+    /** While the log lane is paused, this peer acknowledges no entries but still answers pings. */
+    void pauseLogLane(boolean paused) {
+        logLanePaused = paused;
     }
 
     private void releaseAll() {
@@ -155,7 +161,7 @@ public final class DurabilityGate {
             open = new ArrayList<>();
         }
         links.forEach((peer, queues) -> queues.lanes.forEach((lane, queue) -> {
-            if (!queue.frame.isEmpty()) {
+            if (!queue.frame.isEmpty() && !(logLanePaused && lane == Lane.LOG)) {
                 effects.add(new ReplicaEffect.SendFrame(peer, queues.link, lane, List.copyOf(queue.frame)));
                 queue.frame.clear();
             }

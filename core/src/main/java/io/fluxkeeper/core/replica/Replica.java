@@ -1,6 +1,5 @@
 package io.fluxkeeper.core.replica;
 
-import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
@@ -11,6 +10,7 @@ import io.fluxkeeper.core.consensus.Effects;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.health.DiskSpaceLevel;
+import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.memory.WatchBudget;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
@@ -47,14 +47,13 @@ import io.fluxkeeper.core.replica.session.StallEvictor;
 import io.fluxkeeper.core.replica.write.ForwardedWriteProcessor;
 import io.fluxkeeper.core.replica.write.LeaderSequencer;
 import io.fluxkeeper.core.replica.write.WriteProcessor;
+import io.fluxkeeper.core.state.LocalState;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.watch.WatchOutput;
 import io.fluxkeeper.core.watch.Watches;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,13 +85,14 @@ public final class Replica {
     private final MembershipProcessor members;
     private final Checkpointer checkpointer;
     private final Applier applier;
+    private final StallEvictor evictor;
 
     /** All processors, in the order in which their lifecycle hooks are called. */
     private final List<ReplicaProcessor> processors;
 
     private final PeerMessageDispatcher peerMessages;
     private final Inputs inputs = new Inputs();
-    private final Map<Long, StateMachine> fetched = new HashMap<>();
+    private final FetchedSnapshots fetched = new FetchedSnapshots();
 
     private List<ReplicaEffect> effects = List.of();
     private @Nullable Zxid trimmable;
@@ -175,6 +175,7 @@ public final class Replica {
         applier =
                 new Applier(context, sequencer, writes, reads, sessions, watches, fifo, digests, values, checkpointer);
         peerMessages = new PeerMessageDispatcher(context, forwards, writes, reads, sessions, digests);
+        evictor = new StallEvictor(context, attachments, watches);
         processors = List.of(
                 values,
                 repair,
@@ -190,7 +191,7 @@ public final class Replica {
                 new ContainerReaper(context, sequencer),
                 new TtlReaper(context, sequencer),
                 new SpaceReclaimer(context, sequencer),
-                new StallEvictor(context, attachments, watches));
+                evictor);
     }
 
     /**
@@ -397,6 +398,15 @@ public final class Replica {
      * Applies back-pressure: while the store is behind, journal acks are withheld, which delays the leader's commits.
      */
     private void persisted(long batch) {
+        Input.SnapshotFetched toLoad = fetched.toLoad(batch);
+        if (toLoad != null) {
+            if (!context.loadingSnapshot) {
+                beginLoading(toLoad);
+            }
+            gate.persisted(batch);
+            heldBackBatch = batch;
+            return;
+        }
         if (storeBehind) {
             heldBackBatch = batch;
             return;
@@ -474,34 +484,62 @@ public final class Replica {
     }
 
     private void transfer(Effect.SnapshotStep step) {
-        effects.add(
-                new ReplicaEffect.StateTransfer(step, context.state.changes().last()));
+        effects.add(new ReplicaEffect.StateTransfer(step, LocalState.NONE));
     }
 
     private void stateFetched(Input.SnapshotFetched input, StateMachine state) {
         applier.executeAll(effects);
-        fetched.put(input.transfer(), state);
-        consensus(input.of(state.lineageSince(context.state)));
+        Input.SnapshotFetched compared = input.of(context.broadcast.resolve(state.lineageSince(context.state)));
+        fetched.add(compared, state);
+        consensus(compared);
+    }
+
+    /**
+     * Drops the tree, to load that of a snapshot that is verified and durably named in the journal. To consensus, the
+     * load looks like a slow journal write, so it delivers nothing. The leader gets no acknowledgements, so it sends at
+     * most one window of entries and retains the rest.
+     */
+    private void beginLoading(Input.SnapshotFetched snapshot) {
+        applier.executeAll(effects);
+        checkpointer.flushAll(effects);
+        context.loadingSnapshot = true;
+        gate.pauseLogLane(true);
+        consensus(new Input.SnapshotLoading(true));
+        evictor.evict(StallEvictor.LOADING);
+        unloadTree();
+        transfer(Effect.InstallSnapshot.of(snapshot));
+        effects.add(new ReplicaEffect.LoadState());
+    }
+
+    private void finishLoading(StateMachine state) {
+        fetched.loaded(state);
+        context.broadcast.handle(new Input.Persisted(heldBackBatch), context.effects); // installs the snapshot
+        heldBackBatch = 0;
+        context.loadingSnapshot = false;
+        gate.pauseLogLane(false);
+        consensus(new Input.SnapshotLoading(false));
+    }
+
+    /** Frees the heap of the tree, and drops the watches. The host may call this after the last batch. */
+    public void unloadTree() {
+        List.copyOf(watches.connections()).forEach(watches::connectionClosed);
+        StateMachine state = context.state;
+        state.unloadTree();
+        watches.stateReplaced(state.changes(), state.tree(), state.applied());
     }
 
     /** Replaces this peer's state with the fetched snapshot. */
     private void installState(Effect.InstallSnapshot install) {
         applier.executeAll(effects);
-        StateMachine state = Invariant.present(
-                fetched.remove(install.transfer()),
-                "snapshot %s cannot be installed: it was never fetched",
-                install.transfer());
-        Invariant.check(
-                state.applied().equals(install.zxid()) && state.digest() == install.digest(),
-                "the snapshot at %s does not match the one that the leader announced at %s",
-                state.applied(),
-                install.zxid());
+        StateMachine state = fetched.remove(install);
         if (install.keepOld()) {
             checkpointer.flushAll(effects); // the old state file is kept, so it must be complete
         }
         context.state = state;
         versions.stateReplaced(gate, effects);
-        transfer(install); // must precede any effect that exposes the new state
+        if (!context.loadingSnapshot) {
+            transfer(install); // must precede any effect that exposes the new state
+        }
         checkpointer.stateReplaced();
         watches.stateReplaced(state.changes(), state.tree(), state.applied());
         watches.enforcesAcls(state.enforcesAcls());
@@ -623,6 +661,11 @@ public final class Replica {
         }
 
         @Override
+        public void onStateLoaded(ReplicaInput.StateLoaded input) {
+            finishLoading(input.state());
+        }
+
+        @Override
         public void onDiskSpace(ReplicaInput.DiskSpace input) {
             diskLow = input.room() != DiskSpaceLevel.PLENTY;
             context.broadcast.handle(new Input.DiskSpace(input.room()), context.effects);
@@ -660,6 +703,9 @@ public final class Replica {
         @Override
         public void onPersist(Effect.Persist persist) {
             versions.logged(persist.record(), gate, effects);
+            if (persist.record() instanceof DurableRecord.SnapshotInstalled installed) {
+                fetched.journaled(installed, gate.openBatch());
+            }
             gate.persist(persist.record());
         }
 
@@ -722,12 +768,12 @@ public final class Replica {
         @Override
         public void onFetchSnapshot(Effect.FetchSnapshot fetch) {
             applier.executeAll(effects); // the snapshot must cover every entry known to be committed
-            transfer(fetch);
+            effects.add(new ReplicaEffect.StateTransfer(fetch, LocalState.of(context.state)));
         }
 
         @Override
         public void onDiscardSnapshot(Effect.DiscardSnapshot discard) {
-            fetched.remove(discard.transfer());
+            fetched.discard(discard.transfer());
             transfer(discard);
         }
 

@@ -12,6 +12,7 @@ import io.fluxkeeper.core.store.StateSalvage;
 import io.fluxkeeper.core.store.StateStores;
 import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.store.StateVisitor;
+import io.fluxkeeper.core.tree.PackedZnodes;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.watch.ChangeLog;
@@ -20,13 +21,13 @@ import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Builds a consistent state from the intact rows of a damaged one, for {@code --accept-loss}. The change log is reset,
@@ -48,6 +49,8 @@ public final class PartialState {
     private final Rows damaged;
     private final StateDigest digest = new StateDigest();
     private final List<String> losses = new ArrayList<>();
+    private final PackedZnodes znodes = new PackedZnodes();
+    private boolean hasAcls;
 
     /** The rows of a damaged state. */
     public interface Rows {
@@ -116,12 +119,11 @@ public final class PartialState {
             losses.add("all sessions, with their ephemeral znodes");
             sessions.clear();
         }
-        TreeMap<String, Znode> znodes = znodes(
-                sessions.getOrDefault(StateTable.SESSIONS, new TreeMap<>()).keySet());
-        for (Map.Entry<String, Znode> row : znodes.entrySet()) {
+        readZnodes(sessions.getOrDefault(StateTable.SESSIONS, new TreeMap<>()).keySet());
+        for (String path = "/"; path != null; path = znodes.after(path)) {
             BinaryWriter encoded = new BinaryWriter();
-            row.getValue().writeTo(encoded);
-            write(file, StateTable.ZNODES, StateTable.ZNODES.storedKey(row.getKey()), encoded.toByteArray());
+            Objects.requireNonNull(znodes.get(path)).writeTo(encoded);
+            write(file, StateTable.ZNODES, StateTable.ZNODES.storedKey(path), encoded.toByteArray());
         }
         for (Map.Entry<StateTable, TreeMap<String, byte[]>> table : sessions.entrySet()) {
             for (Map.Entry<String, byte[]> row : table.getValue().entrySet()) {
@@ -149,41 +151,47 @@ public final class PartialState {
         return String.join("; ", named) + (more > 0 ? "; and " + more + " more" : "");
     }
 
-    private TreeMap<String, Znode> znodes(Set<String> sessions) throws IOException {
+    private void readZnodes(Set<String> sessions) throws IOException {
         StateTable table = StateTable.ZNODES;
-        TreeMap<String, Znode> znodes = new TreeMap<>();
-        for (RowPage.Range gap : read(table, (key, row) -> znodes.put(table.keyOf(key), Znode.decode(row)))) {
+        for (RowPage.Range gap : read(table, (key, row) -> keep(table.keyOf(key), Znode.decode(row), sessions))) {
             String after = gap.from().isEmpty()
                     ? "the beginning"
                     : table.keyOf(gap.from().replace("\0", ""));
             String before = gap.before() == null ? "the end" : table.keyOf(gap.before());
             losses.add("the znodes between " + after + " and " + before);
         }
-        znodes.values()
-                .removeIf(znode -> znode.isEphemeral()
-                        && !sessions.contains(
-                                StateRows.hex(znode.stat().ephemeralOwner().value())));
-        addMissingParents(znodes);
-        Map<String, Integer> children = new HashMap<>();
-        znodes.tailMap("/", false).keySet().forEach(path -> children.merge(parentOf(path), 1, Integer::sum));
-        znodes.replaceAll((path, znode) -> znode.withNumChildren(children.getOrDefault(path, 0)));
-        return znodes;
+        ZnodeTree.BUILT_IN.forEach(this::addIfMissing);
+        forEachParent(this::addIfMissing);
+        forEachParent(path -> {
+            Znode parent = Objects.requireNonNull(znodes.get(path));
+            znodes.put(path, parent.withNumChildren(parent.numChildren() + 1));
+        });
+    }
+
+    private void keep(String path, Znode znode, Set<String> sessions) {
+        if (!znode.isEphemeral()
+                || sessions.contains(StateRows.hex(znode.ephemeralOwner().value()))) {
+            znodes.put(path, znode.withNumChildren(0));
+            hasAcls |= znode.acl() != null;
+        }
+    }
+
+    /** Visits each parent's path once per child. */
+    private void forEachParent(Consumer<String> visitor) {
+        for (String path = znodes.after("/"); path != null; path = znodes.after(path)) {
+            visitor.accept(parentOf(path));
+        }
     }
 
     /**
      * Recreates lost parent znodes. If any znode has an ACL, the recreated parents deny all access, so that losing an
      * ACL does not expose anything.
      */
-    private void addMissingParents(TreeMap<String, Znode> znodes) {
-        boolean hasAcls = znodes.values().stream().anyMatch(znode -> znode.acl() != null);
-        Znode placeholder = Znode.placeholder(hasAcls ? List.of(new Acl(0, Identity.ANYONE)) : null);
-        List<String> needed = new ArrayList<>(ZnodeTree.BUILT_IN);
-        znodes.keySet().stream().map(PartialState::parentOf).distinct().forEach(needed::add);
-        for (String path : needed) {
-            for (String at = path; znodes.putIfAbsent(at, placeholder) == null; at = parentOf(at)) {
-                losses.add("the data and ACL of " + at + ", which is now empty"
-                        + (hasAcls ? " and inaccessible to clients" : ""));
-            }
+    private void addIfMissing(String path) {
+        for (String at = path; znodes.get(at) == null; at = parentOf(at)) {
+            znodes.put(at, Znode.placeholder(hasAcls ? List.of(new Acl(0, Identity.ANYONE)) : null));
+            losses.add("the data and ACL of " + at + ", which is now empty"
+                    + (hasAcls ? " and inaccessible to clients" : ""));
         }
     }
 

@@ -30,7 +30,11 @@ final class RowHash {
             char c = key.charAt(i);
             hash = with(hash, c == '/' ? slash : c);
         }
-        return mix(hash + key.length());
+        return endOfKey(hash, key.length());
+    }
+
+    static long endOfKey(long hash, int length) {
+        return mix(hash + length);
     }
 
     /** Like {@link #ofKey}, for a key of two numbers in 32 hexadecimal digits, without building the string. */
@@ -47,13 +51,13 @@ final class RowHash {
         return with;
     }
 
-    private static long with(long hash, int character) {
+    static long with(long hash, int character) {
         long with = (hash ^ character) * GOLDEN;
         return with ^ with >>> 29;
     }
 
     /** The seed for each table. Digests are stored, so this must not depend on {@code ordinal()}. */
-    private static long seed(StateTable table) {
+    static long seed(StateTable table) {
         return switch (table) {
             case ZNODES -> 1;
             case SESSIONS -> 2;

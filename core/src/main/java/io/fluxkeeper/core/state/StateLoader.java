@@ -18,11 +18,12 @@ import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.watch.ChangeLog;
-import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +32,9 @@ import org.jspecify.annotations.Nullable;
  * the rows are intact, so the error is reported as an unsupported version.
  */
 final class StateLoader implements StateMachine.Loader {
-    private final ZnodeTree tree = ZnodeTree.toRestore();
+    private ZnodeTree tree = ZnodeTree.toRestore();
+    private final ZnodeKeyDecoder znodeKeys = new ZnodeKeyDecoder();
+    private final Set<SessionId> owners = new TreeSet<>();
     private final TreeMap<String, Long> settings = new TreeMap<>();
 
     /** Buffered until the settings are known, since those are loaded after the sessions. */
@@ -61,16 +64,12 @@ final class StateLoader implements StateMachine.Loader {
 
     private record Reply(SessionId session, long cxid, byte[] encoded, long hash) {}
 
-    /**
-     * The zxid of this peer's last change, when a snapshot is being loaded; otherwise zero. The snapshot's change log
-     * is searched for this zxid, to check that the snapshot continues this peer's history.
-     */
-    private final Zxid mark;
+    private final LocalState local;
 
-    StateLoader(EnsembleSettings founding, int supportedVersion, Zxid mark) {
+    StateLoader(EnsembleSettings founding, int supportedVersion, LocalState local) {
         this.founding = founding;
         this.supportedVersion = supportedVersion;
-        this.mark = mark;
+        this.local = local;
     }
 
     @Override
@@ -83,7 +82,10 @@ final class StateLoader implements StateMachine.Loader {
         // it.
         long hash = table == StateTable.CHANGES || table == StateTable.VALUES
                 ? 0
-                : RowHash.ofRow(RowHash.ofKey(table, key), value, value.length);
+                : RowHash.ofRow(
+                        table == StateTable.ZNODES ? znodeKeys.next(key) : RowHash.ofKey(table, key),
+                        value,
+                        value.length);
         digest += hash;
         boolean readable = firstError == null && unknown == null;
         try {
@@ -119,7 +121,7 @@ final class StateLoader implements StateMachine.Loader {
         }
         if (empty) {
             StateMachine emptyState = new StateMachine(founding, meta.applied(), supportedVersion);
-            emptyState.changes().mark(mark);
+            emptyState.changes().mark(local.lastChange());
             return emptyState;
         }
         Long time = settings.remove(StateMachine.TIME_SETTING);
@@ -140,8 +142,7 @@ final class StateLoader implements StateMachine.Loader {
     private @Nullable String restore(StateTable table, String key, byte[] value, long hash) {
         switch (table) {
             case ZNODES -> {
-                ZnodePath path = new ZnodePath(table.keyOf(key));
-                return tree.restore(path.value(), Znode.decode(value), hash);
+                return restoreZnode(znodeKeys.path(), Znode.decode(value), hash);
             }
             case SESSIONS ->
                 sessions.add(new StoredSession(Session.decode(new SessionId(hex(key, 0, 16)), value), hash));
@@ -166,6 +167,16 @@ final class StateLoader implements StateMachine.Loader {
             }
         }
         return null;
+    }
+
+    private @Nullable String restoreZnode(String path, Znode znode, long hash) {
+        if (znode.isEphemeral()) {
+            owners.add(znode.ephemeralOwner());
+        }
+        if (!tree.isExcerpt() && tree.heapBytes() + tree.cacheBytes() > local.freeBytes()) {
+            tree = tree.excerpt(local.recentPaths());
+        }
+        return tree.restore(path, znode, hash);
     }
 
     /** Returns null if this release supports the state's semantics version and row formats; otherwise the reason. */
@@ -207,7 +218,7 @@ final class StateLoader implements StateMachine.Loader {
 
     private ChangeLog emptyLog(EnsembleSettings of) {
         ChangeLog log = StateMachine.emptyLog(of);
-        log.mark(mark);
+        log.mark(local.lastChange());
         return log;
     }
 
@@ -224,7 +235,7 @@ final class StateLoader implements StateMachine.Loader {
     }
 
     private @Nullable String strayEphemerals(SessionTable table) {
-        for (SessionId owner : tree.owners()) {
+        for (SessionId owner : owners) {
             if (table.get(owner) == null) {
                 return "session " + owner + " owns ephemeral znodes but does not exist";
             }

@@ -56,7 +56,7 @@ public final class StateMachine {
     /** The size limit for a listing when the caller of {@link #read} gives none. */
     private static final int REPLY_BYTES_MAX = 1 << 20;
 
-    private final ZnodeTree tree;
+    private ZnodeTree tree;
     private final SessionTable sessions;
     private final ChangeLog changes;
     private final StateRows rows;
@@ -436,8 +436,14 @@ public final class StateMachine {
         boolean consistent = byLog == Lineage.UNKNOWN
                 && changes.beginsAfter(own.changes.last())
                 && !own.applied.isAfter(applied)
+                && (!tree.isExcerpt() || changes.isMarkedAt(own.changes.last()))
                 && new RecentChangesCheck(own.tree, own.applied, tree).passes(own.changes.recentPaths());
         return consistent ? Lineage.CONSISTENT : byLog;
+    }
+
+    /** Frees the heap of the tree. This state must not be read, changed or flushed afterwards. */
+    public void unloadTree() {
+        tree = tree.excerpt(Set.of());
     }
 
     /** The live tree. Callers must not modify it; only {@link #apply} does. */
@@ -447,7 +453,9 @@ public final class StateMachine {
 
     /** Throws if the state is inconsistent. Scans the whole state, so it is meant for tests. */
     public void audit() {
-        tree.audit();
+        if (!tree.isExcerpt()) {
+            tree.audit();
+        }
         sessions.audit(applied);
         for (SessionId owner : tree.owners()) {
             Invariant.check(sessions.get(owner) != null, "session %s has ended but still owns znodes", owner);
@@ -484,20 +492,19 @@ public final class StateMachine {
 
     /** @param supportedVersion the newest semantics version that this release supports */
     static Loader loader(EnsembleSettings initialSettings, int supportedVersion) {
-        return loader(initialSettings, supportedVersion, Zxid.ZERO);
+        return loader(initialSettings, supportedVersion, LocalState.NONE);
     }
 
     /**
-     * Returns a loader for a snapshot from another peer.
-     *
-     * @param lastChange the last change in this peer's own state, for {@link #lineageSince}
+     * Returns a loader for a snapshot from another peer. If its tree does not fit beside the local one, the loader
+     * verifies all rows but keeps only the {@link ZnodeTree#excerpt} that {@link #lineageSince} needs.
      */
-    public static Loader loader(EnsembleSettings initialSettings, Zxid lastChange) {
-        return loader(initialSettings, SemanticsVersion.known(), lastChange);
+    public static Loader loader(EnsembleSettings initialSettings, LocalState local) {
+        return loader(initialSettings, SemanticsVersion.known(), local);
     }
 
-    private static Loader loader(EnsembleSettings initialSettings, int supportedVersion, Zxid lastChange) {
-        return new StateLoader(initialSettings, supportedVersion, lastChange);
+    private static Loader loader(EnsembleSettings initialSettings, int supportedVersion, LocalState local) {
+        return new StateLoader(initialSettings, supportedVersion, local);
     }
 
     static ChangeLog emptyLog(EnsembleSettings settings) {

@@ -198,6 +198,7 @@ final class StateSelection {
      */
     private StateMachine read(StateStore opened) throws IOException {
         blobRefs = new BlobRefCollector();
+        state = emptyStateMachine(); // the heap may not hold a second tree
         if (opened.meta().applied().equals(Zxid.ZERO)) {
             return emptyStateMachine();
         }

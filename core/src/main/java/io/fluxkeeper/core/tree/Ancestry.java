@@ -33,7 +33,7 @@ public final class Ancestry {
     }
 
     /** Returns the deepest existing entry on the path. All ancestors of a znode exist, so a binary search finds it. */
-    private static @Nullable ZnodeEntry deepest(ZnodeTree tree, String path) {
+    static @Nullable ZnodeEntry deepest(ZnodeTree tree, String path) {
         ZnodeEntry exact = tree.entry(path);
         if (exact != null) {
             return exact;

@@ -70,6 +70,13 @@ final class PageCursor {
         return equal;
     }
 
+    /** Like {@link #locate}, for a key that is higher than the page's last. */
+    void pastEndOf(Page in, byte[] last, byte[] sought) {
+        page = in;
+        start = in.length;
+        sharedWithPrevious = commonPrefix(last, 0, last.length, sought, 0);
+    }
+
     /** Moves to the first record of the map whose key is at least the sought one, starting in the covering page. */
     void seek(Page in, byte[] sought) {
         locate(in, sought);

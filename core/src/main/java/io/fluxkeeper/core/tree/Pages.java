@@ -27,6 +27,11 @@ final class Pages {
     /** Stays on the page used last, which is tried first: consecutive operations often use neighbouring keys. */
     private final PageCursor at;
 
+    /**
+     * The highest key, unless a key was removed since it was added. It saves the search when keys are loaded in order.
+     */
+    private byte @Nullable [] highest;
+
     private int size;
     private long recordBytes;
     private long valueBytes;
@@ -53,7 +58,8 @@ final class Pages {
     }
 
     /** Returns a cursor whose value is that of the key, valid until the next call; null if the key is absent. */
-    @Nullable PageCursor find(byte[] key) {
+    @Nullable
+    PageCursor find(byte[] key) {
         return at.locate(pageOf(key), key) ? at : null;
     }
 
@@ -88,7 +94,12 @@ final class Pages {
     /** Adds or replaces a record, and returns whether the key is new. */
     boolean put(byte[] key, BinaryWriter value) {
         Page page = pageOf(key);
-        boolean exists = at.locate(page, key);
+        boolean exists = false;
+        if (page.next == null && page.length > 0 && highest != null && Arrays.compareUnsigned(highest, key) < 0) {
+            at.pastEndOf(page, highest, key);
+        } else {
+            exists = at.locate(page, key);
+        }
         int shared = at.sharedWithPrevious;
         scratch.clear(SCRATCH_BYTES_MAX);
         Page.writeHeader(scratch, shared, key.length - shared, value.size());
@@ -108,6 +119,7 @@ final class Pages {
         } else if (at.isOnRecord()) {
             to = rewriteHeader(at.sharedWithCurrent, key);
         }
+        highest = appends ? key : highest;
         size += exists ? 0 : 1;
         valueBytes += value.size();
         splice(page, at.start, to);
@@ -121,6 +133,7 @@ final class Pages {
         if (!at.locate(page, key)) {
             return false;
         }
+        highest = null;
         size--;
         valueBytes -= at.valueLength();
         int from = at.start;

@@ -15,10 +15,6 @@ final class ShapeCheck {
             this.path = path;
             this.childrenMissing = children;
         }
-
-        boolean isAbove(String other) {
-            return path.length() == 1 || Quotas.covers(path, other);
-        }
     }
 
     /** The last znode and its ancestors, the deepest first. */
@@ -28,13 +24,15 @@ final class ShapeCheck {
     private @Nullable String miscounted;
 
     /** Returns an error message if the znode has no parent, otherwise null. */
-    @Nullable String add(String path, Znode znode) {
+    @Nullable
+    String add(String path, Znode znode) {
         if (path.length() > 1) {
-            while (!ancestors.isEmpty() && !ancestors.element().isAbove(path)) {
+            String parentPath = ZnodeTree.parentOf(path);
+            while (!ancestors.isEmpty() && !ancestors.element().path.equals(parentPath)) {
                 close(ancestors.pop());
             }
             Parent parent = ancestors.peek();
-            if (parent == null || !parent.path.equals(ZnodeTree.parentOf(path))) {
+            if (parent == null) {
                 return path + " has no parent";
             }
             parent.childrenMissing--;
@@ -44,7 +42,8 @@ final class ShapeCheck {
     }
 
     /** Call after the last znode. Returns an error message if a child count is wrong, otherwise null. */
-    @Nullable String finish() {
+    @Nullable
+    String finish() {
         while (!ancestors.isEmpty()) {
             close(ancestors.pop());
         }

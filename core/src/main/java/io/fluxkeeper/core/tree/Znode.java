@@ -283,7 +283,8 @@ public final class Znode {
     }
 
     /** The log time at which the TTL expires; null if the znode has no TTL or has children. */
-    @Nullable Long expiresAt() {
+    @Nullable
+    Long expiresAt() {
         return ephemeralOwner >= 0 || isContainer() || numChildren != 0 ? null : mtime - ephemeralOwner;
     }
 
@@ -302,7 +303,7 @@ public final class Znode {
     }
 
     /** The owning session; {@link SessionId#NONE} unless the znode is ephemeral. */
-    SessionId ephemeralOwner() {
+    public SessionId ephemeralOwner() {
         return isEphemeral() ? new SessionId(ephemeralOwner) : SessionId.NONE;
     }
 
@@ -367,5 +368,17 @@ public final class Znode {
         } catch (IllegalArgumentException e) { // invalid permission bits
             throw new MalformedBytesException("invalid znode: " + e.getMessage());
         }
+    }
+
+    /**
+     * Returns the blob reference of an encoded znode, or null. Most rows need no decoding, since the data comes last.
+     */
+    public static @Nullable BlobRef blobRefOf(byte[] encoded) {
+        int mark = encoded.length - BlobRef.BYTES - Integer.BYTES;
+        boolean inline = mark > 0
+                && encoded[0] >= FORMAT
+                && encoded[0] <= TTL_FORMAT
+                && new BinaryReader(encoded, mark, Integer.BYTES).readInt() != BlobRef.MARK;
+        return inline ? null : decode(encoded).blobRef();
     }
 }

@@ -19,8 +19,8 @@ final class ZnodeHeap {
     /** A record's header, and its share of the page's objects. */
     private static final int KEY_BYTES = 24;
 
-    /** A blob reference and its index entry. */
-    private static final int BLOB_REF_BYTES = 100;
+    /** A blob reference, its index entry, and its copies in the lists of the scrubber, compaction and a snapshot. */
+    private static final int BLOB_REF_BYTES = 180;
 
     /** An entry in a map or set of paths, with the path's string object but without its characters. */
     private static final int INDEX_ENTRY_BYTES = 104;

@@ -43,6 +43,10 @@ final class ZnodeMap {
         return pages.keyHeapBytes() + acls.heapBytes();
     }
 
+    long cacheBytes() {
+        return cache.bytes();
+    }
+
     boolean hasAcl(@Nullable List<Acl> acl) {
         return acls.contains(acl);
     }
@@ -53,7 +57,8 @@ final class ZnodeMap {
     }
 
     /** Returns the cached entry of the path, unpacking it if necessary; null if the znode does not exist. */
-    @Nullable ZnodeEntry get(String path) {
+    @Nullable
+    ZnodeEntry get(String path) {
         ZnodeEntry entry = cache.get(path);
         if (entry != null || path.equals(lastAbsent)) {
             return entry;
@@ -74,7 +79,8 @@ final class ZnodeMap {
     }
 
     /** Returns null for the root, and while a transaction that has already removed the parent is being installed. */
-    @Nullable ZnodeEntry parentOf(ZnodeEntry entry) {
+    @Nullable
+    ZnodeEntry parentOf(ZnodeEntry entry) {
         ZnodeEntry parent = entry.parent;
         if ((parent == null || !parent.cached) && entry.path.length() > 1) {
             parent = get(ZnodeTree.parentOf(entry.path));

@@ -6,7 +6,9 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -53,7 +55,11 @@ public final class ZnodeTree {
     private long rowBytes;
 
     private final DirtyRows dirty = new DirtyRows();
-    private final ShapeCheck restored = new ShapeCheck();
+    private final ShapeCheck restored;
+
+    /** The paths that an {@link #excerpt} holds, besides their ancestors; null for a whole tree. */
+    private final @Nullable NavigableSet<String> excerptPaths;
+
     private final Quotas quotas;
     private final ZnodeDataSource values = new ZnodeDataSource();
 
@@ -79,6 +85,12 @@ public final class ZnodeTree {
     }
 
     private ZnodeTree(LongUnaryOperator cacheBytes) {
+        this(cacheBytes, new ShapeCheck(), null);
+    }
+
+    private ZnodeTree(LongUnaryOperator cacheBytes, ShapeCheck restored, @Nullable NavigableSet<String> excerptPaths) {
+        this.restored = restored;
+        this.excerptPaths = excerptPaths;
         znodes = new ZnodeMap(() -> cacheBytes.applyAsLong(heapBytes()));
         scans = new TreeScans(znodes);
         quotas = new Quotas(scans);
@@ -107,6 +119,35 @@ public final class ZnodeTree {
         return new ZnodeTree(MemoryBudgets.ofThisJvm()::treeCache);
     }
 
+    /**
+     * Returns a tree with only these znodes, their ancestors and the built-in ones. It can take over from a tree that
+     * is being restored: it still checks every znode, but keeps no others. An excerpt must not serve clients.
+     */
+    public ZnodeTree excerpt(Set<String> paths) {
+        NavigableSet<String> kept = new TreeSet<>(paths);
+        kept.addAll(BUILT_IN);
+        ZnodeTree excerpt = new ZnodeTree(treeBytes -> 0, restored, kept);
+        for (String path : kept) {
+            Deque<ZnodeEntry> missing = new ArrayDeque<>();
+            for (ZnodeEntry at = Ancestry.deepest(this, path);
+                    at != null && excerpt.entry(at.path) == null;
+                    at = parentOf(at)) {
+                missing.push(at);
+            }
+            missing.forEach(entry -> excerpt.addRestored(entry.path, entry.znode, entry.hash));
+        }
+        return excerpt;
+    }
+
+    public boolean isExcerpt() {
+        return excerptPaths != null;
+    }
+
+    /** The heap that the unpacked znodes take, in addition to {@link #heapBytes}. */
+    public long cacheBytes() {
+        return znodes.cacheBytes();
+    }
+
     /** Returns null if the znode does not exist. */
     public @Nullable Znode get(String path) {
         ZnodeEntry entry = znodes.get(path);
@@ -114,12 +155,14 @@ public final class ZnodeTree {
     }
 
     /** Returns null if the znode does not exist. */
-    @Nullable ZnodeEntry entry(String path) {
+    @Nullable
+    ZnodeEntry entry(String path) {
         return znodes.get(path);
     }
 
     /** Returns null for the root. */
-    @Nullable ZnodeEntry parentOf(ZnodeEntry entry) {
+    @Nullable
+    ZnodeEntry parentOf(ZnodeEntry entry) {
         return znodes.parentOf(entry);
     }
 
@@ -409,15 +452,26 @@ public final class ZnodeTree {
      */
     public @Nullable String restore(String path, Znode znode, long hash) {
         String problem = restored.add(path, znode);
-        if (problem != null) {
-            return problem;
+        if (problem == null && keeps(path)) {
+            addRestored(path, znode, hash);
         }
+        return problem;
+    }
+
+    private boolean keeps(String path) {
+        if (excerptPaths == null || excerptPaths.contains(path)) {
+            return true;
+        }
+        String below = excerptPaths.ceiling(path + '/');
+        return below != null && Quotas.covers(path, below);
+    }
+
+    private void addRestored(String path, Znode znode, long hash) {
         count(znodes.addUncached(path, znode, hash), 1);
         trackOwner(path, null, znode);
         trackContainer(path, null, znode);
         trackExpiry(path, null, znode);
         quotas.changed(path, znode);
-        return null;
     }
 
     /** Checks the restored tree for consistency. Returns an error message, or null if the tree is consistent. */

@@ -39,7 +39,7 @@ public final class BlobRefCollector implements StateVisitor {
         if (table == StateTable.CHANGES) {
             ChangeBlock.forEachBlobRef(row, refs::add);
         } else if (table == StateTable.ZNODES) {
-            BlobRef name = Znode.decode(row).blobRef();
+            BlobRef name = Znode.blobRefOf(row);
             if (name != null) {
                 refs.add(name);
             }

@@ -397,6 +397,10 @@ public final class ChangeLog {
         mark = lastOfOther;
     }
 
+    public boolean isMarkedAt(Zxid zxid) {
+        return zxid.equals(mark);
+    }
+
     /**
      * Whether this log has every change of the other log. Before this log is restored, {@link #mark(Zxid)} must be
      * called with the other log's last zxid.
@@ -405,7 +409,7 @@ public final class ChangeLog {
         if (other.last.equals(Zxid.ZERO)) {
             return Lineage.GOES_ON;
         }
-        if (!other.last.equals(mark)) {
+        if (!isMarkedAt(other.last)) {
             return Lineage.UNKNOWN; // the other log has advanced since it was marked
         }
         Integer here = historyAtMark;
@@ -444,7 +448,8 @@ public final class ChangeLog {
     }
 
     /** The history hash after the last transaction; null if unknown. */
-    @Nullable Integer history() {
+    @Nullable
+    Integer history() {
         return HistoryHash.toWire(history);
     }
 
@@ -454,13 +459,15 @@ public final class ChangeLog {
     }
 
     /** Returns the block with the last change at or before the position; null if it was evicted or never existed. */
-    @Nullable ChangeBlock blockUpTo(ChangePosition position) {
+    @Nullable
+    ChangeBlock blockUpTo(ChangePosition position) {
         Map.Entry<Zxid, ChangeBlock> at = blocks.floorEntry(position.zxid());
         return at == null ? null : at.getValue();
     }
 
     /** Returns the block with the first change after the position; null if there is no such change yet. */
-    @Nullable ChangeBlock blockAfter(ChangePosition position) {
+    @Nullable
+    ChangeBlock blockAfter(ChangePosition position) {
         Map.Entry<Zxid, ChangeBlock> at = blocks.floorEntry(position.zxid());
         if (at == null) {
             at = blocks.firstEntry();
@@ -471,7 +478,8 @@ public final class ChangeLog {
     }
 
     /** Returns null if the block has been dropped from the log. */
-    @Nullable ChangeBlock block(String key) {
+    @Nullable
+    ChangeBlock block(String key) {
         return blocks.get(new Zxid(HexFormat.fromHexDigitsToLong(key)));
     }
 }

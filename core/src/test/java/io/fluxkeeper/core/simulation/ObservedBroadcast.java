@@ -8,6 +8,7 @@ import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.Lineage;
 import io.fluxkeeper.core.value.BlobSource;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +73,11 @@ final class ObservedBroadcast implements AtomicBroadcast {
     @Override
     public void storeBehind(boolean behind) {
         observed.storeBehind(behind);
+    }
+
+    @Override
+    public Lineage resolve(Lineage compared) {
+        return observed.resolve(compared);
     }
 
     @Override

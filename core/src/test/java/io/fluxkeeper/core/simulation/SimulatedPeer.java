@@ -147,7 +147,8 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         replica.audit();
     }
 
-    @Nullable String membershipWarning() {
+    @Nullable
+    String membershipWarning() {
         return replica.membershipWarning();
     }
 
@@ -164,7 +165,8 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
     }
 
     /** Returns null while the peer is down. */
-    @Nullable SimulatedStoreThread transfers() {
+    @Nullable
+    SimulatedStoreThread transfers() {
         return transfers;
     }
 
@@ -533,6 +535,8 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
                 simulation.stateReplaced(this);
             }
             transfers.perform(transfer);
+        } else if (effect instanceof ReplicaEffect.LoadState) {
+            transfers.loadState();
         } else if (effect instanceof ReplicaEffect.StatusChanged changed) {
             event(changed.status().epoch(), () -> changed.status().toString());
             simulation

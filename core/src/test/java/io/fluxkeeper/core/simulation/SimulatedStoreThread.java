@@ -6,6 +6,7 @@ import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.scrub.Scrubber;
+import io.fluxkeeper.core.state.LocalState;
 import io.fluxkeeper.core.state.PeerRecovery;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.StateChunk;
@@ -164,7 +165,7 @@ final class SimulatedStoreThread {
             }
             peer.input(new Input.SnapshotReleased(release.transfer()));
         } else if (effect instanceof Effect.FetchSnapshot fetch) {
-            peer.later(1 + random.nextInt(100), () -> fetch(fetch, transfer.lastChange()));
+            peer.later(1 + random.nextInt(100), () -> fetch(fetch, transfer.local()));
         } else if (effect instanceof Effect.DiscardSnapshot discard) {
             peer.disk().states().delete(discard.file());
         } else if (effect instanceof Effect.InstallSnapshot install) {
@@ -185,6 +186,15 @@ final class SimulatedStoreThread {
         }
     }
 
+    /** Loads the installed snapshot, which may outlast several heartbeat timeouts. */
+    void loadState() {
+        peer.later(1 + random.nextInt(Simulation.TICK * (random.nextInt(4) == 0 ? 60 : 4)), () -> {
+            StateMachine.Loader loader = StateMachine.loader(simulation.founding());
+            store.load(loader);
+            peer.take(new ReplicaInput.StateLoaded(loader.finish(store.meta())));
+        });
+    }
+
     private void offer(Effect.PinSnapshot offer) throws IOException {
         store.commit();
         peer.disk().states().synced();
@@ -193,7 +203,7 @@ final class SimulatedStoreThread {
         peer.input(new Input.SnapshotPinned(offer.transfer(), meta.applied(), meta.chain(), meta.digest()));
     }
 
-    private void fetch(Effect.FetchSnapshot fetch, Zxid lastChange) throws IOException {
+    private void fetch(Effect.FetchSnapshot fetch, LocalState local) throws IOException {
         SimulatedStoreThread from = simulation.peer(fetch.from()).transfers();
         StateStore.Pin pin = from == null ? null : from.pins.get(fetch.transfer());
         boolean linked = simulation.network().isUp(peer.id, fetch.from(), fetch.link());
@@ -213,7 +223,9 @@ final class SimulatedStoreThread {
         }
         StateMeta meta = pin.meta();
         String file = receiver.finish(meta);
-        StateMachine.Loader loader = StateMachine.loader(simulation.founding(), lastChange);
+
+        long freeBytes = simulation.hasSmallHeaps() ? random.nextInt(1_000) : Long.MAX_VALUE;
+        StateMachine.Loader loader = StateMachine.loader(simulation.founding(), local.withFreeBytes(freeBytes));
         StateMachine state = new StateMachine(simulation.founding());
         if (meta.applied().value() != 0) {
             peer.disk().states().open(file).load(loader);

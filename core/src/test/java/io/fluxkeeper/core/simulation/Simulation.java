@@ -512,6 +512,11 @@ final class Simulation {
         }
     }
 
+    /** Whether a heap has room for only the first few znodes of a second tree. */
+    boolean hasSmallHeaps() {
+        return seed % 3 == 0;
+    }
+
     /** Makes that peer's clients stop sending for a while; they still receive replies and events. */
     void silence(PeerId id) {
         clients.stream().filter(client -> client.isAt(id)).forEach(SimulatedClient::fallSilent);

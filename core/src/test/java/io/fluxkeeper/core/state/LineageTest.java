@@ -34,9 +34,18 @@ class LineageTest {
         }
     }
 
+    /** The result must not depend on when the snapshot's tree outgrows the heap. */
     private Lineage lineage() throws IOException {
+        Lineage ofWholeTree = lineage(Long.MAX_VALUE);
+        for (long freeBytes = 0; freeBytes < 3_000; freeBytes += 100) {
+            assertThat(lineage(freeBytes)).as("with %d bytes free", freeBytes).isEqualTo(ofWholeTree);
+        }
+        return ofWholeTree;
+    }
+
+    private Lineage lineage(long freeBytes) throws IOException {
         StateMachine.Loader loader =
-                StateMachine.loader(settings(), own.state.changes().last());
+                StateMachine.loader(settings(), LocalState.of(own.state).withFreeBytes(freeBytes));
         leaders.rows.forEach((table, rows) -> rows.forEach((key, value) -> loader.accept(table, key, value)));
         StateMachine fetched = loader.finish(new StateMeta(leaders.state.applied(), 0, leaders.state.digest()));
         return fetched.lineageSince(own.state);

@@ -57,4 +57,9 @@ public record DiskThreads(JournalThread journal, StoreThread store, BlobThread b
     public void entriesForgotten(Zxid upTo) {
         blobs.entriesForgotten(upTo);
     }
+
+    @Override
+    public void loadState() {
+        store.loadState();
+    }
 }

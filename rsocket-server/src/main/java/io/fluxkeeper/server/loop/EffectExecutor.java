@@ -121,6 +121,11 @@ public final class EffectExecutor implements Consumer<List<ReplicaEffect>> {
         }
 
         @Override
+        public void onLoadState(ReplicaEffect.LoadState effect) {
+            storage.loadState();
+        }
+
+        @Override
         public void onTrimJournal(ReplicaEffect.TrimJournal effect) {
             storage.trim(effect.zxid());
         }

@@ -25,6 +25,9 @@ public interface StoragePort {
 
     void readChanges(ReplicaEffect.ReadChanges request);
 
+    /** Loads the current state file, and passes the state to the mailbox. */
+    void loadState();
+
     /** Reports that the peer is serving clients, so state files that were set aside may no longer be needed. */
     void serving(boolean following);
 

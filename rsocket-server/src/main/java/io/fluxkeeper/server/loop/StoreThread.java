@@ -5,6 +5,7 @@ import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.StateChange;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.store.StateStore;
@@ -13,6 +14,7 @@ import io.fluxkeeper.core.store.StateTable;
 import io.micrometer.core.instrument.Timer;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -60,6 +62,8 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
     private volatile boolean behind;
     /** Whether to discard queued work on stop, as a crash would. Written by the thread that kills the peer. */
     private volatile boolean killed;
+
+    private volatile boolean stopping;
 
     private StateStore store;
     private boolean failed;
@@ -146,6 +150,24 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
                 ReplicaInput.ChangesRead.of(inUse.read(StateTable.CHANGES, request.fromKey(), request.bytesMax()))));
     }
 
+    /** Loads the current state for the replica. A stop does not wait for the rest of a large tree. */
+    public void loadState() {
+        execute((inUse, ignored) -> {
+            StateMachine.Loader loader = StateMachine.loader();
+            try {
+                inUse.load((table, key, row) -> {
+                    if (stopping) {
+                        throw new CancellationException();
+                    }
+                    loader.accept(table, key, row);
+                });
+                mailbox.internal(new ReplicaInput.StateLoaded(loader.finish(inUse.meta())));
+            } catch (CancellationException stopped) {
+                LOG.info("stopped loading the snapshot; the next start loads it");
+            }
+        });
+    }
+
     /** Switches to a new state file. Uncommitted changes of the old store are discarded unless that store is kept. */
     private void replaceWith(String fileName, boolean keepOld) throws IOException {
         StateStore old = store;
@@ -169,6 +191,7 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
 
     /** Applies the queued changes, writes a checkpoint and closes the store. */
     public CompletableFuture<Void> stop() {
+        stopping = true;
         thread.stop();
         return thread.ended();
     }

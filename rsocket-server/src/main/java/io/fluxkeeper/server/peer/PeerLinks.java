@@ -2,10 +2,10 @@ package io.fluxkeeper.server.peer;
 
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.SemanticsVersion;
-import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.replica.contract.PeerFrameCodec;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
+import io.fluxkeeper.core.state.LocalState;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.StateStores;
 import io.fluxkeeper.link.HostResolver;
@@ -56,8 +56,7 @@ public final class PeerLinks implements PeerPort {
      *
      * @param foreign supplies this peer's ensemble id, and tracks peers that report a different id
      * @param codec encodes and decodes all peer messages
-     * @param loaders creates the loader that builds a state from a received snapshot; its argument is the zxid of the
-     *     last change in this peer's own state
+     * @param loaders creates the loader that builds a state from a received snapshot
      * @param loops the event loops; the caller must dispose of them after {@link #stop}
      */
     public PeerLinks(
@@ -68,7 +67,7 @@ public final class PeerLinks implements PeerPort {
             StoreTasks storeThread,
             BlobTasks valueThread,
             Function<byte[], Mono<byte[]>> repairResponder,
-            Function<Zxid, StateMachine.Loader> loaders,
+            Function<LocalState, StateMachine.Loader> loaders,
             LoopResources loops,
             PeerMeters meters) {
         this.config = config;
@@ -149,7 +148,7 @@ public final class PeerLinks implements PeerPort {
 
     @Override
     public void stateTransfer(ReplicaEffect.StateTransfer wanted) {
-        wanted.step().handledBy(new Steps(wanted.lastChange()));
+        wanted.step().handledBy(new Steps(wanted.local()));
     }
 
     /**
@@ -170,10 +169,10 @@ public final class PeerLinks implements PeerPort {
 
     /** Performs the steps of snapshot transfers. */
     private final class Steps implements Effect.TransferHandler {
-        private final Zxid lastChange;
+        private final LocalState local;
 
-        Steps(Zxid lastChange) {
-            this.lastChange = lastChange;
+        Steps(LocalState local) {
+            this.local = local;
         }
 
         @Override
@@ -188,7 +187,7 @@ public final class PeerLinks implements PeerPort {
 
         @Override
         public void onFetchSnapshot(Effect.FetchSnapshot fetch) {
-            SnapshotReceiver.start(receiverServices, fetch, lastChange, link(fetch.from(), fetch.link()));
+            SnapshotReceiver.start(receiverServices, fetch, local, link(fetch.from(), fetch.link()));
         }
 
         @Override

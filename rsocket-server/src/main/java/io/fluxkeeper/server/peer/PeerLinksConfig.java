@@ -82,7 +82,7 @@ public record PeerLinksConfig(
      *     keep-alive
      * @param keepAliveMaxLifetime the idle time after which a socket is considered dead. Detection may take one more
      *     keepAliveInterval. Keep-alives test only the connection, not the health of the other replica
-     * @param stateTransferMax how long a snapshot transfer may keep its version of the state from being reclaimed
+     * @param stateTransferMax how long a snapshot transfer may go without progress
      */
     public record Timing(
             Duration connectTimeout,

@@ -1,22 +1,20 @@
 package io.fluxkeeper.server.peer;
 
-import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Input;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.state.LocalState;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateStores;
 import io.fluxkeeper.server.loop.Mailbox;
 import io.fluxkeeper.server.loop.StoreTasks;
-import io.netty.util.concurrent.Future;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
 import io.rsocket.util.DefaultPayload;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.reactivestreams.Subscription;
@@ -24,7 +22,7 @@ import reactor.core.CoreSubscriber;
 
 /**
  * The follower's side of one snapshot transfer. Chunk parts arrive on the link's event loop and are processed on the
- * store thread. Each complete chunk is written to a new file and loaded into a new state machine before more parts are
+ * store thread. Each complete chunk is written to a new file and passed to a state loader before more parts are
  * requested. Ends with exactly one SnapshotFetched or SnapshotFetchFailed, and cleans up after a failure.
  */
 final class SnapshotReceiver implements CoreSubscriber<Payload> {
@@ -32,7 +30,7 @@ final class SnapshotReceiver implements CoreSubscriber<Payload> {
     record Shared(
             StoreTasks storeThread,
             Mailbox mailbox,
-            Function<Zxid, StateMachine.Loader> loaders,
+            Function<LocalState, StateMachine.Loader> loaders,
             Duration transferMax) {}
 
     private final Shared shared;
@@ -41,7 +39,7 @@ final class SnapshotReceiver implements CoreSubscriber<Payload> {
 
     // Confined to the event loop.
     private @Nullable Subscription subscription;
-    private @Nullable Future<?> deadline;
+    private @Nullable TransferTimeout deadline;
     private final SnapshotWindow window = new SnapshotWindow();
     /** Parts that have been requested but not processed yet. */
     private int inFlight;
@@ -63,23 +61,22 @@ final class SnapshotReceiver implements CoreSubscriber<Payload> {
     /**
      * Starts fetching a snapshot.
      *
-     * @param lastChange the zxid of the current state's last change
      * @param link the link to the sending peer, or null if the link is already down
      */
-    static void start(Shared shared, Effect.FetchSnapshot wanted, Zxid lastChange, @Nullable PeerLink link) {
+    static void start(Shared shared, Effect.FetchSnapshot wanted, LocalState local, @Nullable PeerLink link) {
         if (link == null) {
             shared.mailbox.internal(new ReplicaInput.Consensus(new Input.SnapshotFetchFailed(
                     wanted.transfer(), "the link to peer " + wanted.from() + " is down")));
             return;
         }
         SnapshotReceiver fetch = new SnapshotReceiver(shared, wanted, link);
-        shared.storeThread.execute((inUse, files) -> fetch.open(files, lastChange));
+        shared.storeThread.execute((inUse, files) -> fetch.open(files, local));
     }
 
-    private void open(StateStores files, Zxid lastChange) {
+    private void open(StateStores files, LocalState local) {
         try {
             receiver = files.receive();
-            loader = shared.loaders.apply(lastChange);
+            loader = shared.loaders.apply(local);
         } catch (IOException | RuntimeException failure) {
             fail("could not create a state file for the snapshot: " + PeerLink.reasonOf(failure));
             return;
@@ -93,11 +90,8 @@ final class SnapshotReceiver implements CoreSubscriber<Payload> {
             onStoreThread(() -> fail("the link to peer " + wanted.from() + " is down"));
             return;
         }
-        deadline = link.loop()
-                .schedule(
-                        () -> onStoreThread(() -> fail("the snapshot transfer took longer than " + shared.transferMax)),
-                        shared.transferMax.toMillis(),
-                        TimeUnit.MILLISECONDS);
+        deadline = new TransferTimeout(
+                link.loop(), shared.transferMax, shared.mailbox, reason -> onStoreThread(() -> fail(reason)));
         byte[] request = new TransferFrame.Fetch(wanted.transfer(), wanted.zxid(), wanted.digest()).toBytes();
         requester.requestStream(DefaultPayload.create(request)).subscribe(this);
     }
@@ -123,6 +117,9 @@ final class SnapshotReceiver implements CoreSubscriber<Payload> {
 
     private void onPartConsumed() {
         inFlight--;
+        if (deadline != null) {
+            deadline.progressed();
+        }
         if (subscription != null) {
             requestMore(subscription);
         }
@@ -198,6 +195,7 @@ final class SnapshotReceiver implements CoreSubscriber<Payload> {
             StateMachine state = loader.finish(last.meta());
             String file = receiver.finish(last.meta());
             done = true;
+            loader = null;
             cancelDeadline();
             Input.SnapshotFetched fetched = new Input.SnapshotFetched(
                     wanted.transfer(), file, wanted.zxid(), last.meta().chain(), wanted.digest());
@@ -212,6 +210,7 @@ final class SnapshotReceiver implements CoreSubscriber<Payload> {
             return;
         }
         done = true;
+        loader = null;
         if (receiver != null) {
             receiver.abort();
         }
@@ -227,7 +226,7 @@ final class SnapshotReceiver implements CoreSubscriber<Payload> {
     private void cancelDeadline() {
         link.onLoop(() -> {
             if (deadline != null) {
-                deadline.cancel(false);
+                deadline.cancel();
             }
         });
     }

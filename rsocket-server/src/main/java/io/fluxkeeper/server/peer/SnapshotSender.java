@@ -12,7 +12,6 @@ import io.fluxkeeper.core.store.StateStore;
 import io.fluxkeeper.server.loop.Mailbox;
 import io.fluxkeeper.server.loop.StoreTasks;
 import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.Future;
 import io.rsocket.Payload;
 import io.rsocket.util.DefaultPayload;
 import java.time.Duration;
@@ -20,7 +19,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +32,8 @@ import reactor.core.scheduler.Schedulers;
  * while writes continue. It then streams that version in parts, as fast as the follower requests them.
  *
  * <p>Only the store thread accesses the offered snapshots. It unpins each version exactly once, at the first of these
- * events: the stream ends, {@link #release} is called, the link goes down, or {@code stateTransferMax} passes.
+ * events: the stream ends, {@link #release} is called, the link goes down, or {@code stateTransferMax} passes without
+ * progress.
  */
 final class SnapshotSender {
     /** The target size of a chunk. A single larger row makes a larger chunk. */
@@ -84,10 +83,8 @@ final class SnapshotSender {
                 close(wanted.transfer(), "the link to the receiving peer is down");
                 return;
             }
-            offer.deadline = timer.schedule(
-                    () -> release(wanted.transfer(), "the snapshot transfer took longer than " + transferMax),
-                    transferMax.toMillis(),
-                    TimeUnit.MILLISECONDS);
+            offer.deadline =
+                    new TransferTimeout(timer, transferMax, mailbox, reason -> release(wanted.transfer(), reason));
             StateMeta meta = offer.pin.meta();
             notifyReplica(new Input.SnapshotPinned(wanted.transfer(), meta.applied(), meta.chain(), meta.digest()));
         });
@@ -162,7 +159,7 @@ final class SnapshotSender {
             return;
         }
         if (offer.deadline != null) {
-            offer.deadline.cancel(false);
+            offer.deadline.cancel();
         }
         offer.closed = true;
         offer.pin.close();
@@ -183,7 +180,7 @@ final class SnapshotSender {
     private static final class Offer {
         private final Effect.PinSnapshot wanted;
         private final StateStore.Pin pin;
-        private @Nullable Future<?> deadline;
+        private @Nullable TransferTimeout deadline;
         /** Null until the follower starts to fetch the snapshot. */
         private @Nullable Iterator<StateChunk> chunks;
         /** The chunk that has been partly sent, if any. */
@@ -215,6 +212,9 @@ final class SnapshotSender {
             TransferFrame.Part part = chunk.next();
             currentChunk = part.last() ? null : chunk;
             chunksSent += part.last() ? 1 : 0;
+            if (deadline != null) {
+                deadline.progressed();
+            }
             return part;
         }
     }

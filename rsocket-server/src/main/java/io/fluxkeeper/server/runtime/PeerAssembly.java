@@ -199,6 +199,8 @@ public final class PeerAssembly implements PeerComponents {
                 () -> {
                     loops.disposeLater(Duration.ZERO, Duration.ofSeconds(1)).subscribe();
                     lock.close();
+                    replica.unloadTree(); // a restart in this process loads the next tree while this peer is still
+                    // reachable
                 });
     }
 
@@ -423,7 +425,7 @@ public final class PeerAssembly implements PeerComponents {
                 host.store(),
                 host.values(),
                 responder,
-                lastChange -> StateMachine.loader(EnsembleSettings.DEFAULT, lastChange),
+                local -> StateMachine.loader(EnsembleSettings.DEFAULT, local),
                 loops,
                 host.meters());
         InetSocketAddress bound = Listening.listen(List.of(new Listening.Port("peers", peerAddress)), links.start());

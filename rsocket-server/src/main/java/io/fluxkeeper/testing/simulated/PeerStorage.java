@@ -9,6 +9,7 @@ import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.session.EnsembleSettings;
+import io.fluxkeeper.core.state.LocalState;
 import io.fluxkeeper.core.state.PeerRecovery;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.StateDelta;
@@ -127,6 +128,15 @@ final class PeerStorage implements StoragePort {
     }
 
     @Override
+    public void loadState() {
+        now(() -> {
+            StateMachine.Loader loader = StateMachine.loader();
+            store.load(loader);
+            mailbox.internal(new ReplicaInput.StateLoaded(loader.finish(store.meta())));
+        });
+    }
+
+    @Override
     public void readBlob(ReplicaEffect.ReadBlob asked) {
         now(() -> {
             if (values.read(asked.name(), asked.into()) != BlobFiles.Found.WHOLE) {
@@ -171,7 +181,7 @@ final class PeerStorage implements StoragePort {
         } else if (step instanceof Effect.ReleaseSnapshot release) {
             release(release.transfer());
         } else if (step instanceof Effect.FetchSnapshot fetch) {
-            now(() -> fetch(fetch.transfer(), partners.apply(fetch.link()), transfer.lastChange()));
+            now(() -> fetch(fetch.transfer(), partners.apply(fetch.link()), transfer.local()));
         } else if (step instanceof Effect.DiscardSnapshot discard) {
             states.delete(discard.file());
         } else if (step instanceof Effect.InstallSnapshot install) {
@@ -196,7 +206,7 @@ final class PeerStorage implements StoragePort {
         }
     }
 
-    private void fetch(long transfer, @Nullable PeerStorage sender, Zxid lastChange) throws IOException {
+    private void fetch(long transfer, @Nullable PeerStorage sender, LocalState local) throws IOException {
         StateStore.Pin pin = sender == null ? null : sender.offered.get(transfer);
         if (sender == null || pin == null) {
             submit(new Input.SnapshotFetchFailed(transfer, "the link is gone"));
@@ -207,7 +217,7 @@ final class PeerStorage implements StoragePort {
         StateMeta meta = pin.meta();
         String file = receiver.finish(meta);
         sender.release(transfer);
-        StateMachine.Loader loader = StateMachine.loader(EnsembleSettings.DEFAULT, lastChange);
+        StateMachine.Loader loader = StateMachine.loader(EnsembleSettings.DEFAULT, local);
         states.open(file).load(loader);
         mailbox.internal(new ReplicaInput.StateFetched(
                 new Input.SnapshotFetched(transfer, file, meta.applied(), meta.chain(), meta.digest()),

@@ -36,6 +36,7 @@ public final class PeerHealth {
     private final TreeSet<PeerId> recipients = new TreeSet<>();
     private final TreeMap<PeerId, HealthReport> reports = new TreeMap<>();
     private HealthReport sent = HealthReport.HEALTHY;
+    private boolean loadingSnapshot;
     private int starvedReports;
     private long pausesUntil;
     private long cooldownUntil;
@@ -47,7 +48,9 @@ public final class PeerHealth {
     }
 
     public void tick() {
-        stall.tick(peer.log().stalledTicks());
+        if (!loadingSnapshot) {
+            stall.tick(peer.log().stalledTicks());
+        }
         HealthReport report = new HealthReport(isSlow(), isDiskFull());
         if (!report.equals(sent)) {
             sent = report;
@@ -57,6 +60,14 @@ public final class PeerHealth {
 
     public void storeBehind(boolean behind) {
         stall.storeBehind(behind);
+    }
+
+    public void loadingSnapshot(boolean active) {
+        loadingSnapshot = active;
+    }
+
+    public boolean isLoadingSnapshot() {
+        return loadingSnapshot;
     }
 
     public void paused(int percent) {
@@ -88,9 +99,9 @@ public final class PeerHealth {
         reports.put(from, report);
     }
 
-    /** Why this peer's disk counts as stalled; null if it does not. */
+    /** Why this peer is waiting for its disk; null if it is not. */
     public @Nullable String stallReason() {
-        return stall.reason();
+        return loadingSnapshot ? "Loading the received snapshot, which takes about as long as a start" : stall.reason();
     }
 
     /** The last report of another peer. */
@@ -105,7 +116,7 @@ public final class PeerHealth {
 
     /** Whether this peer should let another one lead. */
     public boolean isSlow() {
-        return stall.reason() != null || peer.now() < Math.max(pausesUntil, cooldownUntil);
+        return stallReason() != null || peer.now() < Math.max(pausesUntil, cooldownUntil);
     }
 
     /** Whether this peer's disk has no room for any proposal. */

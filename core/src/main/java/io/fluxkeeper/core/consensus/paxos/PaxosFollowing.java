@@ -301,13 +301,15 @@ final class PaxosFollowing implements PaxosRole {
             if (peer.now() >= backoffUntil) {
                 abandonLeader(backoffReason);
             }
-        } else if (phase != Phase.SERVING && peer.now() - progressAt > timeoutTicks()) {
+        } else if (phase != Phase.SERVING && isOverdue()) {
             abandonLeader("timed out synchronizing with leader " + leader + " in phase " + phase);
         }
     }
 
-    private int timeoutTicks() {
-        return phase == Phase.FETCHING ? peer.timing.stateTransferTicksMax() : peer.timing.initTicks();
+    private boolean isOverdue() {
+        return phase == Phase.FETCHING || phase == Phase.INSTALLING
+                ? peer.ticksWithoutSnapshotProgress(progressAt) > peer.timing.stateTransferTicksMax()
+                : peer.now() - progressAt > peer.timing.initTicks();
     }
 
     @Override

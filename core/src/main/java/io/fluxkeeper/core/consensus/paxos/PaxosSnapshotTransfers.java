@@ -138,7 +138,7 @@ final class PaxosSnapshotTransfers {
 
     void tick() {
         new TreeMap<>(outgoing).forEach((to, snapshot) -> {
-            if (peer.now() - snapshot.since() > peer.timing.stateTransferTicksMax()) {
+            if (peer.ticksWithoutSnapshotProgress(snapshot.since()) > peer.timing.stateTransferTicksMax()) {
                 drop(to, "snapshot transfer timed out");
             } else if (peer.log.retention().isOutrun()) {
                 drop(to, "snapshot transfer aborted: the log written during the transfer grew too large to retain");

@@ -12,7 +12,7 @@ import io.fluxkeeper.core.consensus.lead.LeaderTiming;
  * @param syncTicks the heartbeat timeout, after which a follower leaves its leader and a leader steps down
  * @param initTicks how long phase 1, or a follower's catch-up, may go without progress
  * @param diskStallTicks a peer stops serving or leading if a journal batch is still not durable after this long
- * @param stateTransferTicksMax the timeout of a snapshot transfer, and of the log retention for it
+ * @param stateTransferTicksMax how long a snapshot transfer may go without progress
  * @param handOverTicksMax how long a leader transfer waits for a successor to catch up
  */
 public record PaxosTiming(

@@ -308,12 +308,17 @@ final class Proposer implements PaxosRole {
 
     @Override
     public void tick() {
-        int timeoutTicks = learner.isFetching() ? peer.timing.stateTransferTicksMax() : peer.timing.initTicks();
-        if (peer.now() - progressAt > timeoutTicks) {
+        if (isOverdue()) {
             abandonCandidacy("election timed out: no quorum of promises for ballot " + ballot);
         } else if (peer.now() - preparedAt >= peer.timing.electionTicks()) {
             sendPrepares();
         }
+    }
+
+    private boolean isOverdue() {
+        return learner.isFetching()
+                ? peer.ticksWithoutSnapshotProgress(progressAt) > peer.timing.stateTransferTicksMax()
+                : peer.now() - progressAt > peer.timing.initTicks();
     }
 
     @Override

@@ -195,7 +195,7 @@ final class Synchronization {
     }
 
     private void enforceLimits(ZabFollower follower) {
-        if (peer.now() - follower.transferSince > peer.timing.stateTransferTicksMax()) {
+        if (peer.ticksWithoutSnapshotProgress(follower.transferSince) > peer.timing.stateTransferTicksMax()) {
             leading.drop(follower, "snapshot transfer timed out");
         } else if (peer.log.retention().isOutrun()) {
             leading.drop(

@@ -457,13 +457,15 @@ final class ZabFollowing implements ZabRole {
             }
         } else if (isSynced() && peer.now() - heardAt > peer.timing.syncTicks()) {
             peer.startElection("heartbeat timeout: no message from leader " + leader);
-        } else if (!isSynced() && peer.now() - progressAt > progressTicks()) {
+        } else if (!isSynced() && isOverdue()) {
             abandonLeader("timed out synchronizing with leader " + leader + " in phase " + phase);
         }
     }
 
-    private int progressTicks() {
-        return synchronization.isFetching() ? peer.timing.stateTransferTicksMax() : peer.timing.initTicks();
+    private boolean isOverdue() {
+        return synchronization.isFetching()
+                ? peer.ticksWithoutSnapshotProgress(progressAt) > peer.timing.stateTransferTicksMax()
+                : peer.now() - progressAt > peer.timing.initTicks();
     }
 
     @Override

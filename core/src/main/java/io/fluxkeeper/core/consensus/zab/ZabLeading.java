@@ -241,13 +241,13 @@ final class ZabLeading extends LeaderRole<ZabFollower> implements ZabRole {
                     ? "heartbeat timeout: lost contact with a quorum of followers"
                     : null;
         }
-        return peer.now() - progressAt > establishingTicks()
-                ? "timed out waiting for a quorum of followers for epoch " + epoch()
-                : null;
+        return isOverdue() ? "timed out waiting for a quorum of followers for epoch " + epoch() : null;
     }
 
-    private int establishingTicks() {
-        return synchronization.isTransferring() ? peer.timing.stateTransferTicksMax() : peer.timing.initTicks();
+    private boolean isOverdue() {
+        return synchronization.isTransferring()
+                ? peer.ticksWithoutSnapshotProgress(progressAt) > peer.timing.stateTransferTicksMax()
+                : peer.now() - progressAt > peer.timing.initTicks();
     }
 
     /** Allows more time before ACKEPOCH, because a follower does not respond to pings until then. */

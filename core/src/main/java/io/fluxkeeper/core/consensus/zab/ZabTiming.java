@@ -14,7 +14,7 @@ import io.fluxkeeper.core.consensus.lead.LeaderTiming;
  *     syncLimit. A longer one tolerates pauses, a shorter one fails over sooner
  * @param initTicks how long an election, discovery or synchronization may go without progress; ZooKeeper's initLimit
  * @param diskStallTicks a peer stops serving or leading if a journal batch is still not durable after this long
- * @param stateTransferTicksMax the timeout of a snapshot transfer, and of the log retention for it
+ * @param stateTransferTicksMax how long a snapshot transfer may go without progress
  * @param handOverTicksMax how long a leader transfer waits for a successor to catch up
  */
 public record ZabTiming(

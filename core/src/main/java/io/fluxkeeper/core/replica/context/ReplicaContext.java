@@ -34,6 +34,9 @@ public final class ReplicaContext {
 
     public boolean shuttingDown;
 
+    /** Whether the tree was dropped to make room for a snapshot's. No request may consult the tree meanwhile. */
+    public boolean loadingSnapshot;
+
     /** The tick at which this peer stopped serving; meaningless while it is serving. */
     public long notServingSinceTick;
 
@@ -52,7 +55,7 @@ public final class ReplicaContext {
         this.output = output;
         this.state = state;
         this.status = broadcast.status();
-        this.operators = new OperatorPolicy(config.access(), () -> this.state, () -> everServed);
+        this.operators = new OperatorPolicy(config.access(), () -> this.state, () -> everServed && !loadingSnapshot);
     }
 
     /** Converts milliseconds to ticks; returns at least 1. */

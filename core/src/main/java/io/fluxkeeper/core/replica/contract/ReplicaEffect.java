@@ -9,6 +9,7 @@ import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.journal.JournalBatch;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WatchItem;
+import io.fluxkeeper.core.state.LocalState;
 import io.fluxkeeper.core.store.StateDelta;
 import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.watch.EventBatch;
@@ -60,6 +61,8 @@ public sealed interface ReplicaEffect {
         void onFlushRows(FlushRows effect);
 
         void onStateTransfer(StateTransfer effect);
+
+        void onLoadState(LoadState effect);
 
         void onTrimJournal(TrimJournal effect);
 
@@ -242,13 +245,20 @@ public sealed interface ReplicaEffect {
     /**
      * Perform a step of a snapshot transfer.
      *
-     * @param lastChange the zxid of the last change in this peer's current state. A fetched snapshot is checked for
-     *     that change, to find out whether the snapshot continues this peer's history
+     * @param local describes this peer's state, if the step fetches a snapshot
      */
-    record StateTransfer(Effect.SnapshotStep step, Zxid lastChange) implements ReplicaEffect {
+    record StateTransfer(Effect.SnapshotStep step, LocalState local) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
             handler.onStateTransfer(this);
+        }
+    }
+
+    /** Load the state file that was just installed, and respond with {@code StateLoaded}. */
+    record LoadState() implements ReplicaEffect {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onLoadState(this);
         }
     }
 

@@ -63,6 +63,8 @@ public sealed interface ReplicaInput {
 
         void onStateFetched(StateFetched input);
 
+        void onStateLoaded(StateLoaded input);
+
         void onDiskSpace(DiskSpace input);
 
         void onStoreBehind(StoreBehind input);
@@ -287,11 +289,19 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** A snapshot has been received and loaded, and is ready to install. */
+    /** A snapshot has been received and verified. Its tree is only an excerpt if it did not fit into the heap. */
     record StateFetched(Input.SnapshotFetched input, StateMachine state) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
             handler.onStateFetched(this);
+        }
+    }
+
+    /** The response to {@code LoadState}. */
+    record StateLoaded(StateMachine state) implements ReplicaInput {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onStateLoaded(this);
         }
     }
 

@@ -317,6 +317,10 @@ public final class ReadProcessor implements ReplicaProcessor {
     }
 
     private void answerNow(Caller from, ReadRequest request) {
+        if (context.loadingSnapshot) {
+            notServing(from.handle());
+            return;
+        }
         ServerReply reply = reply(from, request);
         responseBudget.charge(from.connection(), reply);
         context.output.answer(from, reply);

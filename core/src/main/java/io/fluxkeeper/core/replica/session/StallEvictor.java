@@ -12,6 +12,7 @@ import java.util.TreeSet;
 public final class StallEvictor implements ReplicaProcessor {
 
     public static final String REASON = "the disk of this peer is stalled; try another peer";
+    public static final String LOADING = "this peer is loading a snapshot; try another peer";
 
     private final ReplicaContext context;
     private final Attachments attachments;
@@ -29,10 +30,14 @@ public final class StallEvictor implements ReplicaProcessor {
         if (!context.status.stalled()) {
             evicted = false;
         } else if (!evicted && !context.mayRead()) {
-            evicted = true;
-            TreeSet<Long> connections = new TreeSet<>(attachments.connections());
-            connections.addAll(watches.connections());
-            connections.forEach(connection -> context.output.closeConnection(connection, REASON));
+            evict(REASON);
         }
+    }
+
+    public void evict(String reason) {
+        evicted = true;
+        TreeSet<Long> connections = new TreeSet<>(attachments.connections());
+        connections.addAll(watches.connections());
+        connections.forEach(connection -> context.output.closeConnection(connection, reason));
     }
 }

@@ -167,6 +167,10 @@ public final class WriteProcessor implements ReplicaProcessor {
 
     private boolean rejectsPaths(
             Caller caller, @Nullable WriteStamp stamp, long generation, List<Operation> operations) {
+        if (context.loadingSnapshot) {
+            refuse(caller.handle(), ErrorCode.NOT_SERVING, StallEvictor.LOADING);
+            return true;
+        }
         Verdict.Rejection rejection = admission.checkPaths(operations);
         if (rejection != null) {
             reject(caller, stamp, generation, rejection);

@@ -271,7 +271,7 @@ class ZabSynchronizationTest {
     }
 
     @Test
-    void snapshotTransferTimesOut() {
+    void snapshotTransferTimesOutOnlyWithoutProgress() {
         ZabCluster cluster = farBehind();
         BroadcastHost late = late(cluster);
         late.fetchHeld = true;
@@ -280,6 +280,13 @@ class ZabSynchronizationTest {
                 "it fetches", () -> !late.traced(Effect.FetchSnapshot.class).isEmpty());
         BroadcastHost leader = cluster.leader();
         leader.trace.clear();
+
+        for (int i = 0; i < 3; i++) {
+            cluster.ticks(ZabCluster.TIMING.stateTransferTicksMax() / 2);
+            leader.handle(new Input.SnapshotProgress());
+            late.handle(new Input.SnapshotProgress());
+        }
+        assertThat(leader.traced(Effect.ReleaseSnapshot.class)).isEmpty();
 
         cluster.ticks(ZabCluster.TIMING.stateTransferTicksMax() + 1);
 

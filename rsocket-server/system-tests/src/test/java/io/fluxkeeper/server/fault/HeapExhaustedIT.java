@@ -98,7 +98,7 @@ class HeapExhaustedIT {
             assertThat(awayFor(LARGE_WRITES_OF_DIFF, away, ensemble, client))
                     .containsPattern("by DIFF from \\d+:\\d+, 2\\d entries");
             assertThat(awayFor(2 * LARGE_WRITES_OF_DIFF, away, ensemble, client))
-                    .contains(" by SNAP of ");
+                    .contains(" by SNAP of ", "Loading the received snapshot");
             client.close().block(PATIENCE);
         }
     }

@@ -79,7 +79,7 @@ class OverfilledDirectoryIT {
         // A larger heap enlarges the store's queue, which would leave a longer journal tail than the release can.
         program.edit(
                 "memory/MemoryBudgets",
-                "storeQueue() {\n        return Math.max(8 * MIB, heap / 32);",
+                "storeQueue() {\n        return Math.max(8 * MIB, base() / 32);",
                 "storeQueue() {\nreturn 8 * MIB;");
         program.compile();
         unlimited = program.command();

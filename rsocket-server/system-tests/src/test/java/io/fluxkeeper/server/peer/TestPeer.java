@@ -1,12 +1,12 @@
 package io.fluxkeeper.server.peer;
 
 import io.fluxkeeper.core.PeerId;
-import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.PeerMessage;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.journal.BlobWriter;
 import io.fluxkeeper.core.replica.contract.ReplicaEffect;
+import io.fluxkeeper.core.state.LocalState;
 import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.DamagedStateException;
 import io.fluxkeeper.core.store.StateMeta;
@@ -107,7 +107,7 @@ final class TestPeer implements AutoCloseable {
                 stores,
                 new NoValues(),
                 request -> Mono.empty(),
-                lastChange -> new TestLoader(),
+                local -> new TestLoader(),
                 loops,
                 new PeerMeters(registry, id));
         addresses.put(id, links.start().block(WAIT));
@@ -139,7 +139,7 @@ final class TestPeer implements AutoCloseable {
     }
 
     void transfer(Effect.SnapshotStep step) {
-        links.stateTransfer(new ReplicaEffect.StateTransfer(step, Zxid.ZERO));
+        links.stateTransfer(new ReplicaEffect.StateTransfer(step, LocalState.NONE));
     }
 
     @Override

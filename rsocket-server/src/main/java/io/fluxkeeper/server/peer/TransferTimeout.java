@@ -1,0 +1,48 @@
+package io.fluxkeeper.server.peer;
+
+import io.fluxkeeper.core.consensus.Input;
+import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.server.loop.Mailbox;
+import java.time.Duration;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/** Ends a snapshot transfer that makes no progress, however long the whole transfer takes. Thread-safe. */
+final class TransferTimeout {
+    /** Consensus has the same timeout, and is told of progress up to this many times within it. */
+    private static final int CHECKS = 10;
+
+    private final AtomicBoolean progressed = new AtomicBoolean();
+    private final Future<?> checks;
+
+    /** Confined to the timer. */
+    private int idleChecks;
+
+    /** @param onTimeout receives the reason, on the timer's thread */
+    TransferTimeout(ScheduledExecutorService timer, Duration idleMax, Mailbox mailbox, Consumer<String> onTimeout) {
+        long interval = idleMax.toNanos() / CHECKS;
+        checks = timer.scheduleAtFixedRate(
+                () -> {
+                    if (progressed.getAndSet(false)) {
+                        idleChecks = 0;
+                        mailbox.internal(new ReplicaInput.Consensus(new Input.SnapshotProgress()));
+                    } else if (++idleChecks == CHECKS) {
+                        onTimeout.accept("the snapshot transfer made no progress for " + idleMax);
+                    }
+                },
+                interval,
+                interval,
+                TimeUnit.NANOSECONDS);
+    }
+
+    void progressed() {
+        progressed.set(true);
+    }
+
+    void cancel() {
+        checks.cancel(false);
+    }
+}
