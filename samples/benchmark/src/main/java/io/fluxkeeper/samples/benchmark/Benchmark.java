@@ -1,7 +1,7 @@
 package io.fluxkeeper.samples.benchmark;
 
-import io.fluxkeeper.samples.processes.ChildProcess;
-import io.fluxkeeper.samples.processes.LocalEnsemble;
+import io.fluxkeeper.samples.benchmark.LoadProcess.Client;
+import io.fluxkeeper.samples.processes.ProcessGroup;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -9,17 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
-/** Runs one workload and prints a table row. Exit codes: 0 success, 1 failure, 2 usage error. */
+/** Runs a workload or a comparison, and prints a table. Exit codes: 0 success, 1 failure, 2 usage error. */
 public final class Benchmark {
-    /** Fixes two event loops for both client and server. The default is one per processor, with a minimum of four. */
+    /** Fixes two event loops for the echo server, as for the clients. The default is one per processor, with a minimum of four. */
     static final String EVENT_LOOPS = "-Dreactor.netty.ioWorkerCount=2";
 
     private static final int WARM_SECONDS_MIN = 20;
     private static final int ECHO_WARMUP_SECONDS_MAX = 20;
-    private static final int PEERS = 3;
 
     private final Options options;
     private final PrintStream out;
@@ -37,21 +35,26 @@ public final class Benchmark {
 
     /** @return the exit code */
     static int run(String[] args, PrintStream out, PrintStream err) {
-        Options options = new Options();
-        CommandLine commandLine = new CommandLine(options).setCaseInsensitiveEnumValuesAllowed(true);
+        Options options;
+        List<Options> stages;
         try {
-            commandLine.parseArgs(args);
-            if (commandLine.isUsageHelpRequested()) {
-                commandLine.usage(out);
+            options = Options.parse(args);
+            if (options.help) {
+                options.spec.commandLine().usage(out);
                 return 0;
             }
             options.check();
+            stages = Plan.stages(options);
         } catch (ParameterException wrong) {
             err.println("benchmark: " + wrong.getMessage() + " (--help lists all options)");
             return 2;
         }
         try {
-            new Benchmark(options, out).run();
+            if (options.against == null) {
+                new Benchmark(options, out).run();
+            } else {
+                new Comparison(options, stages, out).run(options.against);
+            }
             return 0;
         } catch (IOException | RuntimeException failed) {
             err.println("benchmark: failed: " + failed.getMessage());
@@ -68,7 +71,7 @@ public final class Benchmark {
                 "Closed loop: %d connections, %d requests in flight, values of %d bytes, %,d keys; %d s of warm-up,"
                         + " then %d rounds of 1 s; %d processors, Java %s.%n",
                 options.connections,
-                options.inFlight,
+                options.slots(),
                 options.valueBytes,
                 options.keys,
                 options.warmupSeconds,
@@ -78,10 +81,7 @@ public final class Benchmark {
         if (options.warmupSeconds < WARM_SECONDS_MIN) {
             out.printf("Warm-up below %d s: these figures include JIT compilation.%n", WARM_SECONDS_MIN);
         }
-        String against = options.against;
-        if (against != null) {
-            new Comparison(options, out).run(against);
-        } else if (options.workload == Workload.ECHO) {
+if (options.workload == Workload.ECHO) {
             ofEcho();
         } else if (options.connect.isEmpty()) {
             ofOwnEnsemble();
@@ -103,22 +103,20 @@ public final class Benchmark {
     }
 
     private void ofOwnEnsemble() throws IOException, InterruptedException {
-        out.printf("Starting %d peers (%s) with -Xmx%s each ...%n", PEERS, options.consensus, options.serverHeap);
-        List<String> jvmOptions = Build.own().jvmOptions("-Xmx" + options.serverHeap);
-        List<String> flags = List.of("--consensus", options.consensus);
-        try (LocalEnsemble ensemble = LocalEnsemble.start("fluxkeeper-benchmark", PEERS, jvmOptions, flags)) {
+        out.printf("Starting %d peers (%s) with -Xmx%s each ...%n", EnsembleLauncher.PEERS, options.consensus, options.serverHeap);
+        try (ProcessGroup group = new ProcessGroup("fluxkeeper-benchmark")) {
+            EnsembleLauncher.Running ensemble = FluxkeeperLauncher.of(Installation.of(Build.own(), group), Client.FLUXKEEPER, options).start(group);
             ofEnsemble(ensemble.addresses(), ensemble);
         }
     }
 
     /** @param own the ensemble that this run started, or null for existing peers, which are left as they were found */
-    private void ofEnsemble(List<String> addresses, @Nullable LocalEnsemble own)
+    private void ofEnsemble(List<String> addresses, EnsembleLauncher.@Nullable Running own)
             throws IOException, InterruptedException {
         List<ProcessHandle> servers = own == null
                 ? List.of()
-                : own.peers().stream().map(ChildProcess::handle).toList();
-        ZnodeLoad znodes = new ZnodeLoad(options);
-        znodes.connect(addresses);
+                : own.handles();
+        ZnodeLoad znodes = new ZnodeLoad(options, addresses, Client.FLUXKEEPER);
         znodes.fill();
         Trial trial = new Trial(
                 znodes.load(),

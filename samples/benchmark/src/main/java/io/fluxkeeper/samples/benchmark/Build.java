@@ -4,8 +4,9 @@ import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A checkout of Fluxkeeper that has been packaged. */
 record Build(Path directory) {
@@ -36,14 +37,11 @@ record Build(Path directory) {
         return directory.resolve("samples/benchmark/target/benchmark.jar");
     }
 
-    /**
-     * The JVM options that the build's launcher gives a peer, followed by {@code more}. Older launchers set no options
-     * that matter here.
-     */
-    List<String> jvmOptions(String... more) {
-        Path file = directory.resolve("rsocket-server/src/package/bin/server.options");
-        List<String> options = new ArrayList<>(Files.exists(file) ? List.of("@" + file) : List.of());
-        options.addAll(List.of(more));
-        return options;
+    /** The most recently built release archive. The first release has none. */
+    Optional<Path> archive() throws IOException {
+        try (Stream<Path> files = Files.list(directory.resolve("rsocket-server/target"))) {
+            return files.filter(file -> file.toString().endsWith(".tar.gz"))
+                    .max(Comparator.comparingLong(file -> file.toFile().lastModified()));
+        }
     }
 }

@@ -4,33 +4,61 @@ import io.fluxkeeper.samples.benchmark.RunningService.Launch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
 
-/** Formats a comparison as a Markdown table of medians over the launches. The first row is the baseline. */
+/** Formats a comparison as Markdown tables of medians over the launches. The first service is the baseline. */
 final class ComparisonTable {
-    static final String HEADER =
+    private static final String HEADER =
             "| workload, bytes, connections / in flight | service | operations/s | launches | ratio | p50 ms"
                     + " | p99 ms | server CPU µs/op | without compiler | client CPU µs/op | paused % | written bytes/op | memory of each server, MB"
-                    + " | start, CPU s | CPU ratio |";
+                    + " | CPU ratio |";
+
+    private static final String START_HEADER = "| service | empty server, CPU s | ratio | memory, MB | one command, CPU s | ratio |";
 
     private ComparisonTable() {}
 
+    static List<String> header() {
+        return withRuler(HEADER);
+    }
+
+    static String label(Options stage) {
+        return String.format(Locale.ROOT, "%s, %,d, %d / %d", stage.workload.name().toLowerCase(Locale.ROOT), stage.valueBytes, stage.connections, stage.slots())
+            + (stage.warmupSeconds == 0 ? ", no warm-up" : "");
+    }
+
     /** @param launches the launches of each service, in the same order as {@code names} */
-    static List<String> lines(Options options, List<String> names, List<List<Launch>> launches) {
-        List<String> lines = new ArrayList<>(List.of(HEADER, HEADER.replaceAll("[^|]+", "---")));
-        String workload = String.format(
-                Locale.ROOT,
-                "%s, %,d, %d / %d",
-                options.workload.name().toLowerCase(Locale.ROOT),
-                options.valueBytes,
-                options.connections,
-                options.inFlight);
+    static List<String> rows(Options stage, List<String> names, List<List<Launch>> launches) {
+        return IntStream.range(0, names.size()).mapToObj(i -> row(label(stage), names.get(i), launches.get(i), launches.get(0))).toList();
+    }
+
+    /** @param launches the launches of each service, in the same order as {@code names} */
+    static List<String> starts(List<String> names, List<List<StartCost>> launches) {
+        List<String> lines = new ArrayList<>(withRuler(START_HEADER));
         for (int i = 0; i < names.size(); i++) {
-            lines.add(row(workload, names.get(i), launches.get(i), launches.get(0)));
+            List<StartCost> costs = launches.get(i);
+            lines.add("| " + String.join(" | ", names.get(i), withRatio(costs, launches.get(0), StartCost::serverSeconds),
+                median("%.0f", costs, StartCost::serverMegabytes), withRatio(costs, launches.get(0), StartCost::commandSeconds)) + " |");
         }
         return lines;
+    }
+
+    static String floor(List<LatencyFloor> floors) {
+        return "Floor of one write: " + withSpread(floors.stream().map(LatencyFloor::writeMillis).toList()) + " ms, for one fsync of "
+            + median("%.3f", floors, LatencyFloor::fsyncMillis) + " ms and two round trips of " + median("%.3f", floors, LatencyFloor::roundTripMillis) + " ms. A write through a follower adds a third.";
+    }
+
+    private static List<String> withRuler(String header) {
+        return List.of(header, header.replaceAll("[^|]+", "---"));
+    }
+
+    /** Two cells: the value, and its ratio to the baseline in the same launch. */
+    private static String withRatio(List<StartCost> of, List<StartCost> first, Function<StartCost, Double> value) {
+        List<Double> ratios = IntStream.range(0, of.size()).mapToObj(i -> value.apply(of.get(i)) / value.apply(first.get(i))).toList();
+        return withSpread(of.stream().map(value).toList()) + " | " + withSpread(ratios);
     }
 
     private static String row(String workload, String name, List<Launch> of, List<Launch> first) {
@@ -58,11 +86,10 @@ final class ComparisonTable {
                         median("%.1f", of, Launch::withoutCompilerMicros),
                         median("%.1f", of, Launch::clientCpuMicros),
                         median("%.2f", of, Launch::pausedPercent),
-                        of.get(0).writtenBytes() < 0 ? "-" : median("%,.0f", of, Launch::writtenBytes),
+                        median("%,.0f", of, Launch::writtenBytes),
                         of.get(of.size() - 1).peakMegabytes().stream()
                                 .map(String::valueOf)
                                 .collect(Collectors.joining(" / ")),
-                        of.get(0).startSeconds() < 0 ? "-" : median("%.1f", of, Launch::startSeconds),
                         withSpread(cpuRatios))
                 + " |";
     }
@@ -84,10 +111,10 @@ final class ComparisonTable {
         return text(format, Statistics.least(values)) + " to " + text(format, Statistics.greatest(values));
     }
 
-    private static String median(String format, List<Launch> launches, ToDoubleFunction<Launch> value) {
-        return text(
-                format,
-                Statistics.median(launches.stream().map(value::applyAsDouble).toList()));
+    /** A negative value is unknown. */
+    private static <T> String median(String format, List<T> launches, ToDoubleFunction<T> value) {
+        double median = Statistics.median(launches.stream().map(value::applyAsDouble).toList());
+        return median < 0 ? "-" : text(format, median);
     }
 
     private static String text(String format, double value) {

@@ -53,7 +53,7 @@ final class Echo implements AutoCloseable {
     private void connect(Options options, int port) {
         ByteBuf value = Unpooled.unreleasableBuffer(
                 Unpooled.directBuffer(Math.max(1, options.valueBytes)).writeZero(options.valueBytes));
-        for (int i = 0; i < options.connections; i++) {
+        for (int i = 0; i < Math.min(options.connections, options.slots()); i++) {
             RSocket connection = RSocketConnector.create()
                     .payloadDecoder(PayloadDecoder.ZERO_COPY)
                     .connect(TcpClientTransport.create("127.0.0.1", port))

@@ -5,50 +5,52 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.concurrent.TimeUnit;
 import org.HdrHistogram.Histogram;
-import picocli.CommandLine;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A child process that generates load on one ensemble with one client library. Each input line gives the length of a
- * round in milliseconds, and each round prints one result line. The process exits at the end of its input, so it never
- * outlives its parent.
+ * A child process that generates load on one ensemble with one client library. An input line holds either the options
+ * of the next workload, or the length of a round in milliseconds; each is answered by one result line. The process exits
+ * at the end of its input, so it never outlives its parent.
  */
 public final class LoadProcess {
     /** The prefix of every result line. */
     static final String ANSWER = "load: ";
 
-    static final String READY = ANSWER + "ready";
+    /** Separates the options in an input line. A path may contain spaces. */
+    static final String SEPARATOR = "\t";
 
     private LoadProcess() {}
 
-    /** @param args the {@link Client}, followed by benchmark options that include {@code --connect} */
-    public static void main(String[] args) throws Exception {
+    /** @param args the {@link Client} */
+    public static void main(String[] args) {
         System.setProperty("reactor.netty.ioWorkerCount", "2");
-        Options options = new Options();
-        new CommandLine(options)
-                .setCaseInsensitiveEnumValuesAllowed(true)
-                .parseArgs(Arrays.copyOfRange(args, 1, args.length));
         try {
-            ZnodeSource znodes =
-                    Client.valueOf(args[0]) == Client.ZOOKEEPER ? new ZooKeeperLoad(options) : new ZnodeLoad(options);
-            znodes.connect(options.connect);
-            znodes.fill();
-            serve(znodes.load());
-        } catch (Exception failed) {
+            serve(Client.valueOf(args[0]));
+        } catch (IOException | InterruptedException | RuntimeException | LinkageError failed) {
             System.out.println(ANSWER + "failed: " + failed);
             System.exit(1);
         }
         System.exit(0);
     }
 
-    private static void serve(Load load) throws IOException, InterruptedException {
-        System.out.println(READY);
-        BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        for (String millis = orders.readLine(); millis != null; millis = orders.readLine()) {
-            System.out.println(ANSWER + round(load, Long.parseLong(millis)));
+    private static void serve(Client client) throws IOException, InterruptedException {
+        BufferedReader input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        String line = input.readLine();
+        while (line != null) {
+            Options options = Options.parse(line.split(SEPARATOR));
+            ZnodeLoad znodes = new ZnodeLoad(options, options.connect, client);
+            znodes.fill();
+            Load load = znodes.load();
+            System.out.println(ANSWER + "ready");
+            for (line = input.readLine(); line != null && !line.contains(SEPARATOR); line = input.readLine()) {
+                System.out.println(ANSWER + round(load, Long.parseLong(line)));
+            }
+            znodes.close();
         }
     }
 
@@ -67,7 +69,16 @@ public final class LoadProcess {
     /** The client library and protocol that generate the load. */
     enum Client {
         FLUXKEEPER,
-        ZOOKEEPER
+        ZOOKEEPER,
+        ETCD;
+
+        LoadConnection connect(String address, @Nullable Path ca) {
+            return switch (this) {
+                case FLUXKEEPER -> new FluxkeeperConnection(address, ca);
+                case ZOOKEEPER -> new ZooKeeperConnection(address);
+                case ETCD -> new EtcdConnection(address);
+            };
+        }
     }
 
     /**

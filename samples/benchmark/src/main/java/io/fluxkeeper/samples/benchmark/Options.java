@@ -7,9 +7,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine;
 
 /** The benchmark's command-line options: what to measure, and for how long. */
 @Command(
@@ -27,10 +29,10 @@ final class Options {
 
     @Option(
             names = "--workload",
-            required = true,
             paramLabel = "NAME",
             description = "The workload: get, set, create (alternating creates and deletes),"
-                    + " mixed (9 gets per set), or echo (bare RSocket).")
+                    + " mixed (9 gets per set), single (one set at a time),"
+ + " lock (hand-over between the connections), or echo (bare RSocket).")
     Workload workload = Workload.GET;
 
     @Option(
@@ -94,11 +96,16 @@ final class Options {
             names = "--against",
             paramLabel = "WHAT",
             description = {
-                "Compare this build, in alternating rounds, with one of: zookeeper; the comma-separated",
-                "directories of other Fluxkeeper builds; or tls (this build with TLS for clients and peers).",
-                "Starts an ensemble for each."
+"Compare this build, in alternating rounds, with a comma-separated list of: zookeeper; etcd (from the"
+ + " PATH); tls (this build with TLS for clients and peers); directories of other Fluxkeeper builds."
+ + " Starts an ensemble for each."
             })
     @Nullable String against;
+
+    @Option(names = "--plan", paramLabel = "FILE",
+            description = "With --against, run several workloads in sequence on the same ensembles. Each line holds"
+            + " the options of one workload, from --workload to --warmup-seconds.")
+    @Nullable Path plan;
 
     @Option(
             names = "--launches",
@@ -116,11 +123,25 @@ final class Options {
     @Spec
     CommandSpec spec = CommandSpec.create();
 
+    /** @throws ParameterException if the arguments cannot be parsed */
+    static Options parse(String... args) {
+        Options options = new Options();
+        new CommandLine(options).setCaseInsensitiveEnumValuesAllowed(true).parseArgs(args);
+        return options;
+    }
+
+    /** The names of the options that were given explicitly. */
+    List<String> given() {
+        return spec.commandLine().getParseResult().matchedOptions().stream().map(OptionSpec::longestName).toList();
+    }
+
     /** @throws ParameterException if an option is invalid; the message names it and its allowed values */
     void check() {
+        require(plan != null || given().contains("--workload"), "Missing required option: '--workload=NAME'");
+        require(plan == null || against != null, "--plan requires --against");
         atLeast("--connections", 1, connections);
         require(
-                inFlight >= connections,
+                inFlight >= connections || workload == Workload.SINGLE || workload == Workload.LOCK,
                 "--in-flight must be at least --connections (%d), not %d",
                 connections,
                 inFlight);
@@ -167,16 +188,25 @@ final class Options {
         return load;
     }
 
+    /** The number of operations that the workload keeps in flight. */
+    int slots() {
+        return switch (workload) {
+            case SINGLE -> 1;
+            case LOCK -> connections;
+            default -> inFlight;
+        };
+    }
+
     /** The number of requests that the connection with this index keeps in flight. */
     int slotsOf(int connection) {
-        return inFlight / connections + (connection < inFlight % connections ? 1 : 0);
+        return slots() / connections + (connection < slots() % connections ? 1 : 0);
     }
 
     private void atLeast(String name, int least, int value) {
         require(value >= least, "%s must be at least %d, not %d", name, least, value);
     }
 
-    private void require(boolean holds, String format, Object... values) {
+    void require(boolean holds, String format, Object... values) {
         if (!holds) {
             throw new ParameterException(spec.commandLine(), String.format(format, values));
         }

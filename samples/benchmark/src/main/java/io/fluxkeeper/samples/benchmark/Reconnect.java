@@ -1,6 +1,7 @@
 package io.fluxkeeper.samples.benchmark;
 
-import io.fluxkeeper.samples.processes.LocalEnsemble;
+import io.fluxkeeper.samples.benchmark.LoadProcess.Client;
+import io.fluxkeeper.samples.processes.ProcessGroup;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -9,10 +10,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine;
 
 /**
  * Connects thousands of ZooKeeper clients to the leader, kills the leader, and measures how long the clients take to
@@ -25,7 +26,6 @@ import picocli.CommandLine.ParameterException;
         description =
                 "Kills the leader that all clients are connected to, and measures how long they take to reconnect.")
 public final class Reconnect {
-    private static final int PEERS = 3;
     private static final Duration OPEN_TIME = Duration.ofSeconds(100);
     private static final Duration BACK_TIME = Duration.ofSeconds(60);
 
@@ -91,12 +91,9 @@ public final class Reconnect {
     private void measure() throws IOException, InterruptedException {
         Path configuration = Files.createTempFile("fluxkeeper-reconnect", ".yaml");
         Files.writeString(configuration, "limits:\n  connectionsMax: 0\n  connectionsPerAddressMax: 0\n");
-        try (LocalEnsemble ensemble = LocalEnsemble.start(
-                "fluxkeeper-reconnect",
-                PEERS,
-                Build.own().jvmOptions("-Xmx" + serverHeap),
-                List.of("--config", configuration.toString()))) {
-            List<String> addresses = ensemble.zooKeeperAddresses();
+        try (ProcessGroup group = new ProcessGroup("fluxkeeper-reconnect")) {
+            EnsembleLauncher.Running ensemble = new FluxkeeperLauncher(Installation.of(Build.own(), group), Client.ZOOKEEPER, Encryption.NONE, serverHeap, List.of("--config", configuration.toString())).start(group);
+            List<String> addresses = ensemble.addresses();
             int leader = ServerModes.awaitLeader(addresses, BACK_TIME);
             try (Herd herd = new Herd(addresses, leader, clients)) {
                 long begin = System.nanoTime();
@@ -109,7 +106,7 @@ public final class Reconnect {
                         (System.nanoTime() - begin) / 1e9);
                 herd.leave(leader);
                 long death = System.nanoTime();
-                ensemble.peer(leader + 1).kill();
+                ensemble.peers().get(leader).kill();
                 List<Long> back = herd.awaitAll(BACK_TIME);
                 out.printf(
                         Locale.ROOT,

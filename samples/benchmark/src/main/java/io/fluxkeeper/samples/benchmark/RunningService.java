@@ -1,7 +1,6 @@
 package io.fluxkeeper.samples.benchmark;
 
 import io.fluxkeeper.samples.benchmark.LoadProcess.Answer;
-import io.fluxkeeper.samples.processes.ChildProcess;
 import io.fluxkeeper.samples.processes.JavaProgram;
 import io.fluxkeeper.samples.processes.ProcessGroup;
 import java.io.BufferedReader;
@@ -15,8 +14,8 @@ import org.HdrHistogram.Histogram;
 final class RunningService implements AutoCloseable {
     private final ProcessGroup group;
     private final List<ProcessHandle> servers;
-    private final List<GcLog> pauses;
-    private final double startSeconds;
+    private final EnsembleLauncher.Running ensemble;
+    private final StartCost startCost;
     private final Process load;
     private final BufferedReader answers;
 
@@ -30,16 +29,15 @@ final class RunningService implements AutoCloseable {
     private double pausedMillis;
 
     /**
-     * The results of one launch.
+     * The results of one workload in one launch.
      *
      * @param rates operations/s of each round
      * @param serverCpuMicros CPU time per operation, summed over all servers
      * @param withoutCompilerMicros server CPU time per operation, excluding JIT compilation
      * @param clientCpuMicros client CPU time per operation
-     * @param pausedPercent the share of time spent in GC pauses, averaged over the servers
+     * @param pausedPercent the share of time spent in GC pauses, averaged over the servers; negative if unknown
      * @param writtenBytes bytes written to disk per operation, by all servers; negative if unknown
-     * @param peakMegabytes peak resident memory of each server
-     * @param startSeconds mean CPU time that a server used until all were serving; negative if unknown
+     * @param peakMegabytes peak resident memory of each server since its start
      */
     record Launch(
             List<Double> rates,
@@ -49,14 +47,13 @@ final class RunningService implements AutoCloseable {
             double clientCpuMicros,
             double pausedPercent,
             double writtenBytes,
-            List<Long> peakMegabytes,
-            double startSeconds) {}
+            List<Long> peakMegabytes) {}
 
-    private RunningService(ProcessGroup group, EnsembleLauncher.Running ensemble, Process load) {
+    private RunningService(ProcessGroup group, EnsembleLauncher.Running ensemble, StartCost startCost, Process load) {
         this.group = group;
-        this.servers = ensemble.peers().stream().map(ChildProcess::handle).toList();
-        this.pauses = ensemble.pauses();
-        this.startSeconds = ensemble.startSeconds();
+this.ensemble = ensemble;
+this.servers = ensemble.handles();
+this.startCost = startCost;
         this.load = load;
         this.answers = load.inputReader(StandardCharsets.UTF_8);
     }
@@ -64,30 +61,29 @@ final class RunningService implements AutoCloseable {
     static RunningService start(ServiceSpec competitor, Options options) throws IOException, InterruptedException {
         ProcessGroup group = new ProcessGroup("fluxkeeper-comparison");
         try {
-            EnsembleLauncher.Running ensemble = competitor.ensemble().start(group, options);
-            List<String> args = new ArrayList<>(List.of(competitor.client().name()));
-            args.addAll(options.ofLoad(ensemble.addresses(competitor.client()), ensemble.certificate()));
+            EnsembleLauncher.Running ensemble = competitor.ensemble().start(group);
+StartCost startCost = StartCost.measure(ensemble, group);
             Process load = new JavaProgram(
                             competitor.loadClassPath(),
                             List.of("-Xmx" + options.serverHeap),
                             LoadProcess.class.getName(),
-                            args)
+                            List.of(competitor.client().name()))
                     .start();
             Runtime.getRuntime().addShutdownHook(new Thread(load::destroyForcibly, "load-shutdown"));
-            RunningService contender = new RunningService(group, ensemble, load);
-            contender.awaitReady();
-            return contender;
+return new RunningService(group, ensemble, startCost, load);
         } catch (IOException | InterruptedException | RuntimeException failed) {
             group.close();
             throw failed;
         }
     }
 
-    private void awaitReady() throws IOException {
-        String said = answer();
-        if (!said.equals(LoadProcess.READY.substring(LoadProcess.ANSWER.length()))) {
-            throw new IOException("the load generator did not start: " + said);
-        }
+    StartCost startCost() {
+        return startCost;
+    }
+
+    /** Replaces the connections and znodes of the previous workload with those of this one. */
+    void prepare(Options stage) throws IOException {
+        send(String.join(LoadProcess.SEPARATOR, stage.ofLoad(ensemble.addresses(), ensemble.certificate())));
     }
 
     /** Reads the next result line of the load process, skipping log output from libraries. */
@@ -108,17 +104,27 @@ final class RunningService implements AutoCloseable {
     }
 
     private Answer run(long millis) throws IOException {
-        load.getOutputStream().write((millis + "\n").getBytes(StandardCharsets.UTF_8));
+        return Answer.parse(send(Long.toString(millis)));
+    }
+
+    private String send(String line) throws IOException {
+        load.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
         load.getOutputStream().flush();
         String answer = answer();
         if (answer.startsWith("failed")) {
             throw new IOException("the load generator " + answer);
         }
-        return Answer.parse(answer);
+        return answer;
     }
 
     /** Starts measuring the servers. The time between rounds counts too, because servers may defer work for seconds. */
     void beginCounting() {
+rates.clear();
+latencies.reset();
+nanos = 0;
+clientCpuMicros = 0;
+writtenBytes = 0;
+pausedMillis = 0;
         serverCpuBefore = ResourceUsage.cpuMicros(servers);
         compilerBefore = ResourceUsage.compilerMicros(servers);
     }
@@ -141,7 +147,7 @@ final class RunningService implements AutoCloseable {
     /** The total GC pause time of all servers since the last call. */
     private double paused() throws IOException {
         double sum = 0;
-        for (GcLog log : pauses) {
+        for (GcLog log : ensemble.pauses()) {
             sum += log.pausedMillis();
         }
         return sum;
@@ -153,16 +159,15 @@ final class RunningService implements AutoCloseable {
         long compilerMicros = ResourceUsage.compilerMicros(servers) - compilerBefore;
         return new Launch(
                 List.copyOf(rates),
-                latencies,
+latencies.copy(),
                 serverCpuMicros / operations,
                 (serverCpuMicros - compilerMicros) / operations,
                 clientCpuMicros / operations,
-                pausedMillis * 1e6 * 100 / (nanos * (double) servers.size()),
+                ensemble.pauses().isEmpty() ? -1 : pausedMillis * 1e6 * 100 / (nanos * (double) servers.size()),
                 writtenBytes / operations,
                 servers.stream()
                         .map(server -> ResourceUsage.peakMegabytes(server.pid()))
-                        .toList(),
-                startSeconds);
+                        .toList());
     }
 
     @Override

@@ -31,7 +31,7 @@ final class Table {
                 + String.join(
                         " | ",
                         workload.name().toLowerCase(Locale.ROOT),
-                        options.connections + " / " + options.inFlight,
+                        options.connections + " / " + options.slots(),
                         rate(run.medianRate()),
                         rate(Statistics.least(run.roundRates())) + " to " + rate(Statistics.greatest(run.roundRates())),
                         millis(run.millisAt(50)),

@@ -10,6 +10,10 @@ enum Workload {
     CREATE,
     /** Nine reads for every write. */
     MIXED,
+    /** One write at a time. The connections take turns, so the result does not depend on which peer leads. */
+    SINGLE,
+    /** Every connection acquires the same lock and releases it at once. Each hand-over counts as one operation. */
+    LOCK,
     /** A bare RSocket request-response echo, which shows the limit of the transport on this machine. */
     ECHO
 }

@@ -1,82 +1,50 @@
 package io.fluxkeeper.samples.benchmark;
 
-import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.FluxkeeperClientBuilder;
-import io.fluxkeeper.client.NoNodeException;
-import io.fluxkeeper.client.NodeExistsException;
-import io.fluxkeeper.core.protocol.Operation;
-import java.time.Duration;
+import io.fluxkeeper.samples.benchmark.LoadProcess.Client;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Generates load with Fluxkeeper's native client: owns the clients, the znodes and each slot's requests. */
-final class ZnodeLoad implements ZnodeSource {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
-    /** The number of requests in flight while creating the znodes. Well below every server limit. */
-    private static final int FILLING = 256;
+/** Turns a workload into requests, in the same way for every client library. Owns the connections and the znodes. */
+final class ZnodeLoad {
+    private static final String LOCK = Keys.ROOT + "/lock";
+    private static final byte[] EMPTY = {};
 
     private final Options options;
     private final byte[] value;
     private final Keys keys;
-    private final List<FluxkeeperClient> clients = new ArrayList<>();
+    private final List<LoadConnection> clients;
 
-    ZnodeLoad(Options options) {
-        this.options = options;
+    /** Connects to the servers round-robin, so that the load is spread evenly. */
+    ZnodeLoad(Options options, List<String> addresses, Client library) {
+this.options = options;
+clients = IntStream.range(0, options.connections).mapToObj(i -> library.connect(addresses.get(i % addresses.size()), options.ca)).toList();
         value = new byte[options.valueBytes];
         keys = new Keys(options);
     }
 
-    @Override
-    public void connect(List<String> addresses) {
-        for (int i = 0; i < options.connections; i++) {
-            FluxkeeperClientBuilder builder = FluxkeeperClient.builder()
-                    .addresses(addresses.get(i % addresses.size()))
-                    .sessionTimeout(Duration.ofSeconds(30));
-            if (options.ca != null) { // the first release has no TLS
-                builder.tls(options.ca);
-            }
-            FluxkeeperClient client = builder.connect().block(PATIENCE);
-            if (client == null) {
-                throw new IllegalStateException("could not connect a Fluxkeeper client");
-            }
-            clients.add(client);
-        }
-    }
-
-    /** Creates the znodes, reusing any that an earlier run left behind. */
-    @Override
-    public void fill() {
-        FluxkeeperClient client = clients.get(0);
-        client.create(Keys.ROOT, null)
-                .onErrorComplete(NodeExistsException.class)
-                .thenMany(Flux.fromIterable(keys.all())
-                        .flatMap(
-                                path -> client.create(path, value)
-                                        .then()
-                                        .onErrorResume(
-                                                NodeExistsException.class,
-                                                there -> client.set(path, value).then()),
-                                FILLING))
-                .then()
-                .block(PATIENCE);
+    /** Creates the znodes, after deleting any that an earlier workload left behind. */
+    void fill() {
+        clear();
+        LoadConnection first = clients.get(0);
+        first.create(Keys.ROOT, EMPTY)
+                .thenMany(Flux.fromIterable(keys.all()).flatMap(path -> first.create(path, value), LoadConnection.SETUP_IN_FLIGHT))
+                // A connection's write returns only when its server has applied all the creates.
+                .thenMany(Flux.fromIterable(clients).flatMap(client -> client.set(Keys.ROOT, EMPTY)))
+                .blockLast(LoadConnection.SETUP_TIME);
     }
 
     /** Deletes the benchmark's znodes. */
     void clear() {
-        FluxkeeperClient client = clients.get(0);
-        client.children(Keys.ROOT)
-                .flatMapIterable(reply -> reply.names())
-                .map(name -> Keys.ROOT + "/" + name)
-                .flatMap(path -> client.delete(path).then().onErrorComplete(NoNodeException.class), FILLING)
-                .then(client.delete(Keys.ROOT))
-                .block(PATIENCE);
+        clients.get(0).clear(Keys.ROOT).block(LoadConnection.SETUP_TIME);
     }
 
-    @Override
-    public Load load() {
+    /** Returns a load that uses all connections. The caller starts it. */
+    Load load() {
         Load load = new Load();
         SplittableRandom random = new SplittableRandom(Keys.SEED);
         for (int i = 0; i < clients.size(); i++) {
@@ -89,31 +57,36 @@ final class ZnodeLoad implements ZnodeSource {
         return load;
     }
 
-    private OperationSource operations(FluxkeeperClient client, String own, SplittableRandom random) {
+    private OperationSource operations(LoadConnection client, String own, SplittableRandom random) {
         return switch (options.workload) {
             case GET -> () -> client.get(keys.any(random));
-            case SET -> () -> client.set(keys.any(random), value, Operation.ANY_VERSION);
+            case SET -> () -> client.set(keys.any(random), value);
             case MIXED ->
                 () -> Keys.isRead(random)
                         ? client.get(keys.any(random))
-                        : client.set(keys.any(random), value, Operation.ANY_VERSION);
+                        : client.set(keys.any(random), value);
             case CREATE -> new CreateAndDelete(client, own, value);
+            case SINGLE -> {
+                AtomicInteger turn = new AtomicInteger();
+                yield () -> clients.get(turn.getAndIncrement() % clients.size()).set(keys.any(random), value);
+            }
+            case LOCK -> () -> client.lockAndUnlock(LOCK);
             case ECHO -> throw new IllegalArgumentException("the echo workload does not use znodes");
         };
     }
 
     void close() {
-        Mono.when(clients.stream().map(FluxkeeperClient::close).toList()).block(PATIENCE);
+clients.forEach(LoadConnection::close);
     }
 
     /** Alternates between creating and deleting one znode. */
     private static final class CreateAndDelete implements OperationSource {
-        private final FluxkeeperClient client;
+        private final LoadConnection client;
         private final String path;
         private final byte[] value;
         private boolean exists;
 
-        CreateAndDelete(FluxkeeperClient client, String path, byte[] value) {
+        CreateAndDelete(LoadConnection client, String path, byte[] value) {
             this.client = client;
             this.path = path;
             this.value = value;

@@ -15,19 +15,14 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import picocli.CommandLine;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 class BenchmarkTest {
-    private static Options options(String... args) {
-        Options options = new Options();
-        new CommandLine(options).setCaseInsensitiveEnumValuesAllowed(true).parseArgs(args);
-        return options;
-    }
-
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            --plan all.plan | --plan requires --against
+            --plan absent --against tls | --plan: cannot read absent
             --keys 5 | Missing required option: '--workload=NAME'
             --workload get --connections 0 | --connections must be at least 1, not 0
             --workload get --connections 8 --in-flight 7 | --in-flight must be at least --connections (8), not 7
@@ -80,7 +75,7 @@ class BenchmarkTest {
 
     @Test
     void aRowOfTheTableHasAsManyColumnsAsItsHeader() {
-        Options options = options("--workload", "set");
+        Options options = Options.parse("--workload", "set");
 
         String row = Table.row(
                 options,
@@ -99,7 +94,7 @@ class BenchmarkTest {
 
     @Test
     void unknownValueIsPrintedAsADash() {
-        String row = Table.row(options("--workload", "get"), Workload.GET, measurement(20_000, -1), List.of(), null);
+        String row = Table.row(Options.parse("--workload", "get"), Workload.GET, measurement(20_000, -1), List.of(), null);
 
         assertThat(row).contains("| - | 5.0 | - | - |");
     }

@@ -1,6 +1,7 @@
 package io.fluxkeeper.samples.benchmark;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import io.fluxkeeper.samples.benchmark.LoadProcess.Answer;
@@ -12,11 +13,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 class ComparisonTest {
     private static Histogram latencies(long millis, long count) {
@@ -27,26 +28,54 @@ class ComparisonTest {
 
     private static Launch launch(double... rates) {
         List<Double> rounds = java.util.Arrays.stream(rates).boxed().toList();
-        return new Launch(rounds, latencies(2, 1_000), 20, 900 / rates[0], 3, 0.5, 900, List.of(300L, 310L, 320L), 2.5);
+        return new Launch(rounds, latencies(2, 1_000), 20, 900 / rates[0], 3, 0.5, 900, List.of(300L, 310L, 320L));
     }
 
     @Test
     void ratiosPairAdjacentRoundsAndTheMedianSpansAllLaunches() {
-        Options options = new Options();
-        new CommandLine(options).setCaseInsensitiveEnumValuesAllowed(true).parseArgs("--workload", "set");
+Options options = Options.parse("--workload", "set");
         List<Launch> first = List.of(launch(10, 100), launch(10, 10), launch(20, 20));
         List<Launch> second = List.of(launch(20, 200), launch(10, 10), launch(60, 60));
 
-        List<String> lines = ComparisonTable.lines(options, List.of("ZooKeeper", "Fluxkeeper"), List.of(first, second));
+        List<String> lines = new ArrayList<>(ComparisonTable.header());
+lines.addAll(ComparisonTable.rows(options, List.of("ZooKeeper", "Fluxkeeper"), List.of(first, second)));
 
         assertThat(lines)
                 .last()
                 .isEqualTo(
                         "| set, 100, 12 / 240 | Fluxkeeper | 60 | 10 to 110 | 2.00 (1.00 to 3.00) | 2.00 | 2.00 | 20.0 | 45.0"
-                                + " | 3.0 | 0.50 | 900 | 300 / 310 / 320 | 2.5 | 0.50 (0.33 to 1.00) |");
+                                + " | 3.0 | 0.50 | 900 | 300 / 310 / 320 | 0.50 (0.33 to 1.00) |");
         assertThat(lines)
                 .extracting(line -> line.chars().filter(c -> c == '|').count())
-                .containsOnly(16L);
+                .containsOnly(15L);
+    }
+
+    @Test
+    void startCostsAreComparedWithinEachLaunch() {
+        List<StartCost> first = List.of(new StartCost(1, 90, 1), new StartCost(2, 90, 2));
+        List<StartCost> second = List.of(new StartCost(2, 100, 0.5), new StartCost(2, 120, 1));
+
+        assertThat(ComparisonTable.starts(List.of("a", "b"), List.of(first, second))).last()
+            .isEqualTo("| b | 2.00 (2.00 to 2.00) | 1.50 (1.00 to 2.00) | 110 | 0.75 (0.50 to 1.00) | 0.50 (0.50 to 0.50) |");
+    }
+
+    @Test
+    void shippedPlanStartsWithSingleWritesOnTheFreshEnsemble() {
+        assertThat(Plan.stages(Options.parse("--plan", "all.plan"))).map(ComparisonTable::label)
+            .startsWith("single, 100, 3 / 1, no warm-up").contains("single, 100, 3 / 1", "lock, 100, 3 / 3", "set, 20,000, 12 / 240");
+    }
+
+    @Test
+    void planRejectsOptionsThatWouldBeIgnored(@TempDir Path directory) throws IOException {
+        String plan = Files.writeString(directory.resolve("plan"), "--workload set --launches 2").toString();
+
+        assertThatThrownBy(() -> Plan.stages(Options.parse("--plan", plan))).hasMessage("--plan: in '--workload set --launches 2': --launches must be on the command line");
+        assertThatThrownBy(() -> Plan.stages(Options.parse("--plan", plan, "--keys", "5"))).hasMessage("with --plan, --keys must be in the plan's lines");
+    }
+
+    @Test
+    void protobufFieldsAreTaggedAndLengthPrefixed() {
+        assertThat(new ProtobufMessage().add(1, 300).add(2, "ab").toBytes()).containsExactly(0x08, 0xac, 0x02, 0x12, 2, 'a', 'b');
     }
 
     @Test
@@ -93,7 +122,7 @@ class ComparisonTest {
 
         assertThat(code).isEqualTo(1);
         assertThat(err.toString(StandardCharsets.UTF_8))
-                .isEqualTo("benchmark: failed: --against must be 'zookeeper', 'tls' or the directory of another"
+                .isEqualTo("benchmark: failed: --against must be 'zookeeper', 'etcd', 'tls' or the directory of another"
                         + " Fluxkeeper build; cannot find " + directory
                         + "/rsocket-server/target/fluxkeeper-server.jar\n");
     }

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A child JVM. Its output is read continuously, since a full pipe would block it, and the last lines are kept for error
+ * A child process. Its output is read continuously, since a full pipe would block it, and the last lines are kept for error
  * messages. If the sample runs with {@code java -Dlogs=DIRECTORY}, the full output goes to a file there.
  */
 public final class ChildProcess {
@@ -41,7 +41,11 @@ public final class ChildProcess {
      * @param readyMark the text in an output line that signals that the process is ready
      */
     public static ChildProcess start(String name, JavaProgram program, String readyMark) throws IOException {
-        ChildProcess child = new ChildProcess(name, program.start());
+        return start(name, program.builder(), readyMark);
+    }
+
+    static ChildProcess start(String name, ProcessBuilder program, String readyMark) throws IOException {
+        ChildProcess child = new ChildProcess(name, program.redirectErrorStream(true).start());
         Thread reader = new Thread(() -> child.read(readyMark), "output-of-" + name);
         reader.setDaemon(true);
         reader.start();

@@ -71,9 +71,14 @@ public record JavaProgram(
 
     /** Starts the program with standard error merged into standard output. The caller must read that stream. */
     public Process start() throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(commandLine()).redirectErrorStream(true);
+        return builder().redirectErrorStream(true).start();
+    }
+
+    /** The program's command line and environment. */
+    public ProcessBuilder builder() {
+        ProcessBuilder builder = new ProcessBuilder(commandLine());
         builder.environment().putAll(environment);
-        return builder.start();
+        return builder;
     }
 
     private List<String> commandLine() {

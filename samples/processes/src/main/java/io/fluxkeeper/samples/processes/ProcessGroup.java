@@ -45,11 +45,16 @@ public final class ProcessGroup implements AutoCloseable {
      * @param name the process's name in messages
      * @param readyMark the text in an output line that signals that the process is ready
      */
-    public synchronized ChildProcess start(String name, JavaProgram program, String readyMark) throws IOException {
+    public ChildProcess start(String name, JavaProgram program, String readyMark) throws IOException {
+        return start(name, program.withTemporaryFilesIn(temporary).builder(), readyMark);
+    }
+
+    /** Like {@link #start(String, JavaProgram, String)}, for any executable. */
+    public synchronized ChildProcess start(String name, ProcessBuilder program, String readyMark) throws IOException {
         if (isAbandoned) {
             throw new IOException(name + " was not started because the sample is shutting down");
         }
-        ChildProcess process = ChildProcess.start(name, program.withTemporaryFilesIn(temporary), readyMark);
+        ChildProcess process = ChildProcess.start(name, program, readyMark);
         processes.add(process);
         return process;
     }
@@ -60,6 +65,11 @@ public final class ProcessGroup implements AutoCloseable {
      * @throws IOException with the last output lines if the program fails or times out
      */
     public void run(String name, JavaProgram program, Duration atMost) throws IOException, InterruptedException {
+        start(name, program, NEVER_READY).awaitSuccess(atMost);
+    }
+
+    /** Like {@link #run(String, JavaProgram, Duration)}, for any executable. */
+    public void run(String name, ProcessBuilder program, Duration atMost) throws IOException, InterruptedException {
         start(name, program, NEVER_READY).awaitSuccess(atMost);
     }
 

@@ -1,0 +1,73 @@
+package io.fluxkeeper.samples.benchmark;
+
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import reactor.core.publisher.Mono;
+
+/** A connection to etcd's gRPC API. The field numbers are those of etcd's {@code rpc.proto} and {@code v3lock.proto}. */
+final class EtcdConnection implements LoadConnection {
+    private static final String KV = "/etcdserverpb.KV/";
+    private static final String LOCK = "/v3lockpb.Lock/";
+
+    private static final int KEY = 1;
+    private static final int PUT_VALUE = 2;
+    private static final int RANGE_END = 2;
+    private static final int RANGE_SERIALIZABLE = 7;
+    private static final int LEASE_TTL = 1;
+    private static final int LEASE_ID = 2;
+
+    /** Longer than any run, so that the lease needs no renewal. */
+    private static final Duration LEASE_TIME = Duration.ofDays(1);
+
+    private static final AtomicLong LEASES = new AtomicLong();
+
+    private final GrpcChannel channel;
+    private final long lease = LEASES.incrementAndGet();
+
+    EtcdConnection(String address) {
+        channel = new GrpcChannel(address);
+        ProtobufMessage grant = new ProtobufMessage().add(LEASE_TTL, LEASE_TIME.toSeconds()).add(LEASE_ID, lease);
+        channel.call("/etcdserverpb.Lease/LeaseGrant", grant).block(SETUP_TIME);
+    }
+
+    @Override
+    public Mono<?> get(String path) {
+return channel.call(KV + "Range", key(path).add(RANGE_SERIALIZABLE, 1));
+}
+
+    @Override
+    public Mono<?> set(String path, byte[] value) {
+return channel.call(KV + "Put", key(path).add(PUT_VALUE, value));
+}
+
+    @Override
+    public Mono<?> create(String path, byte[] value) {
+return set(path, value);
+}
+
+    @Override
+    public Mono<?> delete(String path) {
+return channel.call(KV + "DeleteRange", key(path));
+}
+
+    @Override
+    public Mono<?> lockAndUnlock(String path) {
+// etcd names the holder's key after its lease.
+return channel.call(LOCK + "Lock", key(path).add(LEASE_ID, lease)).then(channel.call(LOCK + "Unlock", key(path + "/" + Long.toHexString(lease))));
+}
+
+    @Override
+    public Mono<?> clear(String root) {
+// '0' is the character after '/'.
+return channel.call(KV + "DeleteRange", key(root).add(RANGE_END, root + "0"));
+}
+
+    @Override
+    public void close() {
+channel.close();
+}
+
+    private static ProtobufMessage key(String path) {
+        return new ProtobufMessage().add(KEY, path);
+    }
+}

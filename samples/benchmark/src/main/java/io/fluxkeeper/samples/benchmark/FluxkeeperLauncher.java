@@ -1,0 +1,77 @@
+package io.fluxkeeper.samples.benchmark;
+
+import io.fluxkeeper.samples.benchmark.LoadProcess.Client;
+import io.fluxkeeper.samples.processes.ChildProcess;
+import io.fluxkeeper.samples.processes.Ports;
+import io.fluxkeeper.samples.processes.ProcessGroup;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Launches Fluxkeeper.
+ *
+ * @param client decides whether the peers open their ZooKeeper port
+ * @param flags extra flags for each peer
+ */
+record FluxkeeperLauncher(Installation installation, Client client, Encryption encryption, String heap, List<String> flags) implements EnsembleLauncher {
+    static FluxkeeperLauncher of(Installation installation, Client client, Options options) {
+        return new FluxkeeperLauncher(installation, client, Encryption.NONE, options.serverHeap, List.of("--consensus", options.consensus));
+    }
+
+    FluxkeeperLauncher withTls() {
+        return new FluxkeeperLauncher(installation, client, Encryption.TLS, heap, flags);
+    }
+
+    @Override
+    public Running start(ProcessGroup group) throws IOException, InterruptedException {
+        List<Integer> ports = Ports.free(3 * PEERS);
+        List<String> addresses = EnsembleLauncher.addresses(ports.subList(0, PEERS));
+        List<Integer> zooKeeperPorts = ports.subList(2 * PEERS, 3 * PEERS);
+        List<String> common = new ArrayList<>(flags);
+        common.addAll(List.of("--ensemble", members(ports)));
+        List<String> get = new ArrayList<>(List.of("-c", addresses.get(0), "get", "/"));
+        Path certificate = encryption == Encryption.NONE ? null : Certificate.in(group.directory());
+        if (certificate != null) {
+            common.addAll(List.of("--config", tlsConfiguration(certificate).toString()));
+            get.addAll(List.of("--ca", certificate.toString()));
+        }
+        List<GcLog> pauses = EnsembleLauncher.gcLogs(group);
+        List<ChildProcess> peers = new ArrayList<>();
+        for (int id = 1; id <= PEERS; id++) {
+            List<String> args = new ArrayList<>(common);
+            args.addAll(List.of("--id", Integer.toString(id), "--data", group.directory().resolve("peer-" + id).toString()));
+            if (client == Client.ZOOKEEPER) {
+                args.addAll(List.of("--zookeeper-port", zooKeeperPorts.get(id - 1).toString()));
+            }
+            List<String> jvmOptions = List.of("-Xmx" + heap, pauses.get(id - 1).jvmOption());
+            peers.add(group.start("peer " + id, installation.server(jvmOptions, args), ": clients at "));
+        }
+        for (ChildProcess peer : peers) {
+            peer.awaitReady(READY_TIME);
+        }
+        if (client == Client.ZOOKEEPER) {
+            addresses = EnsembleLauncher.addresses(zooKeeperPorts);
+            ServerModes.awaitServing(addresses, READY_TIME);
+        }
+        return new Running(peers, pauses, addresses, certificate, installation.command(get));
+    }
+
+    private static String members(List<Integer> ports) {
+        return IntStream.range(0, PEERS).mapToObj(i -> (i + 1) + "=127.0.0.1:" + ports.get(PEERS + i) + ":" + ports.get(i)).collect(Collectors.joining(","));
+    }
+
+    private static Path tlsConfiguration(Path certificate) throws IOException {
+        return Files.writeString(certificate.resolveSibling("tls.yaml"), """
+                tls:
+                  certificate: %s
+                  ca: %s
+                  clients: required
+                  peers: required
+                """.formatted(certificate, certificate));
+    }
+}

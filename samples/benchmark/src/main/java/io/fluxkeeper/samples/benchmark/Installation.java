@@ -1,0 +1,63 @@
+package io.fluxkeeper.samples.benchmark;
+
+import io.fluxkeeper.samples.processes.JavaProgram;
+import io.fluxkeeper.samples.processes.ProcessGroup;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An unpacked release archive. Programs start through its launcher, so they get the JVM options that users get.
+ *
+ * @param launcher {@code bin/fluxkeeper}; null for a build without an archive, whose jars are run directly
+ */
+record Installation(Build build, @Nullable Path launcher) {
+    private static final String SERVER_OPTIONS = "FLUXKEEPER_SERVER_OPTS";
+    private static final Duration INSTALL_TIME = Duration.ofMinutes(3);
+
+    /** Unpacks the build into the group's directory, and creates its class archives before anything is measured. */
+    static Installation of(Build build, ProcessGroup group) throws IOException, InterruptedException {
+        Optional<Path> archive = build.archive();
+        if (archive.isEmpty()) {
+            return new Installation(build, null);
+        }
+        Path home = Files.createTempDirectory(group.directory(), "installation");
+        group.run("tar", new ProcessBuilder("tar", "-xzf", archive.get().toString(), "--strip-components=1", "-C", home.toString()), INSTALL_TIME);
+        Path archiver = home.resolve("bin/archive-classes");
+        if (Files.exists(archiver)) {
+            group.run("archive-classes", script(archiver, List.of()), INSTALL_TIME);
+        }
+        return new Installation(build, home.resolve("bin/fluxkeeper"));
+    }
+
+    /** A peer. Options in this process's {@value #SERVER_OPTIONS} override {@code jvmOptions}. */
+    ProcessBuilder server(List<String> jvmOptions, List<String> args) {
+        if (launcher == null) {
+            return new JavaProgram(build.server().toString(), jvmOptions, "io.fluxkeeper.server.Main", args).builder();
+        }
+        ProcessBuilder server = script(launcher, args);
+        server.command().add(1, "server");
+        server.environment().merge(SERVER_OPTIONS, String.join(" ", jvmOptions), (inherited, own) -> own + " " + inherited);
+        return server;
+    }
+
+    /** One command of the command line. */
+    ProcessBuilder command(List<String> args) {
+        if (launcher == null) {
+            Path jar = build.directory().resolve("reactive-client/target/fluxkeeper-cli.jar");
+            return new JavaProgram(jar.toString(), List.of(), "io.fluxkeeper.client.cli.Main", args).builder();
+        }
+        return script(launcher, args);
+    }
+
+    private static ProcessBuilder script(Path file, List<String> args) {
+        ProcessBuilder script = new ProcessBuilder(file.toString());
+        script.command().addAll(args);
+        script.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        return script;
+    }
+}

@@ -1,0 +1,57 @@
+package io.fluxkeeper.samples.benchmark;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import picocli.CommandLine.ParameterException;
+
+/** Reads the workloads that a comparison runs in sequence, so that they share the servers' JIT warm-up. */
+final class Plan {
+    private static final Set<String> WORKLOAD_OPTIONS = Set.of("--workload", "--connections", "--in-flight", "--value-bytes", "--keys", "--seconds", "--warmup-seconds");
+
+    private Plan() {}
+
+    /**
+     * Returns the lines of {@code --plan}, or else the command line's only workload.
+     *
+     * @throws ParameterException if the plan is unreadable or invalid
+     */
+    static List<Options> stages(Options options) {
+        Path file = options.plan;
+        if (file == null) {
+            return List.of(options);
+        }
+        for (String name : options.given()) {
+            options.require(!WORKLOAD_OPTIONS.contains(name), "with --plan, %s must be in the plan's lines", name);
+        }
+        List<Options> stages = new ArrayList<>();
+        try {
+            for (String line : Files.readAllLines(file)) {
+                String words = line.replaceFirst("#.*", "").strip();
+                if (!words.isEmpty()) {
+                    stages.add(stage(words));
+                }
+            }
+        } catch (IOException unreadable) {
+            throw new ParameterException(options.spec.commandLine(), "--plan: cannot read " + file, unreadable);
+        }
+        return stages;
+    }
+
+    private static Options stage(String line) {
+        try {
+            Options stage = Options.parse(line.split("\\s+"));
+            for (String name : stage.given()) {
+                stage.require(WORKLOAD_OPTIONS.contains(name), "%s must be on the command line", name);
+            }
+            stage.require(stage.workload != Workload.ECHO, "the echo workload cannot be compared");
+            stage.check();
+            return stage;
+        } catch (ParameterException invalid) {
+            throw new ParameterException(invalid.getCommandLine(), "--plan: in '" + line + "': " + invalid.getMessage(), invalid);
+        }
+    }
+}

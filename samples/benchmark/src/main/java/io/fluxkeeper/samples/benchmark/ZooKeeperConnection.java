@@ -1,0 +1,121 @@
+package io.fluxkeeper.samples.benchmark;
+
+import java.io.IOException;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+import org.apache.curator.retry.RetryNTimes;
+import org.apache.zookeeper.AsyncCallback;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException.NoNodeException;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
+import reactor.core.CoreSubscriber;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Operators;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
+
+/** A connection of the official ZooKeeper client. Curator opens it and provides the lock; other requests bypass Curator. */
+final class ZooKeeperConnection implements LoadConnection {
+    private static final int ANY_VERSION = -1;
+
+    /** The context object of each callback is the subscriber that waits for the response. */
+    private static final AsyncCallback.DataCallback GOT =
+            (code, path, waits, data, stat) -> answered(code, path, waits);
+
+    private static final AsyncCallback.StatCallback SET = (code, path, waits, stat) -> answered(code, path, waits);
+    private static final AsyncCallback.StringCallback CREATED =
+            (code, path, waits, name) -> answered(code, path, waits);
+    private static final AsyncCallback.VoidCallback DELETED = (code, path, waits) -> answered(code, path, waits);
+
+    private final CuratorFramework curator;
+    private final ZooKeeper client;
+
+    /** Curator's lock blocks its caller. */
+    private final Scheduler lockThread = Schedulers.newBoundedElastic(1, SETUP_IN_FLIGHT, "lock");
+
+    ZooKeeperConnection(String address) {
+        curator = CuratorFrameworkFactory.builder().connectString(address).ensembleTracker(false)
+            .sessionTimeoutMs((int) SESSION_TIMEOUT.toMillis()).retryPolicy(new RetryNTimes(0, 0)).build();
+        curator.start();
+        client = Objects.requireNonNull(Mono.fromCallable(this::awaitSession).block());
+    }
+
+    private ZooKeeper awaitSession() throws Exception {
+        if (!curator.blockUntilConnected((int) SETUP_TIME.toSeconds(), TimeUnit.SECONDS)) {
+            throw new IOException("could not open a ZooKeeper session within " + SETUP_TIME.toSeconds() + " s");
+        }
+        return curator.getZookeeperClient().getZooKeeper();
+    }
+
+    @Override
+    public Mono<?> get(String path) {
+return new Request(waits -> client.getData(path, false, GOT, waits));
+}
+
+    @Override
+    public Mono<?> set(String path, byte[] value) {
+return new Request(waits -> client.setData(path, value, ANY_VERSION, SET, waits));
+}
+
+    @Override
+    public Mono<?> create(String path, byte[] value) {
+return new Request(waits -> client.create(path, value, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT, CREATED, waits));
+}
+
+    @Override
+    public Mono<?> delete(String path) {
+return new Request(waits -> client.delete(path, ANY_VERSION, DELETED, waits));
+}
+
+    @Override
+    public Mono<?> lockAndUnlock(String path) {
+return Mono.fromCallable(() -> {
+InterProcessMutex lock = new InterProcessMutex(curator, path);
+lock.acquire();
+lock.release();
+return path;
+}).subscribeOn(lockThread);
+}
+
+    @Override
+    public Mono<?> clear(String root) {
+return Mono.fromCallable(() -> client.getChildren(root, false)).flatMapIterable(names -> names)
+.flatMap(name -> delete(root + "/" + name).onErrorComplete(NoNodeException.class), SETUP_IN_FLIGHT).then(delete(root)).onErrorComplete(NoNodeException.class);
+}
+
+    @Override
+    public void close() {
+curator.close();
+lockThread.dispose();
+}
+
+    private static void answered(int code, String path, Object waits) {
+        CoreSubscriber<?> subscriber = (CoreSubscriber<?>) waits;
+        if (code == 0) {
+            subscriber.onComplete();
+        } else {
+            subscriber.onError(KeeperException.create(KeeperException.Code.get(code), path));
+        }
+    }
+
+    /** Calls the subscriber directly, without Reactor operators, so that only ZooKeeper's client is measured. */
+    private static final class Request extends Mono<Object> {
+        private final Consumer<CoreSubscriber<?>> send;
+
+        Request(Consumer<CoreSubscriber<?>> send) {
+            this.send = send;
+        }
+
+        @Override
+        public void subscribe(CoreSubscriber<? super Object> actual) {
+            actual.onSubscribe(Operators.emptySubscription());
+            send.accept(actual);
+        }
+    }
+}
