@@ -81,7 +81,7 @@ public final class Benchmark {
         if (options.warmupSeconds < WARM_SECONDS_MIN) {
             out.printf("Warm-up below %d s: these figures include JIT compilation.%n", WARM_SECONDS_MIN);
         }
-if (options.workload == Workload.ECHO) {
+        if (options.workload == Workload.ECHO) {
             ofEcho();
         } else if (options.connect.isEmpty()) {
             ofOwnEnsemble();
@@ -103,9 +103,13 @@ if (options.workload == Workload.ECHO) {
     }
 
     private void ofOwnEnsemble() throws IOException, InterruptedException {
-        out.printf("Starting %d peers (%s) with -Xmx%s each ...%n", EnsembleLauncher.PEERS, options.consensus, options.serverHeap);
+        out.printf(
+                "Starting %d peers (%s) with -Xmx%s each ...%n",
+                EnsembleLauncher.PEERS, options.consensus, options.serverHeap);
         try (ProcessGroup group = new ProcessGroup("fluxkeeper-benchmark")) {
-            EnsembleLauncher.Running ensemble = FluxkeeperLauncher.of(Installation.of(Build.own(), group), Client.FLUXKEEPER, options).start(group);
+            EnsembleLauncher.Running ensemble = FluxkeeperLauncher.of(
+                            Installation.of(Build.own(), group), Client.FLUXKEEPER, options)
+                    .start(group);
             ofEnsemble(ensemble.addresses(), ensemble);
         }
     }
@@ -113,9 +117,7 @@ if (options.workload == Workload.ECHO) {
     /** @param own the ensemble that this run started, or null for existing peers, which are left as they were found */
     private void ofEnsemble(List<String> addresses, EnsembleLauncher.@Nullable Running own)
             throws IOException, InterruptedException {
-        List<ProcessHandle> servers = own == null
-                ? List.of()
-                : own.handles();
+        List<ProcessHandle> servers = own == null ? List.of() : own.handles();
         ZnodeLoad znodes = new ZnodeLoad(options, addresses, Client.FLUXKEEPER);
         znodes.fill();
         Trial trial = new Trial(

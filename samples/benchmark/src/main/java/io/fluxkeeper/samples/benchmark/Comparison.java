@@ -43,8 +43,13 @@ final class Comparison {
     void run(String against) throws IOException, InterruptedException {
         try (ProcessGroup group = new ProcessGroup("fluxkeeper-installations")) {
             List<ServiceSpec> competitors = new Competitors(options, group).resolve(against);
-            out.printf(Locale.ROOT, "Closed loop: %d ensembles of three servers, -Xmx%s; %d processors, Java %s.%n", competitors.size(), options.serverHeap,
-                Runtime.getRuntime().availableProcessors(), System.getProperty("java.version"));
+            out.printf(
+                    Locale.ROOT,
+                    "Closed loop: %d ensembles of three servers, -Xmx%s; %d processors, Java %s.%n",
+                    competitors.size(),
+                    options.serverHeap,
+                    Runtime.getRuntime().availableProcessors(),
+                    System.getProperty("java.version"));
             List<List<Result>> launches = new ArrayList<>();
             List<LatencyFloor> floors = new ArrayList<>();
             for (int i = 1; i <= options.launches; i++) {
@@ -62,7 +67,9 @@ final class Comparison {
             for (ServiceSpec competitor : competitors) {
                 contenders.add(RunningService.start(competitor, options));
             }
-            List<Result> results = contenders.stream().map(contender -> new Result(contender.startCost(), new ArrayList<>())).toList();
+            List<Result> results = contenders.stream()
+                    .map(contender -> new Result(contender.startCost(), new ArrayList<>()))
+                    .toList();
             for (Options stage : stages) {
                 measure(stage, contenders);
                 List<Long> rates = new ArrayList<>();
@@ -81,24 +88,25 @@ final class Comparison {
         }
     }
 
-    private static void measure(Options stage, List<RunningService> contenders) throws IOException, InterruptedException {
+    private static void measure(Options stage, List<RunningService> contenders)
+            throws IOException, InterruptedException {
         for (RunningService contender : contenders) {
             contender.prepare(stage);
         }
-            for (long warm = 0; warm < stage.warmupSeconds * 1_000L; warm += TURN_MILLIS) {
-                for (RunningService contender : contenders) {
-                    contender.warmUp(Math.min(TURN_MILLIS, stage.warmupSeconds * 1_000L - warm));
-                }
+        for (long warm = 0; warm < stage.warmupSeconds * 1_000L; warm += TURN_MILLIS) {
+            for (RunningService contender : contenders) {
+                contender.warmUp(Math.min(TURN_MILLIS, stage.warmupSeconds * 1_000L - warm));
             }
-            Thread.sleep(Trial.SETTLE_MILLIS);
-            contenders.forEach(RunningService::beginCounting);
-            List<RunningService> turns = new ArrayList<>(contenders);
-            for (int i = 0; i < stage.seconds; i++) {
-                for (RunningService contender : turns) {
-                    contender.round(ROUND_MILLIS);
-                }
-                Collections.reverse(turns);
+        }
+        Thread.sleep(Trial.SETTLE_MILLIS);
+        contenders.forEach(RunningService::beginCounting);
+        List<RunningService> turns = new ArrayList<>(contenders);
+        for (int i = 0; i < stage.seconds; i++) {
+            for (RunningService contender : turns) {
+                contender.round(ROUND_MILLIS);
             }
+            Collections.reverse(turns);
+        }
     }
 
     private void print(List<String> names, List<List<Result>> launches, List<LatencyFloor> floors) {
@@ -106,7 +114,11 @@ final class Comparison {
         ComparisonTable.header().forEach(out::println);
         for (int i = 0; i < stages.size(); i++) {
             int stage = i;
-            ComparisonTable.rows(stages.get(stage), names, byService(launches, result -> result.stages().get(stage))).forEach(out::println);
+            ComparisonTable.rows(
+                            stages.get(stage),
+                            names,
+                            byService(launches, result -> result.stages().get(stage)))
+                    .forEach(out::println);
         }
         out.println();
         ComparisonTable.starts(names, byService(launches, Result::start)).forEach(out::println);
@@ -117,6 +129,9 @@ final class Comparison {
     /** Collects one part of the results into a list of launches for each service. */
     private static <T> List<List<T>> byService(List<List<Result>> launches, Function<Result, T> part) {
         return IntStream.range(0, launches.get(0).size())
-                .mapToObj(service -> launches.stream().map(launch -> part.apply(launch.get(service))).toList()).toList();
+                .mapToObj(service -> launches.stream()
+                        .map(launch -> part.apply(launch.get(service)))
+                        .toList())
+                .toList();
     }
 }

@@ -17,7 +17,8 @@ final class ComparisonTable {
                     + " | p99 ms | server CPU µs/op | without compiler | client CPU µs/op | paused % | written bytes/op | memory of each server, MB"
                     + " | CPU ratio |";
 
-    private static final String START_HEADER = "| service | empty server, CPU s | ratio | memory, MB | one command, CPU s | ratio |";
+    private static final String START_HEADER =
+            "| service | empty server, CPU s | ratio | memory, MB | one command, CPU s | ratio |";
 
     private ComparisonTable() {}
 
@@ -26,13 +27,21 @@ final class ComparisonTable {
     }
 
     static String label(Options stage) {
-        return String.format(Locale.ROOT, "%s, %,d, %d / %d", stage.workload.name().toLowerCase(Locale.ROOT), stage.valueBytes, stage.connections, stage.slots())
-            + (stage.warmupSeconds == 0 ? ", no warm-up" : "");
+        return String.format(
+                        Locale.ROOT,
+                        "%s, %,d, %d / %d",
+                        stage.workload.name().toLowerCase(Locale.ROOT),
+                        stage.valueBytes,
+                        stage.connections,
+                        stage.slots())
+                + (stage.warmupSeconds == 0 ? ", no warm-up" : "");
     }
 
     /** @param launches the launches of each service, in the same order as {@code names} */
     static List<String> rows(Options stage, List<String> names, List<List<Launch>> launches) {
-        return IntStream.range(0, names.size()).mapToObj(i -> row(label(stage), names.get(i), launches.get(i), launches.get(0))).toList();
+        return IntStream.range(0, names.size())
+                .mapToObj(i -> row(label(stage), names.get(i), launches.get(i), launches.get(0)))
+                .toList();
     }
 
     /** @param launches the launches of each service, in the same order as {@code names} */
@@ -40,15 +49,24 @@ final class ComparisonTable {
         List<String> lines = new ArrayList<>(withRuler(START_HEADER));
         for (int i = 0; i < names.size(); i++) {
             List<StartCost> costs = launches.get(i);
-            lines.add("| " + String.join(" | ", names.get(i), withRatio(costs, launches.get(0), StartCost::serverSeconds),
-                median("%.0f", costs, StartCost::serverMegabytes), withRatio(costs, launches.get(0), StartCost::commandSeconds)) + " |");
+            lines.add("| "
+                    + String.join(
+                            " | ",
+                            names.get(i),
+                            withRatio(costs, launches.get(0), StartCost::serverSeconds),
+                            median("%.0f", costs, StartCost::serverMegabytes),
+                            withRatio(costs, launches.get(0), StartCost::commandSeconds))
+                    + " |");
         }
         return lines;
     }
 
     static String floor(List<LatencyFloor> floors) {
-        return "Floor of one write: " + withSpread(floors.stream().map(LatencyFloor::writeMillis).toList()) + " ms, for one fsync of "
-            + median("%.3f", floors, LatencyFloor::fsyncMillis) + " ms and two round trips of " + median("%.3f", floors, LatencyFloor::roundTripMillis) + " ms. A write through a follower adds a third.";
+        return "Floor of one write: "
+                + withSpread(floors.stream().map(LatencyFloor::writeMillis).toList()) + " ms, for one fsync of "
+                + median("%.3f", floors, LatencyFloor::fsyncMillis) + " ms and two round trips of "
+                + median("%.3f", floors, LatencyFloor::roundTripMillis)
+                + " ms. A write through a follower adds a third.";
     }
 
     private static List<String> withRuler(String header) {
@@ -57,7 +75,9 @@ final class ComparisonTable {
 
     /** Two cells: the value, and its ratio to the baseline in the same launch. */
     private static String withRatio(List<StartCost> of, List<StartCost> first, Function<StartCost, Double> value) {
-        List<Double> ratios = IntStream.range(0, of.size()).mapToObj(i -> value.apply(of.get(i)) / value.apply(first.get(i))).toList();
+        List<Double> ratios = IntStream.range(0, of.size())
+                .mapToObj(i -> value.apply(of.get(i)) / value.apply(first.get(i)))
+                .toList();
         return withSpread(of.stream().map(value).toList()) + " | " + withSpread(ratios);
     }
 
@@ -113,7 +133,8 @@ final class ComparisonTable {
 
     /** A negative value is unknown. */
     private static <T> String median(String format, List<T> launches, ToDoubleFunction<T> value) {
-        double median = Statistics.median(launches.stream().map(value::applyAsDouble).toList());
+        double median =
+                Statistics.median(launches.stream().map(value::applyAsDouble).toList());
         return median < 0 ? "-" : text(format, median);
     }
 

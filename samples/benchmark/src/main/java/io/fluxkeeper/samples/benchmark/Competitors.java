@@ -66,11 +66,14 @@ final class Competitors {
                     + "; download them with: mvn -q -f samples/distributions -pl zookeeper clean package");
         }
         // ZooKeeper must not pay for searching jars that its distribution lacks.
-        String server = Stream.of(jars.split(File.pathSeparator)).filter(jar -> !new File(jar).getName().matches("(curator|guava)-.*")).collect(Collectors.joining(File.pathSeparator));
+        String server = Stream.of(jars.split(File.pathSeparator))
+                .filter(jar -> !new File(jar).getName().matches("(curator|guava)-.*"))
+                .collect(Collectors.joining(File.pathSeparator));
         String load = jars + File.pathSeparator + Build.ownJar();
         return List.of(
                 new ServiceSpec("ZooKeeper", new ZooKeeperLauncher(server, options.serverHeap), Client.ZOOKEEPER, load),
-                new ServiceSpec("Fluxkeeper, by ZooKeeper's client", ownLauncher(Client.ZOOKEEPER), Client.ZOOKEEPER, load));
+                new ServiceSpec(
+                        "Fluxkeeper, by ZooKeeper's client", ownLauncher(Client.ZOOKEEPER), Client.ZOOKEEPER, load));
     }
 
     /** Another build uses its own launcher, server and client, with this build's load generator. */
@@ -79,10 +82,13 @@ final class Competitors {
         for (Path needed : List.of(build.server(), build.benchmark())) {
             if (!Files.exists(needed)) {
                 throw new IOException("--against must be 'zookeeper', 'etcd', 'tls' or the directory of another"
-                 + " Fluxkeeper build; cannot find " + needed);
+                        + " Fluxkeeper build; cannot find " + needed);
             }
         }
-        return new ServiceSpec(directory, FluxkeeperLauncher.of(Installation.of(build, group), Client.FLUXKEEPER, options), Client.FLUXKEEPER,
+        return new ServiceSpec(
+                directory,
+                FluxkeeperLauncher.of(Installation.of(build, group), Client.FLUXKEEPER, options),
+                Client.FLUXKEEPER,
                 LoadClasses.beside(Build.ownJar()) + File.pathSeparator + build.benchmark());
     }
 }

@@ -22,7 +22,12 @@ interface EnsembleLauncher {
      * @param certificate the peers' certificate, which is also their CA; null without TLS
      * @param command reads one key with the product's command line
      */
-    record Running(List<ChildProcess> peers, List<GcLog> pauses, List<String> addresses, @Nullable Path certificate, ProcessBuilder command) {
+    record Running(
+            List<ChildProcess> peers,
+            List<GcLog> pauses,
+            List<String> addresses,
+            @Nullable Path certificate,
+            ProcessBuilder command) {
         List<ProcessHandle> handles() {
             return peers.stream().map(ChildProcess::handle).toList();
         }
@@ -36,6 +41,8 @@ interface EnsembleLauncher {
     }
 
     static List<GcLog> gcLogs(ProcessGroup group) {
-        return IntStream.rangeClosed(1, PEERS).mapToObj(id -> new GcLog(group.directory().resolve("gc-" + id + ".log"))).toList();
+        return IntStream.rangeClosed(1, PEERS)
+                .mapToObj(id -> new GcLog(group.directory().resolve("gc-" + id + ".log")))
+                .toList();
     }
 }

@@ -26,46 +26,48 @@ final class EtcdConnection implements LoadConnection {
 
     EtcdConnection(String address) {
         channel = new GrpcChannel(address);
-        ProtobufMessage grant = new ProtobufMessage().add(LEASE_TTL, LEASE_TIME.toSeconds()).add(LEASE_ID, lease);
+        ProtobufMessage grant =
+                new ProtobufMessage().add(LEASE_TTL, LEASE_TIME.toSeconds()).add(LEASE_ID, lease);
         channel.call("/etcdserverpb.Lease/LeaseGrant", grant).block(SETUP_TIME);
     }
 
     @Override
     public Mono<?> get(String path) {
-return channel.call(KV + "Range", key(path).add(RANGE_SERIALIZABLE, 1));
-}
+        return channel.call(KV + "Range", key(path).add(RANGE_SERIALIZABLE, 1));
+    }
 
     @Override
     public Mono<?> set(String path, byte[] value) {
-return channel.call(KV + "Put", key(path).add(PUT_VALUE, value));
-}
+        return channel.call(KV + "Put", key(path).add(PUT_VALUE, value));
+    }
 
     @Override
     public Mono<?> create(String path, byte[] value) {
-return set(path, value);
-}
+        return set(path, value);
+    }
 
     @Override
     public Mono<?> delete(String path) {
-return channel.call(KV + "DeleteRange", key(path));
-}
+        return channel.call(KV + "DeleteRange", key(path));
+    }
 
     @Override
     public Mono<?> lockAndUnlock(String path) {
-// etcd names the holder's key after its lease.
-return channel.call(LOCK + "Lock", key(path).add(LEASE_ID, lease)).then(channel.call(LOCK + "Unlock", key(path + "/" + Long.toHexString(lease))));
-}
+        // etcd names the holder's key after its lease.
+        return channel.call(LOCK + "Lock", key(path).add(LEASE_ID, lease))
+                .then(channel.call(LOCK + "Unlock", key(path + "/" + Long.toHexString(lease))));
+    }
 
     @Override
     public Mono<?> clear(String root) {
-// '0' is the character after '/'.
-return channel.call(KV + "DeleteRange", key(root).add(RANGE_END, root + "0"));
-}
+        // '0' is the character after '/'.
+        return channel.call(KV + "DeleteRange", key(root).add(RANGE_END, root + "0"));
+    }
 
     @Override
     public void close() {
-channel.close();
-}
+        channel.close();
+    }
 
     private static ProtobufMessage key(String path) {
         return new ProtobufMessage().add(KEY, path);

@@ -17,14 +17,23 @@ final class EtcdLauncher implements EnsembleLauncher {
     @Override
     public Running start(ProcessGroup group) throws IOException, InterruptedException {
         List<String> addresses = EnsembleLauncher.addresses(Ports.free(2 * PEERS));
-        String cluster = IntStream.range(0, PEERS).mapToObj(i -> "etcd-" + i + "=http://" + addresses.get(PEERS + i)).collect(Collectors.joining(","));
+        String cluster = IntStream.range(0, PEERS)
+                .mapToObj(i -> "etcd-" + i + "=http://" + addresses.get(PEERS + i))
+                .collect(Collectors.joining(","));
         List<ChildProcess> peers = new ArrayList<>();
         for (int i = 0; i < PEERS; i++) {
             String name = "etcd-" + i;
-            ProcessBuilder etcd = new ProcessBuilder("etcd", "--name=" + name, "--data-dir=" + group.directory().resolve(name),
-                "--listen-client-urls=http://" + addresses.get(i), "--advertise-client-urls=http://" + addresses.get(i),
-                "--listen-peer-urls=http://" + addresses.get(PEERS + i), "--initial-advertise-peer-urls=http://" + addresses.get(PEERS + i),
-                "--initial-cluster=" + cluster, "--auto-compaction-retention=1m", "--quota-backend-bytes=" + QUOTA_BYTES);
+            ProcessBuilder etcd = new ProcessBuilder(
+                    "etcd",
+                    "--name=" + name,
+                    "--data-dir=" + group.directory().resolve(name),
+                    "--listen-client-urls=http://" + addresses.get(i),
+                    "--advertise-client-urls=http://" + addresses.get(i),
+                    "--listen-peer-urls=http://" + addresses.get(PEERS + i),
+                    "--initial-advertise-peer-urls=http://" + addresses.get(PEERS + i),
+                    "--initial-cluster=" + cluster,
+                    "--auto-compaction-retention=1m",
+                    "--quota-backend-bytes=" + QUOTA_BYTES);
             peers.add(group.start(name, etcd, "ready to serve client requests"));
         }
         for (ChildProcess peer : peers) {

@@ -16,7 +16,8 @@ final class FluxkeeperConnection implements LoadConnection {
 
     /** @param ca the CA certificate file, or null for a plaintext connection */
     FluxkeeperConnection(String address, @Nullable Path ca) {
-        FluxkeeperClientBuilder builder = FluxkeeperClient.builder().addresses(address).sessionTimeout(SESSION_TIMEOUT);
+        FluxkeeperClientBuilder builder =
+                FluxkeeperClient.builder().addresses(address).sessionTimeout(SESSION_TIMEOUT);
         if (ca != null) { // the first release has no TLS
             builder.tls(ca);
         }
@@ -25,37 +26,40 @@ final class FluxkeeperConnection implements LoadConnection {
 
     @Override
     public Mono<?> get(String path) {
-return client.get(path);
-}
+        return client.get(path);
+    }
 
     @Override
     public Mono<?> set(String path, byte[] value) {
-return client.set(path, value, Operation.ANY_VERSION);
-}
+        return client.set(path, value, Operation.ANY_VERSION);
+    }
 
     @Override
     public Mono<?> create(String path, byte[] value) {
-return client.create(path, value);
-}
+        return client.create(path, value);
+    }
 
     @Override
     public Mono<?> delete(String path) {
-return client.delete(path);
-}
+        return client.delete(path);
+    }
 
     @Override
     public Mono<?> lockAndUnlock(String path) {
-return Locks.of(client).usingLock(path, fence -> Mono.empty()).then();
-}
+        return Locks.of(client).usingLock(path, fence -> Mono.empty()).then();
+    }
 
     @Override
     public Mono<?> clear(String root) {
-return client.children(root).flatMapIterable(reply -> reply.names())
-.flatMap(name -> delete(root + "/" + name).onErrorComplete(NoNodeException.class), SETUP_IN_FLIGHT).then(delete(root)).onErrorComplete(NoNodeException.class);
-}
+        return client.children(root)
+                .flatMapIterable(reply -> reply.names())
+                .flatMap(name -> delete(root + "/" + name).onErrorComplete(NoNodeException.class), SETUP_IN_FLIGHT)
+                .then(delete(root))
+                .onErrorComplete(NoNodeException.class);
+    }
 
     @Override
     public void close() {
-client.close().block(SETUP_TIME);
-}
+        client.close().block(SETUP_TIME);
+    }
 }

@@ -18,9 +18,12 @@ import java.util.stream.IntStream;
  * @param client decides whether the peers open their ZooKeeper port
  * @param flags extra flags for each peer
  */
-record FluxkeeperLauncher(Installation installation, Client client, Encryption encryption, String heap, List<String> flags) implements EnsembleLauncher {
+record FluxkeeperLauncher(
+        Installation installation, Client client, Encryption encryption, String heap, List<String> flags)
+        implements EnsembleLauncher {
     static FluxkeeperLauncher of(Installation installation, Client client, Options options) {
-        return new FluxkeeperLauncher(installation, client, Encryption.NONE, options.serverHeap, List.of("--consensus", options.consensus));
+        return new FluxkeeperLauncher(
+                installation, client, Encryption.NONE, options.serverHeap, List.of("--consensus", options.consensus));
     }
 
     FluxkeeperLauncher withTls() {
@@ -44,9 +47,14 @@ record FluxkeeperLauncher(Installation installation, Client client, Encryption e
         List<ChildProcess> peers = new ArrayList<>();
         for (int id = 1; id <= PEERS; id++) {
             List<String> args = new ArrayList<>(common);
-            args.addAll(List.of("--id", Integer.toString(id), "--data", group.directory().resolve("peer-" + id).toString()));
+            args.addAll(List.of(
+                    "--id",
+                    Integer.toString(id),
+                    "--data",
+                    group.directory().resolve("peer-" + id).toString()));
             if (client == Client.ZOOKEEPER) {
-                args.addAll(List.of("--zookeeper-port", zooKeeperPorts.get(id - 1).toString()));
+                args.addAll(
+                        List.of("--zookeeper-port", zooKeeperPorts.get(id - 1).toString()));
             }
             List<String> jvmOptions = List.of("-Xmx" + heap, pauses.get(id - 1).jvmOption());
             peers.add(group.start("peer " + id, installation.server(jvmOptions, args), ": clients at "));
@@ -62,7 +70,9 @@ record FluxkeeperLauncher(Installation installation, Client client, Encryption e
     }
 
     private static String members(List<Integer> ports) {
-        return IntStream.range(0, PEERS).mapToObj(i -> (i + 1) + "=127.0.0.1:" + ports.get(PEERS + i) + ":" + ports.get(i)).collect(Collectors.joining(","));
+        return IntStream.range(0, PEERS)
+                .mapToObj(i -> (i + 1) + "=127.0.0.1:" + ports.get(PEERS + i) + ":" + ports.get(i))
+                .collect(Collectors.joining(","));
     }
 
     private static Path tlsConfiguration(Path certificate) throws IOException {

@@ -39,17 +39,25 @@ final class GrpcChannel {
     GrpcChannel(String address) {
         this.address = address;
         String[] parts = address.split(":", 2);
-        connection = new Bootstrap().group(LOOPS).channel(NioSocketChannel.class).handler(new Http2Initializer())
-            .connect(parts[0], Integer.parseInt(parts[1])).syncUninterruptibly().channel();
+        connection = new Bootstrap()
+                .group(LOOPS)
+                .channel(NioSocketChannel.class)
+                .handler(new Http2Initializer())
+                .connect(parts[0], Integer.parseInt(parts[1]))
+                .syncUninterruptibly()
+                .channel();
     }
 
     /** @param method such as {@code /package.Service/Method} */
     Mono<Void> call(String method, ProtobufMessage request) {
-        return Mono.create(result -> new Http2StreamChannelBootstrap(connection).handler(new Call(method, request.toBytes(), result)).open().addListener(opened -> {
-            if (!opened.isSuccess()) {
-                result.error(opened.cause());
-            }
-        }));
+        return Mono.create(result -> new Http2StreamChannelBootstrap(connection)
+                .handler(new Call(method, request.toBytes(), result))
+                .open()
+                .addListener(opened -> {
+                    if (!opened.isSuccess()) {
+                        result.error(opened.cause());
+                    }
+                }));
     }
 
     void close() {
@@ -59,9 +67,14 @@ final class GrpcChannel {
     private static final class Http2Initializer extends ChannelInitializer<Channel> {
         @Override
         protected void initChannel(Channel channel) {
-            channel.pipeline().addLast(new FlushConsolidationHandler(FLUSHES_MERGED_MAX, true),
-                Http2FrameCodecBuilder.forClient().initialSettings(Http2Settings.defaultSettings().initialWindowSize(WINDOW_BYTES)).build(),
-                new Http2MultiplexHandler(new ChannelInboundHandlerAdapter()));
+            channel.pipeline()
+                    .addLast(
+                            new FlushConsolidationHandler(FLUSHES_MERGED_MAX, true),
+                            Http2FrameCodecBuilder.forClient()
+                                    .initialSettings(
+                                            Http2Settings.defaultSettings().initialWindowSize(WINDOW_BYTES))
+                                    .build(),
+                            new Http2MultiplexHandler(new ChannelInboundHandlerAdapter()));
         }
     }
 
@@ -79,11 +92,18 @@ final class GrpcChannel {
 
         @Override
         public void channelActive(ChannelHandlerContext stream) {
-            stream.write(new DefaultHttp2HeadersFrame(new DefaultHttp2Headers().method("POST").scheme("http").authority(address).path(method)
-                .add("content-type", "application/grpc").add("te", "trailers")));
-            ByteBuf message = stream.alloc().buffer(1 + Integer.BYTES + request.length)
-                .writeBoolean(false) // not compressed
-                .writeInt(request.length).writeBytes(request);
+            stream.write(new DefaultHttp2HeadersFrame(new DefaultHttp2Headers()
+                    .method("POST")
+                    .scheme("http")
+                    .authority(address)
+                    .path(method)
+                    .add("content-type", "application/grpc")
+                    .add("te", "trailers")));
+            ByteBuf message = stream.alloc()
+                    .buffer(1 + Integer.BYTES + request.length)
+                    .writeBoolean(false) // not compressed
+                    .writeInt(request.length)
+                    .writeBytes(request);
             stream.writeAndFlush(new DefaultHttp2DataFrame(message, true));
         }
 
@@ -99,7 +119,8 @@ final class GrpcChannel {
             if (trailers != null && trailers.getInt("grpc-status", -1) == 0) {
                 result.success();
             } else {
-                result.error(new IOException(method + " failed: " + (trailers == null ? "no response" : trailers.get("grpc-message"))));
+                result.error(new IOException(
+                        method + " failed: " + (trailers == null ? "no response" : trailers.get("grpc-message"))));
             }
         }
     }

@@ -26,7 +26,11 @@ record Installation(Build build, @Nullable Path launcher) {
             return new Installation(build, null);
         }
         Path home = Files.createTempDirectory(group.directory(), "installation");
-        group.run("tar", new ProcessBuilder("tar", "-xzf", archive.get().toString(), "--strip-components=1", "-C", home.toString()), INSTALL_TIME);
+        group.run(
+                "tar",
+                new ProcessBuilder(
+                        "tar", "-xzf", archive.get().toString(), "--strip-components=1", "-C", home.toString()),
+                INSTALL_TIME);
         Path archiver = home.resolve("bin/archive-classes");
         if (Files.exists(archiver)) {
             group.run("archive-classes", script(archiver, List.of()), INSTALL_TIME);
@@ -41,7 +45,8 @@ record Installation(Build build, @Nullable Path launcher) {
         }
         ProcessBuilder server = script(launcher, args);
         server.command().add(1, "server");
-        server.environment().merge(SERVER_OPTIONS, String.join(" ", jvmOptions), (inherited, own) -> own + " " + inherited);
+        server.environment()
+                .merge(SERVER_OPTIONS, String.join(" ", jvmOptions), (inherited, own) -> own + " " + inherited);
         return server;
     }
 

@@ -5,13 +5,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine;
 
 /** The benchmark's command-line options: what to measure, and for how long. */
 @Command(
@@ -32,7 +32,7 @@ final class Options {
             paramLabel = "NAME",
             description = "The workload: get, set, create (alternating creates and deletes),"
                     + " mixed (9 gets per set), single (one set at a time),"
- + " lock (hand-over between the connections), or echo (bare RSocket).")
+                    + " lock (hand-over between the connections), or echo (bare RSocket).")
     Workload workload = Workload.GET;
 
     @Option(
@@ -90,22 +90,27 @@ final class Options {
             names = "--ca",
             paramLabel = "FILE",
             description = "Use TLS for the --connect peers, trusting these CA certificates (PEM).")
-    @Nullable Path ca;
+    @Nullable
+    Path ca;
 
     @Option(
             names = "--against",
             paramLabel = "WHAT",
             description = {
-"Compare this build, in alternating rounds, with a comma-separated list of: zookeeper; etcd (from the"
- + " PATH); tls (this build with TLS for clients and peers); directories of other Fluxkeeper builds."
- + " Starts an ensemble for each."
+                "Compare this build, in alternating rounds, with a comma-separated list of: zookeeper; etcd (from the"
+                        + " PATH); tls (this build with TLS for clients and peers); directories of other Fluxkeeper builds."
+                        + " Starts an ensemble for each."
             })
-    @Nullable String against;
+    @Nullable
+    String against;
 
-    @Option(names = "--plan", paramLabel = "FILE",
+    @Option(
+            names = "--plan",
+            paramLabel = "FILE",
             description = "With --against, run several workloads in sequence on the same ensembles. Each line holds"
-            + " the options of one workload, from --workload to --warmup-seconds.")
-    @Nullable Path plan;
+                    + " the options of one workload, from --workload to --warmup-seconds.")
+    @Nullable
+    Path plan;
 
     @Option(
             names = "--launches",
@@ -132,7 +137,9 @@ final class Options {
 
     /** The names of the options that were given explicitly. */
     List<String> given() {
-        return spec.commandLine().getParseResult().matchedOptions().stream().map(OptionSpec::longestName).toList();
+        return spec.commandLine().getParseResult().matchedOptions().stream()
+                .map(OptionSpec::longestName)
+                .toList();
     }
 
     /** @throws ParameterException if an option is invalid; the message names it and its allowed values */

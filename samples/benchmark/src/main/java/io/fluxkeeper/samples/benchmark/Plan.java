@@ -10,7 +10,8 @@ import picocli.CommandLine.ParameterException;
 
 /** Reads the workloads that a comparison runs in sequence, so that they share the servers' JIT warm-up. */
 final class Plan {
-    private static final Set<String> WORKLOAD_OPTIONS = Set.of("--workload", "--connections", "--in-flight", "--value-bytes", "--keys", "--seconds", "--warmup-seconds");
+    private static final Set<String> WORKLOAD_OPTIONS = Set.of(
+            "--workload", "--connections", "--in-flight", "--value-bytes", "--keys", "--seconds", "--warmup-seconds");
 
     private Plan() {}
 
@@ -51,7 +52,8 @@ final class Plan {
             stage.check();
             return stage;
         } catch (ParameterException invalid) {
-            throw new ParameterException(invalid.getCommandLine(), "--plan: in '" + line + "': " + invalid.getMessage(), invalid);
+            throw new ParameterException(
+                    invalid.getCommandLine(), "--plan: in '" + line + "': " + invalid.getMessage(), invalid);
         }
     }
 }

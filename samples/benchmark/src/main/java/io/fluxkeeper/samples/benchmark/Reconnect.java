@@ -10,10 +10,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine;
 
 /**
  * Connects thousands of ZooKeeper clients to the leader, kills the leader, and measures how long the clients take to
@@ -92,7 +92,13 @@ public final class Reconnect {
         Path configuration = Files.createTempFile("fluxkeeper-reconnect", ".yaml");
         Files.writeString(configuration, "limits:\n  connectionsMax: 0\n  connectionsPerAddressMax: 0\n");
         try (ProcessGroup group = new ProcessGroup("fluxkeeper-reconnect")) {
-            EnsembleLauncher.Running ensemble = new FluxkeeperLauncher(Installation.of(Build.own(), group), Client.ZOOKEEPER, Encryption.NONE, serverHeap, List.of("--config", configuration.toString())).start(group);
+            EnsembleLauncher.Running ensemble = new FluxkeeperLauncher(
+                            Installation.of(Build.own(), group),
+                            Client.ZOOKEEPER,
+                            Encryption.NONE,
+                            serverHeap,
+                            List.of("--config", configuration.toString()))
+                    .start(group);
             List<String> addresses = ensemble.addresses();
             int leader = ServerModes.awaitLeader(addresses, BACK_TIME);
             try (Herd herd = new Herd(addresses, leader, clients)) {

@@ -51,9 +51,9 @@ final class RunningService implements AutoCloseable {
 
     private RunningService(ProcessGroup group, EnsembleLauncher.Running ensemble, StartCost startCost, Process load) {
         this.group = group;
-this.ensemble = ensemble;
-this.servers = ensemble.handles();
-this.startCost = startCost;
+        this.ensemble = ensemble;
+        this.servers = ensemble.handles();
+        this.startCost = startCost;
         this.load = load;
         this.answers = load.inputReader(StandardCharsets.UTF_8);
     }
@@ -62,7 +62,7 @@ this.startCost = startCost;
         ProcessGroup group = new ProcessGroup("fluxkeeper-comparison");
         try {
             EnsembleLauncher.Running ensemble = competitor.ensemble().start(group);
-StartCost startCost = StartCost.measure(ensemble, group);
+            StartCost startCost = StartCost.measure(ensemble, group);
             Process load = new JavaProgram(
                             competitor.loadClassPath(),
                             List.of("-Xmx" + options.serverHeap),
@@ -70,7 +70,7 @@ StartCost startCost = StartCost.measure(ensemble, group);
                             List.of(competitor.client().name()))
                     .start();
             Runtime.getRuntime().addShutdownHook(new Thread(load::destroyForcibly, "load-shutdown"));
-return new RunningService(group, ensemble, startCost, load);
+            return new RunningService(group, ensemble, startCost, load);
         } catch (IOException | InterruptedException | RuntimeException failed) {
             group.close();
             throw failed;
@@ -119,12 +119,12 @@ return new RunningService(group, ensemble, startCost, load);
 
     /** Starts measuring the servers. The time between rounds counts too, because servers may defer work for seconds. */
     void beginCounting() {
-rates.clear();
-latencies.reset();
-nanos = 0;
-clientCpuMicros = 0;
-writtenBytes = 0;
-pausedMillis = 0;
+        rates.clear();
+        latencies.reset();
+        nanos = 0;
+        clientCpuMicros = 0;
+        writtenBytes = 0;
+        pausedMillis = 0;
         serverCpuBefore = ResourceUsage.cpuMicros(servers);
         compilerBefore = ResourceUsage.compilerMicros(servers);
     }
@@ -159,7 +159,7 @@ pausedMillis = 0;
         long compilerMicros = ResourceUsage.compilerMicros(servers) - compilerBefore;
         return new Launch(
                 List.copyOf(rates),
-latencies.copy(),
+                latencies.copy(),
                 serverCpuMicros / operations,
                 (serverCpuMicros - compilerMicros) / operations,
                 clientCpuMicros / operations,

@@ -27,11 +27,15 @@ record StartCost(double serverSeconds, double serverMegabytes, double commandSec
     private static final String TIMED = "TIMEFORMAT='%U %S'; { time \"$@\" 2>&1; } 2> \"$0\"";
 
     /** @param ensemble must have just started */
-    static StartCost measure(EnsembleLauncher.Running ensemble, ProcessGroup group) throws IOException, InterruptedException {
+    static StartCost measure(EnsembleLauncher.Running ensemble, ProcessGroup group)
+            throws IOException, InterruptedException {
         Thread.sleep(SETTLE_TIME.toMillis());
         List<ProcessHandle> servers = ensemble.handles();
         double seconds = ResourceUsage.cpuMicros(servers) / 1e6 / servers.size();
-        double megabytes = servers.stream().mapToLong(server -> ResourceUsage.peakMegabytes(server.pid())).average().orElseThrow();
+        double megabytes = servers.stream()
+                .mapToLong(server -> ResourceUsage.peakMegabytes(server.pid()))
+                .average()
+                .orElseThrow();
         List<Double> commands = new ArrayList<>();
         for (int i = 0; i < COMMANDS; i++) {
             commands.add(cpuSeconds(ensemble.command(), group));
@@ -39,12 +43,15 @@ record StartCost(double serverSeconds, double serverMegabytes, double commandSec
         return new StartCost(seconds, megabytes, Statistics.median(commands));
     }
 
-    private static double cpuSeconds(ProcessBuilder command, ProcessGroup group) throws IOException, InterruptedException {
+    private static double cpuSeconds(ProcessBuilder command, ProcessGroup group)
+            throws IOException, InterruptedException {
         Path times = group.directory().resolve("times");
         ProcessBuilder timed = new ProcessBuilder("bash", "-c", TIMED, times.toString());
         timed.command().addAll(command.command());
         timed.environment().putAll(command.environment());
         group.run("the command line", timed, COMMAND_TIME);
-        return Stream.of(Files.readString(times).strip().replace(',', '.').split(" ")).mapToDouble(Double::parseDouble).sum();
+        return Stream.of(Files.readString(times).strip().replace(',', '.').split(" "))
+                .mapToDouble(Double::parseDouble)
+                .sum();
     }
 }

@@ -21,8 +21,10 @@ final class ZnodeLoad {
 
     /** Connects to the servers round-robin, so that the load is spread evenly. */
     ZnodeLoad(Options options, List<String> addresses, Client library) {
-this.options = options;
-clients = IntStream.range(0, options.connections).mapToObj(i -> library.connect(addresses.get(i % addresses.size()), options.ca)).toList();
+        this.options = options;
+        clients = IntStream.range(0, options.connections)
+                .mapToObj(i -> library.connect(addresses.get(i % addresses.size()), options.ca))
+                .toList();
         value = new byte[options.valueBytes];
         keys = new Keys(options);
     }
@@ -32,7 +34,8 @@ clients = IntStream.range(0, options.connections).mapToObj(i -> library.connect(
         clear();
         LoadConnection first = clients.get(0);
         first.create(Keys.ROOT, EMPTY)
-                .thenMany(Flux.fromIterable(keys.all()).flatMap(path -> first.create(path, value), LoadConnection.SETUP_IN_FLIGHT))
+                .thenMany(Flux.fromIterable(keys.all())
+                        .flatMap(path -> first.create(path, value), LoadConnection.SETUP_IN_FLIGHT))
                 // A connection's write returns only when its server has applied all the creates.
                 .thenMany(Flux.fromIterable(clients).flatMap(client -> client.set(Keys.ROOT, EMPTY)))
                 .blockLast(LoadConnection.SETUP_TIME);
@@ -62,9 +65,7 @@ clients = IntStream.range(0, options.connections).mapToObj(i -> library.connect(
             case GET -> () -> client.get(keys.any(random));
             case SET -> () -> client.set(keys.any(random), value);
             case MIXED ->
-                () -> Keys.isRead(random)
-                        ? client.get(keys.any(random))
-                        : client.set(keys.any(random), value);
+                () -> Keys.isRead(random) ? client.get(keys.any(random)) : client.set(keys.any(random), value);
             case CREATE -> new CreateAndDelete(client, own, value);
             case SINGLE -> {
                 AtomicInteger turn = new AtomicInteger();
@@ -76,7 +77,7 @@ clients = IntStream.range(0, options.connections).mapToObj(i -> library.connect(
     }
 
     void close() {
-clients.forEach(LoadConnection::close);
+        clients.forEach(LoadConnection::close);
     }
 
     /** Alternates between creating and deleting one znode. */

@@ -10,8 +10,8 @@ import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.retry.RetryNTimes;
 import org.apache.zookeeper.AsyncCallback;
 import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.KeeperException.NoNodeException;
 import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.KeeperException.NoNodeException;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import reactor.core.CoreSubscriber;
@@ -40,8 +40,12 @@ final class ZooKeeperConnection implements LoadConnection {
     private final Scheduler lockThread = Schedulers.newBoundedElastic(1, SETUP_IN_FLIGHT, "lock");
 
     ZooKeeperConnection(String address) {
-        curator = CuratorFrameworkFactory.builder().connectString(address).ensembleTracker(false)
-            .sessionTimeoutMs((int) SESSION_TIMEOUT.toMillis()).retryPolicy(new RetryNTimes(0, 0)).build();
+        curator = CuratorFrameworkFactory.builder()
+                .connectString(address)
+                .ensembleTracker(false)
+                .sessionTimeoutMs((int) SESSION_TIMEOUT.toMillis())
+                .retryPolicy(new RetryNTimes(0, 0))
+                .build();
         curator.start();
         client = Objects.requireNonNull(Mono.fromCallable(this::awaitSession).block());
     }
@@ -55,45 +59,50 @@ final class ZooKeeperConnection implements LoadConnection {
 
     @Override
     public Mono<?> get(String path) {
-return new Request(waits -> client.getData(path, false, GOT, waits));
-}
+        return new Request(waits -> client.getData(path, false, GOT, waits));
+    }
 
     @Override
     public Mono<?> set(String path, byte[] value) {
-return new Request(waits -> client.setData(path, value, ANY_VERSION, SET, waits));
-}
+        return new Request(waits -> client.setData(path, value, ANY_VERSION, SET, waits));
+    }
 
     @Override
     public Mono<?> create(String path, byte[] value) {
-return new Request(waits -> client.create(path, value, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT, CREATED, waits));
-}
+        return new Request(waits ->
+                client.create(path, value, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT, CREATED, waits));
+    }
 
     @Override
     public Mono<?> delete(String path) {
-return new Request(waits -> client.delete(path, ANY_VERSION, DELETED, waits));
-}
+        return new Request(waits -> client.delete(path, ANY_VERSION, DELETED, waits));
+    }
 
     @Override
     public Mono<?> lockAndUnlock(String path) {
-return Mono.fromCallable(() -> {
-InterProcessMutex lock = new InterProcessMutex(curator, path);
-lock.acquire();
-lock.release();
-return path;
-}).subscribeOn(lockThread);
-}
+        return Mono.fromCallable(() -> {
+                    InterProcessMutex lock = new InterProcessMutex(curator, path);
+                    lock.acquire();
+                    lock.release();
+                    return path;
+                })
+                .subscribeOn(lockThread);
+    }
 
     @Override
     public Mono<?> clear(String root) {
-return Mono.fromCallable(() -> client.getChildren(root, false)).flatMapIterable(names -> names)
-.flatMap(name -> delete(root + "/" + name).onErrorComplete(NoNodeException.class), SETUP_IN_FLIGHT).then(delete(root)).onErrorComplete(NoNodeException.class);
-}
+        return Mono.fromCallable(() -> client.getChildren(root, false))
+                .flatMapIterable(names -> names)
+                .flatMap(name -> delete(root + "/" + name).onErrorComplete(NoNodeException.class), SETUP_IN_FLIGHT)
+                .then(delete(root))
+                .onErrorComplete(NoNodeException.class);
+    }
 
     @Override
     public void close() {
-curator.close();
-lockThread.dispose();
-}
+        curator.close();
+        lockThread.dispose();
+    }
 
     private static void answered(int code, String path, Object waits) {
         CoreSubscriber<?> subscriber = (CoreSubscriber<?>) waits;

@@ -25,17 +25,25 @@ record ZooKeeperLauncher(String classPath, String heap) implements EnsembleLaunc
     @Override
     public Running start(ProcessGroup group) throws IOException, InterruptedException {
         List<Integer> ports = Ports.free(3 * PEERS);
-String logging = "-Dlogback.configurationFile=" + Files.writeString(group.directory().resolve("logback.xml"), LOGGING);
+        String logging = "-Dlogback.configurationFile="
+                + Files.writeString(group.directory().resolve("logback.xml"), LOGGING);
         List<GcLog> pauses = EnsembleLauncher.gcLogs(group);
         List<ChildProcess> peers = new ArrayList<>();
         for (int id = 1; id <= PEERS; id++) {
-            JavaProgram program = new JavaProgram(classPath, List.of("-Xmx" + heap, logging, pauses.get(id - 1).jvmOption()),
-                "org.apache.zookeeper.server.quorum.QuorumPeerMain", List.of(configuration(group, id, ports).toString()));
+            JavaProgram program = new JavaProgram(
+                    classPath,
+                    List.of("-Xmx" + heap, logging, pauses.get(id - 1).jvmOption()),
+                    "org.apache.zookeeper.server.quorum.QuorumPeerMain",
+                    List.of(configuration(group, id, ports).toString()));
             peers.add(group.start("ZooKeeper server " + id, program, "ready"));
         }
         List<String> addresses = EnsembleLauncher.addresses(ports.subList(2 * PEERS, 3 * PEERS));
         ServerModes.awaitServing(addresses, READY_TIME);
-        JavaProgram zkCli = new JavaProgram(classPath, List.of("-Xmx256m", logging), "org.apache.zookeeper.ZooKeeperMain", List.of("-server", addresses.get(0), "get", "/"));
+        JavaProgram zkCli = new JavaProgram(
+                classPath,
+                List.of("-Xmx256m", logging),
+                "org.apache.zookeeper.ZooKeeperMain",
+                List.of("-server", addresses.get(0), "get", "/"));
         return new Running(peers, pauses, addresses, null, zkCli.builder());
     }
 
@@ -55,5 +63,5 @@ String logging = "-Dlogback.configurationFile=" + Files.writeString(group.direct
             lines.add("server." + (i + 1) + "=127.0.0.1:" + ports.get(i) + ":" + ports.get(PEERS + i));
         }
         return Files.write(data.resolve("zoo.cfg"), lines);
-}
+    }
 }

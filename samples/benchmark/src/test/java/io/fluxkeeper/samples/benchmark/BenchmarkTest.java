@@ -94,7 +94,8 @@ class BenchmarkTest {
 
     @Test
     void unknownValueIsPrintedAsADash() {
-        String row = Table.row(Options.parse("--workload", "get"), Workload.GET, measurement(20_000, -1), List.of(), null);
+        String row =
+                Table.row(Options.parse("--workload", "get"), Workload.GET, measurement(20_000, -1), List.of(), null);
 
         assertThat(row).contains("| - | 5.0 | - | - |");
     }

@@ -33,12 +33,12 @@ class ComparisonTest {
 
     @Test
     void ratiosPairAdjacentRoundsAndTheMedianSpansAllLaunches() {
-Options options = Options.parse("--workload", "set");
+        Options options = Options.parse("--workload", "set");
         List<Launch> first = List.of(launch(10, 100), launch(10, 10), launch(20, 20));
         List<Launch> second = List.of(launch(20, 200), launch(10, 10), launch(60, 60));
 
         List<String> lines = new ArrayList<>(ComparisonTable.header());
-lines.addAll(ComparisonTable.rows(options, List.of("ZooKeeper", "Fluxkeeper"), List.of(first, second)));
+        lines.addAll(ComparisonTable.rows(options, List.of("ZooKeeper", "Fluxkeeper"), List.of(first, second)));
 
         assertThat(lines)
                 .last()
@@ -55,27 +55,35 @@ lines.addAll(ComparisonTable.rows(options, List.of("ZooKeeper", "Fluxkeeper"), L
         List<StartCost> first = List.of(new StartCost(1, 90, 1), new StartCost(2, 90, 2));
         List<StartCost> second = List.of(new StartCost(2, 100, 0.5), new StartCost(2, 120, 1));
 
-        assertThat(ComparisonTable.starts(List.of("a", "b"), List.of(first, second))).last()
-            .isEqualTo("| b | 2.00 (2.00 to 2.00) | 1.50 (1.00 to 2.00) | 110 | 0.75 (0.50 to 1.00) | 0.50 (0.50 to 0.50) |");
+        assertThat(ComparisonTable.starts(List.of("a", "b"), List.of(first, second)))
+                .last()
+                .isEqualTo(
+                        "| b | 2.00 (2.00 to 2.00) | 1.50 (1.00 to 2.00) | 110 | 0.75 (0.50 to 1.00) | 0.50 (0.50 to 0.50) |");
     }
 
     @Test
     void shippedPlanStartsWithSingleWritesOnTheFreshEnsemble() {
-        assertThat(Plan.stages(Options.parse("--plan", "all.plan"))).map(ComparisonTable::label)
-            .startsWith("single, 100, 3 / 1, no warm-up").contains("single, 100, 3 / 1", "lock, 100, 3 / 3", "set, 20,000, 12 / 240");
+        assertThat(Plan.stages(Options.parse("--plan", "all.plan")))
+                .map(ComparisonTable::label)
+                .startsWith("single, 100, 3 / 1, no warm-up")
+                .contains("single, 100, 3 / 1", "lock, 100, 3 / 3", "set, 20,000, 12 / 240");
     }
 
     @Test
     void planRejectsOptionsThatWouldBeIgnored(@TempDir Path directory) throws IOException {
-        String plan = Files.writeString(directory.resolve("plan"), "--workload set --launches 2").toString();
+        String plan = Files.writeString(directory.resolve("plan"), "--workload set --launches 2")
+                .toString();
 
-        assertThatThrownBy(() -> Plan.stages(Options.parse("--plan", plan))).hasMessage("--plan: in '--workload set --launches 2': --launches must be on the command line");
-        assertThatThrownBy(() -> Plan.stages(Options.parse("--plan", plan, "--keys", "5"))).hasMessage("with --plan, --keys must be in the plan's lines");
+        assertThatThrownBy(() -> Plan.stages(Options.parse("--plan", plan)))
+                .hasMessage("--plan: in '--workload set --launches 2': --launches must be on the command line");
+        assertThatThrownBy(() -> Plan.stages(Options.parse("--plan", plan, "--keys", "5")))
+                .hasMessage("with --plan, --keys must be in the plan's lines");
     }
 
     @Test
     void protobufFieldsAreTaggedAndLengthPrefixed() {
-        assertThat(new ProtobufMessage().add(1, 300).add(2, "ab").toBytes()).containsExactly(0x08, 0xac, 0x02, 0x12, 2, 'a', 'b');
+        assertThat(new ProtobufMessage().add(1, 300).add(2, "ab").toBytes())
+                .containsExactly(0x08, 0xac, 0x02, 0x12, 2, 'a', 'b');
     }
 
     @Test

@@ -45,7 +45,8 @@ public final class ChildProcess {
     }
 
     static ChildProcess start(String name, ProcessBuilder program, String readyMark) throws IOException {
-        ChildProcess child = new ChildProcess(name, program.redirectErrorStream(true).start());
+        ChildProcess child =
+                new ChildProcess(name, program.redirectErrorStream(true).start());
         Thread reader = new Thread(() -> child.read(readyMark), "output-of-" + name);
         reader.setDaemon(true);
         reader.start();
