@@ -53,8 +53,6 @@ public final class CompactCodec implements MessageCodec {
     private static final Set<Class<?>> TYPES = typesOf(ROUTES);
     private static final Set<Class<?>> FIXED_TYPES = typesOf(FIXED);
 
-    private static final ApiCodec JSON = ApiCodec.of(ApiCodec.Format.JSON);
-
     private static final String STREAMS_UNSUPPORTED =
             "streams have no compact encoding; use the connection's format (JSON or CBOR)";
 
@@ -80,7 +78,7 @@ public final class CompactCodec implements MessageCodec {
             if (!has(message.getClass())) {
                 throw new IllegalArgumentException(STREAMS_UNSUPPORTED);
             }
-            JSON.write(message, out);
+            ApiCodec.of(ApiCodec.Format.JSON).write(message, out);
             return;
         }
         BinaryWriter bytes = new BinaryWriter(BYTES_TYPICAL);
@@ -121,7 +119,7 @@ public final class CompactCodec implements MessageCodec {
         if (!has(type)) {
             throw new MalformedRequestException(ErrorCode.MALFORMED, STREAMS_UNSUPPORTED);
         } else if (!FIXED_TYPES.contains(type)) {
-            return JSON.readRequest(type, bytes, offset, length);
+            return ApiCodec.of(ApiCodec.Format.JSON).readRequest(type, bytes, offset, length);
         }
         BinaryReader in = new BinaryReader(bytes, offset, length);
         try {
@@ -190,7 +188,7 @@ public final class CompactCodec implements MessageCodec {
         if (!has(type)) {
             throw new IllegalArgumentException(STREAMS_UNSUPPORTED);
         } else if (!FIXED_TYPES.contains(type)) {
-            return JSON.readReply(type, bytes, offset, length);
+            return ApiCodec.of(ApiCodec.Format.JSON).readReply(type, bytes, offset, length);
         }
         BinaryReader in = new BinaryReader(bytes, offset, length);
         try {

@@ -46,11 +46,15 @@ public final class Cli {
 
     /** Parses and runs one command: the process's arguments, or one line of the shell. */
     static int execute(CommandEnvironment root, Console console, String... args) {
-        return commandLine(root, console).execute(ArgumentFiles.escapeData(args));
+        return commandLine(root, console, args).execute(ArgumentFiles.escapeData(args));
     }
 
-    static CommandLine commandLine(CommandEnvironment root, Console console) {
+    /** @param args the arguments to be parsed; without any, the parser knows all commands */
+    static CommandLine commandLine(CommandEnvironment root, Console console, String... args) {
         CommandLine commandLine = new CommandLine(root);
+        if (root instanceof RootCommand) {
+            Subcommands.neededFor(commandLine.getCommandSpec(), args).forEach(commandLine::addSubcommand);
+        }
         // Report an unknown option as an error. A negative number is still read as a value, as in `set --version -1 /a
         // x`.
         commandLine.setUnmatchedOptionsArePositionalParams(false);
@@ -59,7 +63,7 @@ public final class Cli {
         commandLine.setOut(new PrintWriter(console.stdout(), true, StandardCharsets.UTF_8));
         commandLine.setErr(new PrintWriter(console.stderr(), true, StandardCharsets.UTF_8));
         commandLine.setParameterExceptionHandler(
-                (wrong, args) -> usageError(wrong.getCommandLine(), UsageErrors.describe(wrong, args), console));
+                (wrong, typed) -> usageError(wrong.getCommandLine(), UsageErrors.describe(wrong, typed), console));
         commandLine.setExecutionStrategy(parsed -> {
             String mistaken = UsageErrors.hostAfterHelpError(parsed);
             return mistaken == null

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -33,8 +34,10 @@ import picocli.CommandLine.Spec;
             "Run 'fluxkeeper backup' to save the whole state of an ensemble.",
             "Exit codes: 0 success, 1 rejected by the service, 2 usage error,",
             "3 no peer reachable within --timeout."
-        },
-        subcommands = {
+        })
+final class RootCommand extends CommandEnvironment implements AutoCloseable {
+    /** Not in the annotation, so that {@link Subcommands} can load only the one that runs. */
+    static final List<Class<?>> SUBCOMMANDS = List.of(
             CreateCommand.class,
             GetCommand.class,
             SetCommand.class,
@@ -66,9 +69,8 @@ import picocli.CommandLine.Spec;
             ContextCommand.class,
             ShellCommand.class,
             HelpCommand.class,
-            VersionCommand.class
-        })
-final class RootCommand extends CommandEnvironment implements AutoCloseable {
+            VersionCommand.class);
+
     /** The address of a peer started without options. */
     static final String ADDRESS_DEFAULT = "127.0.0.1:7400";
 
