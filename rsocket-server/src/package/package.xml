@@ -17,10 +17,6 @@
       <fileMode>0755</fileMode>
     </file>
     <file>
-      <source>src/package/bin/server.options</source>
-      <outputDirectory>bin</outputDirectory>
-    </file>
-    <file>
       <source>src/package/bin/fluxkeeper.cmd</source>
       <outputDirectory>bin</outputDirectory>
       <lineEnding>dos</lineEnding>
@@ -60,6 +56,14 @@
     </file>
   </files>
   <fileSets>
+    <fileSet>
+      <directory>src/package/bin</directory>
+      <outputDirectory>bin</outputDirectory>
+      <includes>
+        <include>*.bash</include>
+        <include>*.options</include>
+      </includes>
+    </fileSet>
     <!-- The manual and the examples that it links to, laid out as in the repository so that relative links work. -->
     <fileSet>
       <directory>${project.basedir}/..</directory>

@@ -23,8 +23,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine;
 
 /** The server's entry point: reads the flags and the configuration file, and runs a peer until it stops. */
 public final class Main {
@@ -77,10 +77,16 @@ public final class Main {
     }
 
     public static void main(String[] args) {
+        configureProcess();
+        System.exit(execute(args));
+    }
+
+    /** Applies the settings that affect the whole JVM, which an embedded peer leaves to its host. */
+    static void configureProcess() {
         setPropertyIfAbsent(ProcessLogging.CONFIGURATION_FILE, "fluxkeeper-logback.xml");
         setPropertyIfAbsent(LEAK_DETECTION, "disabled");
+        setPropertyIfAbsent("io.netty.jfr.enabled", "false"); // its event classes cannot be archived
         HeapExhausted.installHandler();
-        System.exit(execute(args));
     }
 
     /**

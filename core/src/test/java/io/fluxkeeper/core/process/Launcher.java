@@ -31,6 +31,8 @@ public final class Launcher {
 
     private Launcher() {
         environment("JAVA_HOME", JAVA_HOME.toString());
+        // Otherwise bin/fluxkeeper would archive each test's installation into the developer's cache.
+        environment("FLUXKEEPER_CACHE", "off");
     }
 
     /** Launches any program. */

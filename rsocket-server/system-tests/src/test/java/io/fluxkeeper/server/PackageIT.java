@@ -12,6 +12,7 @@ import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,16 +67,21 @@ class PackageIT {
     }
 
     @Test
+    @Tag("slow")
+    @Timeout(300)
     void launcherUsesTheClassDataSharingArchive() throws Exception {
         assertThat(run(command(temporary, unpacked.resolve("bin/archive-classes"))))
-                .doesNotContainIgnoringCase("error");
+                .isEmpty();
 
         for (String[] command : new String[][] {{"--version"}, {"server", "--version"}}) {
             Launcher strict = command(temporary, launcher, List.of(command));
             for (String options : List.of("FLUXKEEPER_OPTS", "FLUXKEEPER_SERVER_OPTS")) {
-                strict.environment(options, "-Xshare:on"); // fails without the class archive
+                strict.environment(options, "-Xmx512m -Xshare:on -Xlog:class+load:file=classes.log");
             }
             assertThat(run(strict)).startsWith("fluxkeeper ").hasLineCount(1);
+            assertThat(temporary.resolve("classes.log"))
+                    .content()
+                    .contains("picocli.CommandLine source: shared objects file");
         }
         try (Stream<Path> archives = Files.list(unpacked.resolve("lib"))) {
             assertThat(archives.filter(file -> file.toString().endsWith(".jsa")))

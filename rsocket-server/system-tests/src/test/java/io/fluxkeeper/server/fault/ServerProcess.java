@@ -31,8 +31,11 @@ final class ServerProcess {
 
     static final Path JAVA = Launcher.jdkTool("java");
 
-    private static final Path SHIPPED_OPTIONS =
-            Path.of("src", "package", "bin", "server.options").toAbsolutePath();
+    /** Prints the options that the launcher in {@code $0} adds to the user's options {@code $1}. */
+    private static final String SHIPPED_OPTIONS = """
+            home=$0; source "$home/bin/jvm.bash"
+            read_user_options "$1"; add_server_options; printf '%s\\n' "${options[@]}"
+            """;
 
     private static final String ID = "--id";
     private static final String HEAP = "-Xmx";
@@ -47,6 +50,7 @@ final class ServerProcess {
     private @Nullable List<String> classes;
     private ChildProcess process;
     private long outputBefore;
+    private boolean usesShippedOptions;
 
     /** @param more additional flags */
     ServerProcess(int id, String ensemble, String clientAddress, Path directory, List<String> more) {
@@ -88,7 +92,7 @@ final class ServerProcess {
 
     /** Uses the launchers' JVM options from the next start. {@link #heap} still applies. */
     void withShippedOptions() {
-        command.add(1, "@" + SHIPPED_OPTIONS);
+        usesShippedOptions = true;
     }
 
     /** Enables the optimizing compiler from the next start, which pays off in a process that runs for minutes. */
@@ -119,10 +123,27 @@ final class ServerProcess {
             List<String> whole = new ArrayList<>(launcher);
             whole.addAll(command);
             whole.addAll(launcher.size() + 1, classOptions());
+            if (usesShippedOptions) {
+                whole.addAll(launcher.size() + 1, shippedOptions());
+            }
             process = Launcher.command(whole).appendOutputTo(output).start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private List<String> shippedOptions() {
+        String given = String.join(" ", command.subList(1, command.indexOf(ID)));
+        return Launcher.command(
+                        "bash",
+                        "-euc",
+                        SHIPPED_OPTIONS,
+                        Path.of("src", "package").toAbsolutePath(),
+                        given)
+                .run()
+                .output()
+                .lines()
+                .toList();
     }
 
     /** Timed runs compare different programs, so they use no class archive. */

@@ -47,6 +47,7 @@ class StarterIT {
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
         launcher.environment().put("FLUXKEEPER_SERVER_OPTS", "-Xmx256m -XX:TieredStopAtLevel=1");
+        launcher.environment().put("FLUXKEEPER_CACHE", "off");
         peer = launcher.start();
         await().atMost(TIMEOUT).untilAsserted(() -> assertThat(output).content().contains("clients at "));
         address = Files.readString(output).replaceAll("(?s).*clients at ([0-9.:]+).*", "$1");

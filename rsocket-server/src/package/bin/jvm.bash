@@ -1,0 +1,121 @@
+#!/usr/bin/env bash
+# Finds Java and chooses its options. Sourced with $home set to the installation. Must run in macOS's bash 3.2.
+: "${home:?}"
+
+java=${JAVA_HOME:+$JAVA_HOME/bin/}java
+if ! command -v "$java" > /dev/null; then
+  echo "fluxkeeper: cannot find $java; install Java 17 or later, or set JAVA_HOME to its directory" >&2
+  exit 127
+fi
+
+MIB=$((1024 * 1024))
+# The serial collector uses the least CPU time, but its pauses grow with the heap.
+SERIAL_HEAP_MAX=$((1024 * MIB))
+# The smallest heaps that the sizes in serial.options and g1.options fit.
+SIZED_HEAP_MIN=$((256 * MIB))
+SIZED_INITIAL_HEAP_MIN=$((128 * MIB))
+# An @-file may name a VMOptionsFile, which may name a Flags file.
+FILE_DEPTH_MAX=3
+
+# Each pattern matches the start of an option.
+COLLECTOR='-XX:([+-]Use(Serial|Parallel|G1|Z|Shenandoah|Epsilon)GC|\+AggressiveHeap)'
+G1_TUNING='-XX:[+-]?(G1|MaxGCPauseMillis|InitiatingHeapOccupancyPercent|UseStringDeduplication)'
+MAX_HEAP='-X?mx|-XX:(MaxHeapSize|M(ax|in)RAM|[+-]UseContainerSupport)'
+INITIAL_HEAP='-X?ms|-XX:((Initial|Min)HeapSize|InitialRAM)'
+YOUNG_SIZE='-Xmn|-XX:((Max)?NewSize|NewRatio|OldSize|G1(Max)?NewSizePercent)'
+FREE_RATIO='-XX:M(in|ax)HeapFreeRatio'
+
+# Since Java 24 the JVM warns that RSocket uses sun.misc.Unsafe. Older JVMs ignore this property.
+options=(-Dsun.misc.unsafe.memory.access=allow)
+
+# expand TEXT [DEPTH [PREFIX]]: prints the options in TEXT and in the files that it names, separated by spaces
+expand() {
+  local word depth=${2:-0}
+  set -f
+  for word in ${1//[\"\'$'\r']/}; do
+    case $word in
+      @*) expand_file "${word#@}" "$depth" ;;
+      -XX:VMOptionsFile=*) expand_file "${word#*=}" "$depth" ;;
+      -XX:Flags=*) expand_file "${word#*=}" "$depth" -XX: ;;
+      *) printf '%s ' "${3:-}$word" ;;
+    esac
+  done
+}
+
+# expand_file FILE [DEPTH [PREFIX]]: leaves it to the JVM to report an unreadable file
+expand_file() {
+  local line depth=${2:-0}
+  [[ -f $1 && -r $1 && $depth -lt $FILE_DEPTH_MAX ]] || return 0
+  while read -r line || [ -n "$line" ]; do
+    expand "${line%%#*}" $((depth + 1)) "${3:-}"
+  done < "$1"
+}
+
+# read_user_options OPTIONS: sets $user to these and the JVM's own variables, in the JVM's order of precedence
+read_user_options() {
+  user=$(expand "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} $1 ${_JAVA_OPTIONS:-}")
+}
+
+# has PATTERN OPTIONS
+has() {
+  local pattern=" ($1)"
+  [[ " $2" =~ $pattern ]]
+}
+
+# heap_sizes OPTIONS: sets $max_heap and $initial_heap in bytes, or to 0 if the JVM rejects the options.
+# The JVM knows a container's limits. It gets only the heap options, since agents and logs have side effects.
+heap_sizes() {
+  local option sizes probe=(-XX:+UseSerialGC -Xint -XX:+PrintFlagsFinal)
+  for option in $1; do
+    ! has "$MAX_HEAP|$INITIAL_HEAP" "$option" || probe+=("$option")
+  done
+  sizes=$(
+    unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+    "$java" "${probe[@]}" -version 2> /dev/null < /dev/null
+  ) || true
+  max_heap=0 initial_heap=0
+  if [[ $sizes =~ \ MaxHeapSize\ +=\ ([0-9]+) ]]; then max_heap=${BASH_REMATCH[1]}; fi
+  if [[ $sizes =~ \ InitialHeapSize\ +=\ ([0-9]+) ]]; then initial_heap=${BASH_REMATCH[1]}; fi
+}
+
+# conflicts OPTION GIVEN: whether the JVM could reject a collector's default option, or let it override a given one
+conflicts() {
+  if has "$FREE_RATIO" "$1"; then
+    has "$FREE_RATIO" "$2"
+  elif ! has "$INITIAL_HEAP|$YOUNG_SIZE" "$1"; then
+    has "${1%%=*}=" "$2"
+  elif has "$YOUNG_SIZE" "$2" || ((max_heap < SIZED_HEAP_MIN)); then
+    true
+  else
+    has "$INITIAL_HEAP" "$2" && { has "$INITIAL_HEAP" "$1" || ((initial_heap < SIZED_INITIAL_HEAP_MIN)); }
+  fi
+}
+
+add_server_options() {
+  local given option defaults='' collector=''
+  # An operator may have edited server.options.
+  given="$(expand_file "$home/bin/server.options") $user"
+  heap_sizes "$given"
+  if ! has "$COLLECTOR" "$given"; then
+    collector=-XX:+UseSerialGC
+    if ((max_heap > SERIAL_HEAP_MAX)) || has "$G1_TUNING" "$given"; then collector=-XX:+UseG1GC; fi
+    options+=("$collector")
+  fi
+  case "$given $collector" in
+    *-XX:+UseG1GC*) defaults=$(expand_file "$home/bin/g1.options") ;;
+    *-XX:+UseSerialGC*) defaults=$(expand_file "$home/bin/serial.options") ;;
+  esac
+  for option in $defaults; do
+    conflicts "$option" "$given" || options+=("$option")
+  done
+  options+=("@$home/bin/server.options")
+  # Repeat the user's heap size, because the command line overrides JAVA_TOOL_OPTIONS and JDK_JAVA_OPTIONS.
+  for option in $user; do
+    ! has "$MAX_HEAP" "$option" || options+=("$option")
+  done
+}
+
+add_command_options() {
+  options+=("@$home/bin/cli.options")
+  has "$COLLECTOR" "$user" || options+=(-XX:+UseSerialGC)
+}
