@@ -29,6 +29,12 @@
       <artifactId>snappy-java</artifactId>
       <version>1.1.10.12</version>
     </dependency>
+    <!-- The logging library of ZooKeeper's distribution. -->
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <version>1.3.15</version>
+    </dependency>
     <!-- For zkCli. -->
     <dependency>
       <groupId>commons-cli</groupId>

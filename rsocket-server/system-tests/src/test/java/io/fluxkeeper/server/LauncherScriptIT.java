@@ -42,7 +42,7 @@ class LauncherScriptIT {
         home = temporary.resolve("in stalled");
         cache = temporary.toRealPath().resolve("my cache");
         Files.createDirectories(home.resolve("lib"));
-        run(Launcher.command("cp", "-R", System.getProperty("bin", "src/package/bin"), home));
+        run(Launcher.command("cp", "-R", "src/package/bin", home));
 for (String jar : List.of("fluxkeeper-server.jar", "fluxkeeper-cli.jar")) {
 new JarOutputStream(Files.newOutputStream(home.resolve("lib").resolve(jar)), new Manifest()).close();
 }
