@@ -72,6 +72,10 @@ add_archive_options() {
     fi
   fi
   options+=("-XX:SharedArchiveFile=$directory/$1.jsa")
-  # The JVM reports on standard output that an archive does not suit its options. Keep a log that the user asked for.
-  has '-Xlog|-verbose|-XX:\+PrintGC' "$user" || options+=(-Xlog:disable -Xlog:all=error:stderr)
+  # An archive that does not suit the user's options is harmless, but the JVM would report it on standard output.
+  if has '-Xlog|-verbose|-XX:\+PrintGC' "$user"; then
+    options+=(-Xlog:cds=off)
+  else
+    options+=(-Xlog:disable '-Xlog:all=error,cds=off:stderr')
+  fi
 }

@@ -52,7 +52,8 @@ final class TrainingRun {
         Main.configureProcess();
         for (int id = 1; id <= PEERS; id++) {
             // A peer without an admin port uses another meter registry.
-            Path config = Files.writeString(directory.resolve(id + ".yaml"), id == 1 ? "admin: 127.0.0.1:0" : "admin: off");
+            String admin = id == 1 ? "127.0.0.1:0" : "off";
+            Path config = Files.writeString(directory.resolve(id + ".yaml"), "admin: " + admin);
             startPeer(
                     "--id=" + id,
                     "--ensemble=" + members,

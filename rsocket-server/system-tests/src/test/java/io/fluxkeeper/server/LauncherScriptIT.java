@@ -43,9 +43,9 @@ class LauncherScriptIT {
         cache = temporary.toRealPath().resolve("my cache");
         Files.createDirectories(home.resolve("lib"));
         run(Launcher.command("cp", "-R", "src/package/bin", home));
-for (String jar : List.of("fluxkeeper-server.jar", "fluxkeeper-cli.jar")) {
-new JarOutputStream(Files.newOutputStream(home.resolve("lib").resolve(jar)), new Manifest()).close();
-}
+        for (String jar : List.of("fluxkeeper-server.jar", "fluxkeeper-cli.jar")) {
+            new JarOutputStream(Files.newOutputStream(home.resolve("lib").resolve(jar)), new Manifest()).close();
+        }
         script("archive-classes", "echo run >> \"$2/runs\"");
         script("java", "echo \"$@\"");
     }
