@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /** A connection of Fluxkeeper's native client. It also runs with the clients of earlier releases. */
+@SuppressWarnings("deprecation") // earlier releases lack the replacements
 final class FluxkeeperConnection implements LoadConnection {
     private final FluxkeeperClient client;
 
