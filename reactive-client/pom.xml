@@ -13,7 +13,7 @@
   <description>The reactive client and its recipes</description>
 
   <properties>
-    <javadoc.api>**/client/*.java,**/barrier/*.java,**/config/*.java,**/leader/*.java,**/lock/*.java,**/member/*.java,**/partition/*.java,**/queue/*.java,**/task/*.java</javadoc.api>
+    <javadoc.api>**/client/*.java,**/recipe/*.java,**/barrier/*.java,**/config/*.java,**/leader/*.java,**/lock/*.java,**/member/*.java,**/partition/*.java,**/queue/*.java,**/task/*.java</javadoc.api>
     <!-- Unit tests here run without the C2 compiler, which would cost a third more CPU time than it saves. Only
          simulations and password hashing benefit from it. -->
     <test.unitArgLine>-XX:TieredStopAtLevel=1</test.unitArgLine>

@@ -4,7 +4,6 @@ import io.fluxkeeper.client.ObserveSpec
 import io.fluxkeeper.client.TreeEvent
 import io.fluxkeeper.client.recipe.leader.Election
 import io.fluxkeeper.core.znode.Stat
-import io.fluxkeeper.core.znode.ZnodeData
 import io.fluxkeeper.testing.FluxkeeperExtension
 import kotlin.reflect.typeOf
 import kotlinx.coroutines.CompletableDeferred
@@ -42,7 +41,7 @@ class CoroutinesTest {
         val greeting = client.at("/greeting")
         assertNull(greeting.text().awaitSingleOrNull())
 
-        greeting.put(ZnodeData.text("hello")).awaitSingle()
+        greeting.put("hello").awaitSingle()
 
         val events = client.observe(ObserveSpec.znode("/greeting").includingData().untilExact()).asFlow()
         assertEquals(listOf("hello"), events.filterIsInstance<TreeEvent.Present>().map { it.text() }.toList())

@@ -3,6 +3,7 @@ package example;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.barrier.Barrier;
 import io.fluxkeeper.client.recipe.barrier.Latch;
 import io.fluxkeeper.client.recipe.config.Counter;
@@ -21,13 +22,11 @@ import io.fluxkeeper.client.recipe.task.Tasks;
 import io.fluxkeeper.testing.FluxkeeperExtension;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /** The blocking form of each recipe, as the manual shows it. */
 @Timeout(120)
@@ -49,10 +48,6 @@ class BlockingCallsTest {
     private final Worker worker = Worker.named("host-7");
     private final List<Object> done = new CopyOnWriteArrayList<>();
 
-    static <T> Mono<T> blocking(Callable<T> work) {
-        return Mono.fromCallable(work).subscribeOn(Schedulers.boundedElastic());
-    }
-
     /** Would fail on an event loop. */
     private String run(Object input) {
         Mono.delay(Duration.ofMillis(1)).block();
@@ -70,17 +65,18 @@ class BlockingCallsTest {
         latch.countDown(client).block();
         queue.put(client, "a mail").block();
 
-        lock.using(client, fence -> blocking(() -> run(fence))).blockLast();
-        election.lead(client, term -> blocking(() -> run(term))).blockLast();
+        lock.using(client, fence -> Work.blocking(() -> run(fence))).blockLast();
+        election.lead(client, term -> Work.blocking(() -> run(term))).blockLast();
         Membership membership = group.join(client, "host-7", null).block();
         var instances = services.instances(client, "billing").blockFirst();
-        parts.work(client, worker, held -> blocking(() -> run(held))).blockFirst();
-        tasks.work(client, worker, task -> blocking(() -> run(task.input()))).block();
+        parts.work(client, worker, held -> Work.blocking(() -> run(held))).blockFirst();
+        tasks.work(client, worker, task -> Work.blocking(() -> run(task.input())))
+                .block();
         String value = setting.get(client).block();
         long count = counter.add(client, 1).block();
         barrier.pass(client).block();
         latch.opened(client).block();
-        queue.consume(client, 1, mail -> blocking(() -> run(mail))).blockFirst();
+        queue.consume(client, 1, mail -> Work.blocking(() -> run(mail))).blockFirst();
 
         assertThat(done).hasSize(5).endsWith("a task", "a mail");
         assertThat(value).isEqualTo("on");

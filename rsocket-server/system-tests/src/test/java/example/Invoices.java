@@ -2,9 +2,9 @@ package example;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Fence;
 import io.fluxkeeper.client.recipe.lock.LeaseLostException;
-import io.fluxkeeper.client.recipe.lock.Locks;
 import io.fluxkeeper.testing.simulated.SimulatedEnsemble;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,8 +38,8 @@ public final class Invoices {
         for (String name : List.of("billing-1", "billing-2")) {
             ensemble.start(
                     name,
-                    client -> Locks.of(client)
-                            .usingLock("/locks/invoices", fence -> issue.apply(invoices, fence))
+                    client -> DistributedLock.of("/locks/invoices")
+                            .using(client, fence -> issue.apply(invoices, fence))
                             .onErrorComplete(LeaseLostException.class)
                             .repeat());
         }

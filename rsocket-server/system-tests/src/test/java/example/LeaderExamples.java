@@ -3,7 +3,6 @@ package example;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.leader.Election;
 import io.fluxkeeper.client.recipe.lock.Contender;
-import io.fluxkeeper.core.znode.ZnodeData;
 import java.time.Duration;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -21,8 +20,7 @@ public final class LeaderExamples {
                         client,
                         term -> Flux.interval(Duration.ofSeconds(1))
                                 .onBackpressureDrop()
-                                .concatMap(tick ->
-                                        term.fence().write(multi -> multi.set("/clock", ZnodeData.json(tick), -1))))
+                                .concatMap(tick -> term.fence().run(multi -> multi.set("/clock", tick))))
                 .then();
     }
 

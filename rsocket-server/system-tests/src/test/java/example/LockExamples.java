@@ -3,7 +3,6 @@ package example;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
-import io.fluxkeeper.core.znode.ZnodeData;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import reactor.core.publisher.Mono;
@@ -18,9 +17,8 @@ public final class LockExamples {
                 .using(
                         client,
                         fence -> client.at("/accounts/7")
-                                .json(Integer.class)
-                                .map(balance -> ZnodeData.json(balance + amount))
-                                .flatMap(balance -> fence.write(multi -> multi.set("/accounts/7", balance, -1))))
+                                .value(Integer.class)
+                                .flatMap(balance -> fence.run(multi -> multi.set("/accounts/7", balance + amount))))
                 .then();
     }
 

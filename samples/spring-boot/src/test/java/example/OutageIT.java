@@ -1,11 +1,9 @@
 package example;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.server.EmbeddedEnsemble;
 import java.io.IOException;
@@ -21,7 +19,6 @@ import java.util.regex.Pattern;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** Runs the packaged application in a child process while Fluxkeeper is stopped and started. */
@@ -87,9 +84,7 @@ class OutageIT {
         String path = "/config/greeter/greeting";
         Mono.usingWhen(
                         FluxkeeperClient.builder().addresses(address).connect(),
-                        client -> Flux.just("/config", "/config/greeter", path)
-                                .concatMap(each -> client.create(each, null).onErrorComplete(NodeExistsException.class))
-                                .then(client.set(path, greeting.getBytes(UTF_8))),
+                        client -> client.at(path).put(greeting),
                         FluxkeeperClient::close)
                 .block(PATIENCE);
     }

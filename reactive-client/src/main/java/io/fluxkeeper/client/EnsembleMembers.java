@@ -34,7 +34,7 @@ public final class EnsembleMembers {
 
     /** Returns the members as known to the connected peer. */
     public Mono<ServerReply.Members> list() {
-        return client.listMembers();
+        return client.admin().listMembers();
     }
 
     /**
@@ -60,8 +60,8 @@ public final class EnsembleMembers {
                     byte[] data = changed(present, changes, all).toBytes();
                     Integer version = present.version();
                     return version == null
-                            ? client.create(MemberList.PATH, data).then()
-                            : client.set(MemberList.PATH, data, version).then();
+                            ? client.raw().create(MemberList.PATH, data).then()
+                            : client.raw().set(MemberList.PATH, data, version).then();
                 })
                 .retryWhen(Retry.max(RETRIES_MAX)
                         .filter(error -> error instanceof BadVersionException || error instanceof NodeExistsException)

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -27,6 +28,7 @@ public final class FluxkeeperClientBuilder {
     private final List<Address> addresses = new ArrayList<>();
     private final List<ClientRequest.Authenticate> credentials = new ArrayList<>();
     private RootPath root = RootPath.NONE;
+    private Codec codec = Codec.json();
     private boolean session = true;
     private boolean closeOnExit;
     private boolean lasting;
@@ -211,8 +213,8 @@ public final class FluxkeeperClientBuilder {
 
     /**
      * Closes the client in a JVM shutdown hook (also on SIGTERM), so that its locks and leadership are released
-     * immediately rather than at session expiry. Shutdown waits up to five seconds for this. Stop any work that depends
-     * on those locks first.
+     * immediately rather than at session expiry. Shutdown waits up to five seconds for this. The work of recipes is
+     * stopped first.
      */
     public FluxkeeperClientBuilder closeOnExit() {
         closeOnExit = true;
@@ -272,6 +274,12 @@ public final class FluxkeeperClientBuilder {
         return this;
     }
 
+    /** Sets the codec for typed values, including those of settings, queues and tasks; JSON by default. */
+    public FluxkeeperClientBuilder codec(Codec values) {
+        codec = Objects.requireNonNull(values, "codec");
+        return this;
+    }
+
     /** Replaces the clock and timers, for tests. */
     FluxkeeperClientBuilder timer(Timer other) {
         timer = other;
@@ -299,18 +307,24 @@ public final class FluxkeeperClientBuilder {
         Random randomSource = random;
         boolean closes = closeOnExit;
         RootPath top = root;
+        Codec values = codec;
         boolean createsRoot = session && !top.isNone();
         return Mono.defer(() -> ClientSession.open(
                         options,
                         ClientLoop.next(clock),
                         randomSource == null ? SimulatedHost.newRandom() : randomSource))
-                .map(opened -> new FluxkeeperClient(opened, top))
+                .map(opened -> new FluxkeeperClient(opened, top, values))
                 .transform(opening -> createsRoot ? opening.flatMap(MissingZnodes::ensureRoot) : opening)
                 .doOnNext(client -> {
                     if (closes && !SimulatedHost.isInUse()) {
                         ShutdownHookCloser.add(client);
                     }
                 });
+    }
+
+    /** Like {@link #connect}, but blocks, and returns a resource for {@code try}. Throws the failure. */
+    public FluxkeeperConnection open() {
+        return new FluxkeeperConnection(connect().blockOptional().orElseThrow());
     }
 
     /**
@@ -323,9 +337,9 @@ public final class FluxkeeperClientBuilder {
     public FluxkeeperClient start() {
         ClientSession started = ClientSession.inBackground(
                 options(), ClientLoop.next(timer), random == null ? SimulatedHost.newRandom() : random);
-        FluxkeeperClient client = new FluxkeeperClient(started, root);
+        FluxkeeperClient client = new FluxkeeperClient(started, root, codec);
         if (session && !root.isNone()) {
-            MissingZnodes.createAhead(new FluxkeeperClient(started, RootPath.NONE), root.top());
+            MissingZnodes.createAhead(client.withoutRoot(), root.top());
         }
         if (closeOnExit && !SimulatedHost.isInUse()) {
             ShutdownHookCloser.add(client);
@@ -343,7 +357,7 @@ public final class FluxkeeperClientBuilder {
     }
 
     /**
-     * Queries the status of every address, like {@link FluxkeeperClient#statusOfAllPeers(Duration)}, but needs no
+     * Queries the status of every address, like {@link FluxkeeperAdmin#statusOfAllPeers(Duration)}, but needs no
      * connected client, so it also works when no peer is reachable. Nothing is sent until the result is subscribed to.
      *
      * @param timeout for the whole call; the other timeouts do not apply

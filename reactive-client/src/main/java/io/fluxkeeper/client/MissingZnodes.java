@@ -17,7 +17,7 @@ final class MissingZnodes {
 
     /** Creates the znode and its parents, unless they exist. */
     static Mono<Void> create(FluxkeeperClient client, ZnodePath znode) {
-        return withParents(client, znode, client.create(znode.value(), null))
+        return withParents(client, znode, client.raw().create(znode.value(), null))
                 .then()
                 .onErrorComplete(NodeExistsException.class);
     }
@@ -37,7 +37,8 @@ final class MissingZnodes {
      * use an existing root but not create one.
      */
     static Mono<FluxkeeperClient> ensureRoot(FluxkeeperClient client) {
-        Mono<Void> rootExists = client.exists("/")
+        Mono<Void> rootExists = client.raw()
+                .exists("/")
                 .hasElement()
                 .onErrorReturn(MissingZnodes::isUnreadable, true)
                 .flatMap(exists -> exists ? Mono.empty() : create(client, ZnodePath.ROOT));
@@ -58,7 +59,8 @@ final class MissingZnodes {
                 .expand(path -> Mono.justOrEmpty(path.parent()))
                 .filter(path -> !path.isRoot())
                 .sort()
-                .flatMap(path -> client.create(path.value(), null)
+                .flatMap(path -> client.raw()
+                        .create(path.value(), null)
                         .onErrorComplete(RefusedException.class)) // already exists, or access denied
                 .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, RETRY_DELAY).filter(RetryableException.class::isInstance))
                 .onErrorComplete(FluxkeeperException.class) // the application's own calls report the same error

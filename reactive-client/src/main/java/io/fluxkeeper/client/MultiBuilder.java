@@ -34,6 +34,16 @@ public final class MultiBuilder {
         return add(spec::operation);
     }
 
+    /** Creates a znode with text or a typed value. */
+    public MultiBuilder create(String path, Object value, CreateMode mode) {
+        return create(CreateSpec.of(path).mode(mode), value);
+    }
+
+    /** Creates the znode described by the spec, with text or a typed value as its data. */
+    public MultiBuilder create(CreateSpec spec, Object value) {
+        return add(() -> spec.data(client.encode(value)).operation());
+    }
+
     /** @param version the expected ACL version, or -1 for any */
     public MultiBuilder setAcl(String path, @Nullable List<Acl> acl, int version) {
         return add(() -> new Operation.SetAcl(ZnodePath.of(path), acl, version));
@@ -42,6 +52,21 @@ public final class MultiBuilder {
     /** @param version the expected version, or -1 for any */
     public MultiBuilder set(String path, byte @Nullable [] data, int version) {
         return add(() -> new Operation.SetData(ZnodePath.of(path), NullableBytes.of(data), version));
+    }
+
+    /** Like {@link #set(String, byte[], int)}, with text or a typed value. */
+    public MultiBuilder set(String path, Object value, int version) {
+        return add(() -> new Operation.SetData(ZnodePath.of(path), client.encode(value), version));
+    }
+
+    /** Sets bytes, text or a typed value, regardless of the version. */
+    public MultiBuilder set(String path, Object value) {
+        return set(path, value, Operation.ANY_VERSION);
+    }
+
+    /** Like {@link #getAndSet(String, byte[], int)}, with text or a typed value. */
+    public MultiBuilder getAndSet(String path, Object value, int version) {
+        return add(() -> new Operation.SetData(ZnodePath.of(path), client.encode(value), version, true));
     }
 
     /** Like {@link #set}, but the result includes the previous value. */
@@ -82,11 +107,12 @@ public final class MultiBuilder {
         return commit().map(done -> new Outcome(done.zxid(), true, done.results()));
     }
 
-    /** Like {@link #run}, but returns the full response. The results are in the order of the operations. */
+    /** @deprecated Use {@link #run}. */
+    @Deprecated
     public Mono<ServerReply.MultiDone> commit() {
         return validationError != null
                 ? Mono.error(FluxkeeperClient.badArguments(validationError))
-                : client.multi(operations);
+                : client.raw().multi(operations);
     }
 
     List<Operation> operations() {
@@ -94,11 +120,12 @@ public final class MultiBuilder {
     }
 
     /** The validation error of the first invalid operation, or null. */
-    @Nullable IllegalArgumentException validationError() {
+    @Nullable
+    IllegalArgumentException validationError() {
         return validationError;
     }
 
-    /** Defers a validation error to {@link #commit}, so that it arrives as an error signal as with any other call. */
+    /** Defers a validation error to {@link #run}, so that it arrives as an error signal as with any other call. */
     private MultiBuilder add(java.util.function.Supplier<Operation> operation) {
         try {
             operations.add(operation.get());

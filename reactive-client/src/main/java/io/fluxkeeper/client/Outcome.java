@@ -73,6 +73,11 @@ public final class Outcome {
         throw wrongType(operation, "deleteSubtree");
     }
 
+    /** Returns the outcome without its first operations, such as a fence's checks. The rest are numbered from 0. */
+    public Outcome skip(int operations) {
+        return new Outcome(zxid, held, results.subList(operations, results.size()));
+    }
+
     private OperationResult result(int operation) {
         if (operation < 0 || operation >= results.size()) {
             throw new IllegalArgumentException("operation index " + operation

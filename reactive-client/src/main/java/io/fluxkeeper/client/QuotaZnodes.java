@@ -1,7 +1,6 @@
 package io.fluxkeeper.client;
 
 import io.fluxkeeper.core.protocol.Operation;
-import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.QuotaLimits;
 import io.fluxkeeper.core.znode.QuotaPaths;
@@ -31,24 +30,26 @@ final class QuotaZnodes {
 
     /** Empty if no quota is set. */
     Mono<Quota> read() {
-        return client.get(limits)
+        return client.raw()
+                .get(limits)
                 .onErrorComplete(NoNodeException.class)
                 .mapNotNull(reply -> QuotaLimits.parse(reply.data()))
-                .flatMap(found -> client.get(use)
+                .flatMap(found -> client.raw()
+                        .get(use)
                         .mapNotNull(reply -> QuotaUse.parse(reply.data()))
                         .map(there -> new Quota(found, there)));
     }
 
     Mono<Void> set(QuotaLimits wanted) {
         byte[] data = wanted.toBytes();
-        Mono<ServerReply.MultiDone> replace = client.multi()
+        Mono<Outcome> replace = client.multi()
                 .check(path, Operation.ANY_VERSION)
                 .set(limits, data, Operation.ANY_VERSION)
-                .commit();
-        Mono<ServerReply.MultiDone> create = client.multi()
+                .run();
+        Mono<Outcome> create = client.multi()
                 .check(path, Operation.ANY_VERSION)
                 .create(limits, data, CreateMode.PERSISTENT)
-                .commit();
+                .run();
         return replace.onErrorResume(
                         NoNodeException.class,
                         missing -> isTargetMissing(missing)
@@ -56,7 +57,7 @@ final class QuotaZnodes {
                                 : MissingZnodes.create(client, ZnodePath.of(directory))
                                         .then(create)
                                         .onErrorResume(NodeExistsException.class, raced -> replace))
-                .then(client.create(use, QuotaUse.NOTHING.toBytes()).onErrorComplete(NodeExistsException.class))
+                .then(client.raw().create(use, QuotaUse.NOTHING.toBytes()).onErrorComplete(NodeExistsException.class))
                 .then();
     }
 
@@ -70,15 +71,17 @@ final class QuotaZnodes {
 
     /** Deletes the quota znodes, and then any of their ancestors that have become empty. */
     Mono<Void> delete() {
-        return client.delete(limits)
-                .then(client.delete(use).onErrorComplete(NoNodeException.class))
+        return client.raw()
+                .delete(limits)
+                .then(client.raw().delete(use).onErrorComplete(NoNodeException.class))
                 .then(prune(directory));
     }
 
     private Mono<Void> prune(String znode) {
         return znode.equals(QuotaPaths.TOP)
                 ? Mono.empty()
-                : client.delete(znode)
+                : client.raw()
+                        .delete(znode)
                         .then(Mono.defer(() -> prune(parentOf(znode))))
                         .onErrorComplete(RefusedException.class);
     }

@@ -6,6 +6,7 @@ import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -114,5 +115,25 @@ record RootPath(ZnodePath top) {
     /** Returns the client path, or null for a znode outside the root, such as an ancestor whose quota is exceeded. */
     private @Nullable String relativeIfInside(@Nullable String path) {
         return path != null && (path + "/").startsWith(top + "/") ? relative(path) : null;
+    }
+
+    /**
+     * Turns invalid arguments into an error signal and makes the paths in the response relative to the client's root.
+     * Every call that takes a path must pass through here exactly once.
+     */
+    <T> Mono<T> checked(Supplier<Mono<T>> call) {
+        try {
+            return relative(call.get());
+        } catch (IllegalArgumentException invalid) {
+            return Mono.error(FluxkeeperClient.badArguments(invalid));
+        }
+    }
+
+    <T> Flux<T> checkedFlux(Supplier<Flux<T>> stream) {
+        try {
+            return relative(stream.get());
+        } catch (IllegalArgumentException invalid) {
+            return Flux.error(FluxkeeperClient.badArguments(invalid));
+        }
     }
 }

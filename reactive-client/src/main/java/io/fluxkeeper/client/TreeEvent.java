@@ -39,7 +39,8 @@ public sealed interface TreeEvent {
      * The position from which a watch resumes after this event without a gap; store it to resume after a restart. Null
      * while the full state is being sent, because an interrupted transfer must start over.
      */
-    @Nullable ChangePosition position();
+    @Nullable
+    ChangePosition position();
 
     /**
      * The event type, as written to the JSON field {@code item}. It is a regular property rather than only a Jackson
@@ -55,11 +56,28 @@ public sealed interface TreeEvent {
         ZnodePath path();
 
         /** Null if not requested, or if the znode was deleted. */
-        @Nullable Stat stat();
+        @Nullable
+        Stat stat();
 
         /** Null if not requested, if the znode was deleted, or if the data is null. */
         @Override
         byte @Nullable [] data();
+
+        /**
+         * Decodes the data as UTF-8; empty for a deleted or empty znode.
+         *
+         * @throws IllegalStateException if the event does not carry the znode's data
+         */
+        @Override
+        default String text() {
+            Stat stat = stat();
+            boolean deleted = this instanceof Changed changed && changed.type() == EventType.DELETED;
+            if (data() == null && !deleted && (stat == null || stat.dataLength() > 0)) {
+                throw new IllegalStateException(
+                        "the event for " + path() + " has no data; add includingData() to the watch or observation");
+            }
+            return WithData.super.text();
+        }
     }
 
     /**
@@ -119,7 +137,8 @@ public sealed interface TreeEvent {
     record Exact(
             Zxid zxid,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer history) implements TreeEvent {
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+            Integer history) implements TreeEvent {
         /** Creates the event without a {@link ChangePosition#history} hash. */
         public Exact(Zxid zxid) {
             this(zxid, null);

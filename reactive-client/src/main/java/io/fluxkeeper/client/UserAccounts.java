@@ -43,9 +43,11 @@ public final class UserAccounts {
 
     /** Lists all users, sorted by name. */
     public Flux<User> list() {
-        return client.childNames(ChildrenSpec.of(Users.PATH))
+        return client.raw()
+                .childNames(ChildrenSpec.of(Users.PATH))
                 .onErrorResume(NoNodeException.class, noUsersYet -> Flux.empty())
-                .concatMap(name -> client.get(Users.pathOf(name))
+                .concatMap(name -> client.raw()
+                        .get(Users.pathOf(name))
                         .map(data -> Account.of(data.data()))
                         .map(account -> new User(
                                 name,
@@ -71,11 +73,12 @@ public final class UserAccounts {
     }
 
     private Mono<Void> create(String name, Account account) {
-        return client.create(Users.pathOf(name), account.toBytes()).then();
+        return client.raw().create(Users.pathOf(name), account.toBytes()).then();
     }
 
     private Mono<Void> createParent() {
-        return client.create(Users.PATH, null)
+        return client.raw()
+                .create(Users.PATH, null)
                 .then()
                 .onErrorResume(NodeExistsException.class, alreadyExists -> Mono.empty());
     }
@@ -111,15 +114,16 @@ public final class UserAccounts {
      * Removes a user and closes its connections. ACL entries that name the user apply again if the user is re-added.
      */
     public Mono<Void> remove(String name) {
-        return validateName(name).then(client.delete(Users.pathOf(name))).then();
+        return validateName(name).then(client.raw().delete(Users.pathOf(name))).then();
     }
 
     private Mono<Void> change(String name, UnaryOperator<Account> change) {
-        Mono<Void> once = Mono.defer(() -> client.get(Users.pathOf(name)))
-                .flatMap(data -> client.set(
-                        Users.pathOf(name),
-                        change.apply(Account.of(data.data())).toBytes(),
-                        data.stat().version()))
+        Mono<Void> once = Mono.defer(() -> client.raw().get(Users.pathOf(name)))
+                .flatMap(data -> client.raw()
+                        .set(
+                                Users.pathOf(name),
+                                change.apply(Account.of(data.data())).toBytes(),
+                                data.stat().version()))
                 .then();
         return validateName(name)
                 .then(once.retryWhen(Retry.max(RETRIES_MAX).filter(BadVersionException.class::isInstance)))

@@ -59,11 +59,12 @@ public final class WhenBuilder {
         return commit().map(chosen -> new Outcome(chosen.zxid(), chosen.held(), chosen.results()));
     }
 
-    /** Like {@link #run}, but returns the full response, which has a result for each operation. */
+    /** @deprecated Use {@link #run}. */
+    @Deprecated
     public Mono<ServerReply.Chosen> commit() {
         return validationError != null
                 ? Mono.error(FluxkeeperClient.badArguments(validationError))
-                : client.when(conditions, then, otherwise);
+                : client.raw().when(conditions, then, otherwise);
     }
 
     private List<Operation> collected(Consumer<MultiBuilder> adds) {

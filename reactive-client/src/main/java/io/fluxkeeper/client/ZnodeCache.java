@@ -24,13 +24,23 @@ import reactor.core.publisher.Sinks;
  * changes missed during a disconnection are no longer retained, the cache reloads the full state and removes the znodes
  * deleted in the meantime. Thread-safe.
  */
-public final class ZnodeCache {
+public final class ZnodeCache implements AutoCloseable {
     /**
      * A cached znode.
      *
      * @param data null if the spec excludes data or the data is null
      */
     public record Cached(ZnodePath path, Stat stat, byte @Nullable [] data) implements WithData {
+        /** @throws IllegalStateException if the cache does not hold the znode's data */
+        @Override
+        public String text() {
+            if (data == null && stat.dataLength() > 0) {
+                throw new IllegalStateException(
+                        "the cache has no data for " + path + "; add includingData() to its spec");
+            }
+            return WithData.super.text();
+        }
+
         @Override
         public String toString() {
             return "Cached[path=" + path + ", stat=" + stat + ", data=" + ZnodeData.describe(data) + "]";
@@ -110,6 +120,7 @@ public final class ZnodeCache {
     }
 
     /** Ends the observation; the contents remain readable. */
+    @Override
     public void close() {
         source.dispose();
         end(null);

@@ -10,18 +10,19 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * A convenience API for one path, with plain results: a {@link Znode}, text, an object or a {@link Stat}. The
- * guarantees are those of {@link FluxkeeperClient}, whose methods return the full response. Immutable.
+ * Reads and writes the znode at one path, with the guarantees of {@link FluxkeeperClient}. Every write takes bytes,
+ * text or an object for the client's {@link Codec}. Immutable.
  *
  * <pre>{@code
  * ZnodeHandle limits = client.at("/config/limits");
- * limits.put(ZnodeData.json(new Limits(100, 10))).then(limits.json(Limits.class))
+ * limits.put(new Limits(100, 10)).then(limits.value(Limits.class))
  * }</pre>
  */
 public final class ZnodeHandle {
@@ -30,10 +31,12 @@ public final class ZnodeHandle {
 
     private final FluxkeeperClient client;
     private final ZnodePath path;
+    private final Freshness freshness;
 
-    ZnodeHandle(FluxkeeperClient client, ZnodePath path) {
+    ZnodeHandle(FluxkeeperClient client, ZnodePath path, Freshness freshness) {
         this.client = client;
         this.path = path;
+        this.freshness = freshness;
     }
 
     public ZnodePath path() {
@@ -42,12 +45,32 @@ public final class ZnodeHandle {
 
     /** @throws IllegalArgumentException if the name is invalid */
     public ZnodeHandle child(String name) {
-        return new ZnodeHandle(client, path.child(name));
+        return new ZnodeHandle(client, path.child(name), freshness);
+    }
+
+    /** Returns a handle whose reads are at least this fresh. */
+    public ZnodeHandle freshness(Freshness wanted) {
+        return new ZnodeHandle(client, path, wanted);
+    }
+
+    /** Reads the stat; empty if the znode does not exist. */
+    public Mono<Stat> stat() {
+        return client.raw().exists(path.value(), freshness);
+    }
+
+    public Mono<Boolean> exists() {
+        return stat().hasElement();
+    }
+
+    /** Precedes a request that takes no freshness. That suffices because a client's reads never go back in time. */
+    private Mono<?> catchUp() {
+        return freshness instanceof Freshness.Local ? Mono.empty() : stat();
     }
 
     /** Reads the znode; empty if it does not exist. */
     public Mono<Znode> get() {
-        return client.get(path.value())
+        return client.raw()
+                .get(path.value(), freshness)
                 .map(read -> new Znode(path, read.stat(), read.data()))
                 .onErrorComplete(NoNodeException.class);
     }
@@ -58,14 +81,34 @@ public final class ZnodeHandle {
     }
 
     /**
-     * Reads the data as JSON; empty if the znode does not exist. Fails with {@link IllegalArgumentException} if the
-     * data does not match the type.
+     * Reads the data with the client's codec; empty if the znode does not exist. Fails with
+     * {@link IllegalArgumentException} if the data does not match the type.
      */
+    public <T> Mono<T> value(Class<T> type) {
+        return decoded(znode -> client.decode(znode, type));
+    }
+
+    /** Like {@link #value(Class)}, for types such as {@code List<String>}. */
+    public <T> Mono<T> value(TypeReference<T> type) {
+        return decoded(znode -> client.decode(znode, type));
+    }
+
+    /**
+     * Streams large data in parts of at most this size. Fails with {@link NoNodeException} if the znode does not exist,
+     * and with {@link ValueChangedException} if the data is replaced meanwhile.
+     */
+    public Flux<byte[]> getInParts(int bytesMax) {
+        return client.raw().getInParts(path.value(), bytesMax, freshness).mapNotNull(ServerReply.Data::data);
+    }
+
+    /** @deprecated Use {@link #value(Class)}. */
+    @Deprecated
     public <T> Mono<T> json(Class<T> type) {
         return decoded(znode -> znode.json(type));
     }
 
-    /** Like {@link #json(Class)}, for types such as {@code List<String>}. */
+    /** @deprecated Use {@link #value(TypeReference)}. */
+    @Deprecated
     public <T> Mono<T> json(TypeReference<T> type) {
         return decoded(znode -> znode.json(type));
     }
@@ -75,6 +118,18 @@ public final class ZnodeHandle {
                 .onErrorMap(
                         IllegalArgumentException.class,
                         invalid -> new IllegalArgumentException(path + ": " + invalid.getMessage(), invalid));
+    }
+
+    /** Streams the sorted names of any number of children, page by page; empty if the znode does not exist. */
+    public Flux<String> childNames() {
+        return childNames(spec -> spec);
+    }
+
+    /** Like {@link #childNames()}, with options such as {@link ChildrenSpec#asOfOneMoment}. */
+    public Flux<String> childNames(UnaryOperator<ChildrenSpec> options) {
+        return client.raw()
+                .childNames(options.apply(ChildrenSpec.of(path.value()).as(freshness)))
+                .onErrorComplete(NoNodeException.class);
     }
 
     /**
@@ -92,7 +147,9 @@ public final class ZnodeHandle {
     }
 
     private Flux<Znode> state(ObserveSpec spec) {
-        return Mono.using(() -> client.cache(spec.includingData().untilExact()), ZnodeCache::ready, ZnodeCache::close)
+        return catchUp()
+                .then(Mono.using(
+                        () -> client.cache(spec.includingData().untilExact()), ZnodeCache::ready, ZnodeCache::close))
                 .flatMapIterable(cache -> cache.znodes().values())
                 .map(cached -> new Znode(cached.path(), cached.stat(), cached.data()));
     }
@@ -107,7 +164,39 @@ public final class ZnodeHandle {
 
     /** Like {@link #create(byte[])}. In a sequential mode, the resulting path includes the sequence number. */
     public Mono<Znode> create(byte @Nullable [] data, CreateMode mode) {
-        return client.create(path.value(), data, mode).map(created -> new Znode(created.path(), created.stat(), data));
+        return client.raw()
+                .create(path.value(), data, mode)
+                .map(created -> new Znode(created.path(), created.stat(), data));
+    }
+
+    /** Like {@link #create(byte[])}, with text or a typed value. */
+    public Mono<Znode> create(Object value) {
+        return create(value, CreateMode.PERSISTENT);
+    }
+
+    /** Like {@link #create(byte[], CreateMode)}, with text or a typed value. */
+    public Mono<Znode> create(Object value, CreateMode mode) {
+        return encoded(value).flatMap(data -> create(data, mode));
+    }
+
+    /**
+     * Creates the znode with options: {@code create("up", spec -> spec.withParents().timeToLive(ttl))}. If
+     * {@link CreateSpec#orGet} finds an existing znode, the result is that of {@link #get}.
+     */
+    public Mono<Znode> create(Object value, UnaryOperator<CreateSpec> options) {
+        return encoded(value)
+                .map(CreateSpec.of(path.value())::data)
+                .map(options)
+                .flatMap(spec -> client.raw()
+                        .create(spec)
+                        .flatMap(created -> created.stat().czxid().equals(created.zxid())
+                                ? Mono.just(new Znode(created.path(), created.stat(), spec.data()))
+                                : get()));
+    }
+
+    private Mono<byte[]> encoded(Object value) {
+        return Mono.fromSupplier(() -> client.encode(value))
+                .onErrorMap(IllegalArgumentException.class, FluxkeeperClient::badArguments);
     }
 
     /** Replaces the data. Fails with {@link NoNodeException} if the znode does not exist. */
@@ -117,7 +206,22 @@ public final class ZnodeHandle {
 
     /** Replaces the data if the znode has this version; otherwise fails with {@link BadVersionException}. */
     public Mono<Stat> set(byte @Nullable [] data, int version) {
-        return client.set(path.value(), data, version).map(ServerReply.DataSet::stat);
+        return client.raw().set(path.value(), data, version).map(ServerReply.DataSet::stat);
+    }
+
+    /** Like {@link #set(byte[])}, with text or a typed value. */
+    public Mono<Stat> set(Object value) {
+        return set(value, Operation.ANY_VERSION);
+    }
+
+    /** Like {@link #set(byte[], int)}, with text or a typed value. */
+    public Mono<Stat> set(Object value, int version) {
+        return encoded(value).flatMap(data -> set(data, version));
+    }
+
+    /** Like {@link #put(byte[])}, with text or a typed value. */
+    public Mono<Stat> put(Object value) {
+        return encoded(value).flatMap(this::put);
     }
 
     /**
@@ -138,14 +242,28 @@ public final class ZnodeHandle {
 
     /** Deletes the znode and emits whether it existed. Fails with {@link NotEmptyException} if it has children. */
     public Mono<Boolean> delete() {
-        return client.delete(path.value()).thenReturn(true).onErrorReturn(NoNodeException.class, false);
+        return delete(Operation.ANY_VERSION);
+    }
+
+    /** Like {@link #delete()}, but fails with {@link BadVersionException} unless the znode has this version. */
+    public Mono<Boolean> delete(int version) {
+        return client.raw().delete(path.value(), version).thenReturn(true).onErrorReturn(NoNodeException.class, false);
+    }
+
+    /** Deletes the znode and its descendants, up to 1,000 per transaction, and emits how many were deleted. */
+    public Mono<Long> deleteSubtree() {
+        return client.raw()
+                .deleteSubtree(path.value())
+                .onErrorComplete(NoNodeException.class)
+                .reduce(0L, (sum, batch) -> sum + batch.deleted());
     }
 
     /**
      * Reads the ACL; empty if the znode does not exist. Digests are hidden from clients that may not change the ACL.
      */
     public Mono<ZnodeAcl> acl() {
-        return client.acl(path.value())
+        return catchUp()
+                .then(client.raw().acl(path.value()))
                 .map(read -> new ZnodeAcl(
                         Objects.requireNonNullElse(read.acl(), List.of(Acl.OPEN)),
                         read.stat().aversion()))
@@ -159,7 +277,7 @@ public final class ZnodeHandle {
 
     /** Replaces the list if it has this {@link ZnodeAcl#version}; otherwise fails with {@link BadVersionException}. */
     public Mono<Stat> setAcl(List<Acl> acl, int version) {
-        return client.setAcl(path.value(), acl, version).map(ServerReply.AclSet::stat);
+        return client.raw().setAcl(path.value(), acl, version).map(ServerReply.AclSet::stat);
     }
 
     @Override

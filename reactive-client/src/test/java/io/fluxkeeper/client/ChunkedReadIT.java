@@ -32,7 +32,7 @@ class ChunkedReadIT {
     @Test
     void largeValueIsAssembledFromChunksOfOneVersion() {
         FluxkeeperClient client = scene.connect();
-        CompletableFuture<ServerReply.Data> read = call(client.get("/a", Freshness.linearizable()));
+        CompletableFuture<ServerReply.Data> read = call(client.raw().get("/a", Freshness.linearizable()));
         server.expect(GetData.class).refuse(refused(ErrorCode.REPLY_TOO_LARGE, 3));
         TestServer.Received<GetData> first = server.expect(GetData.class);
         assertThat(first.request.offset()).isZero();
@@ -49,7 +49,7 @@ class ChunkedReadIT {
     @Test
     void readRestartsIfTheValueChangesBetweenChunks() {
         FluxkeeperClient client = scene.connect();
-        CompletableFuture<ServerReply.Data> read = call(client.get("/a"));
+        CompletableFuture<ServerReply.Data> read = call(client.raw().get("/a"));
         server.expect(GetData.class).refuse(refused(ErrorCode.REPLY_TOO_LARGE, 3));
         server.expect(GetData.class).reply(part(5, 3, 1, 2));
         server.expect(GetData.class).refuse(refused(ErrorCode.VALUE_CHANGED, 6));
@@ -62,8 +62,9 @@ class ChunkedReadIT {
     @Test
     void chunksAreFetchedOnDemand() {
         FluxkeeperClient client = scene.connect();
-        Flux<Integer> lengths =
-                client.getInParts("/a", 2, Freshness.local()).map(part -> part.data() == null ? 0 : part.data().length);
+        Flux<Integer> lengths = client.raw()
+                .getInParts("/a", 2, Freshness.local())
+                .map(part -> part.data() == null ? 0 : part.data().length);
         StepVerifier.create(lengths, 1)
                 .then(() -> {
                     TestServer.Received<GetData> first = server.expect(GetData.class);
@@ -87,11 +88,12 @@ class ChunkedReadIT {
     void getInPartsFailsIfTheValueChangesBetweenChunks() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<?> read =
-                call(client.getInParts("/a", 2, Freshness.local()).collectList());
+                call(client.raw().getInParts("/a", 2, Freshness.local()).collectList());
         server.expect(GetData.class).reply(part(5, 3, 1, 2));
         server.expect(GetData.class).refuse(refused(ErrorCode.VALUE_CHANGED, 6));
         assertThatThrownBy(() -> get(read)).isInstanceOf(ValueChangedException.class);
-        assertThatThrownBy(() -> client.getInParts("/a", 0, Freshness.local()).blockLast())
+        assertThatThrownBy(() ->
+                        client.raw().getInParts("/a", 0, Freshness.local()).blockLast())
                 .isInstanceOf(BadRequestException.class);
     }
 

@@ -84,7 +84,7 @@ class DeadlineIT {
         FluxkeeperClient client = scene.connect();
         AtomicBoolean answered = new AtomicBoolean();
         AtomicBoolean busy = new AtomicBoolean();
-        CompletableFuture<?> call = call(client.get("/a").doOnNext(data -> {
+        CompletableFuture<?> call = call(client.raw().get("/a").doOnNext(data -> {
             while (!answered.get()) {
                 busy.set(true);
             }
@@ -92,7 +92,8 @@ class DeadlineIT {
         server.expect(GetData.class).reply(ClientFixture.data(2));
         await().untilTrue(busy);
         try {
-            CompletableFuture<PeerStatus> asked = call(client.statusOfAllPeers().next());
+            CompletableFuture<PeerStatus> asked =
+                    call(client.admin().statusOfAllPeers().next());
             server.expect(EnsembleStatus.class).reply(ClientFixture.status(1, zxid(5)));
             assertThat(get(asked).status().zxid()).isEqualTo(zxid(5));
         } finally {
@@ -107,7 +108,8 @@ class DeadlineIT {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("timeout must be positive and at most 365 days, not PT0S");
         FluxkeeperClient client = scene.connect();
-        assertThatThrownBy(() -> get(call(client.statusOfAllPeers(Duration.ZERO).next())))
+        assertThatThrownBy(() ->
+                        get(call(client.admin().statusOfAllPeers(Duration.ZERO).next())))
                 .isInstanceOf(BadRequestException.class)
                 .hasMessage("BAD_ARGUMENTS: timeout must be positive and at most 365 days, not PT0S");
     }

@@ -37,9 +37,9 @@ class ListingIT {
     @Test
     void namesComeInOrderOverAllPages() {
         FluxkeeperClient client = scene.connect();
-        CompletableFuture<List<String>> listing =
-                call(client.childNames(ChildrenSpec.of("/p").pageSize(2).as(Freshness.linearizable()))
-                        .collectList());
+        CompletableFuture<List<String>> listing = call(client.raw()
+                .childNames(ChildrenSpec.of("/p").pageSize(2).as(Freshness.linearizable()))
+                .collectList());
         TestServer.Received<Children> first = server.expect(Children.class);
         assertThat(first.request.after()).isNull();
         assertThat(first.request.limit()).isEqualTo(2);
@@ -55,7 +55,7 @@ class ListingIT {
     @Test
     void prefetchesAtMostTwoPagesWithoutDemand() {
         FluxkeeperClient client = scene.connect();
-        StepVerifier.create(client.childNames(ChildrenSpec.of("/p").pageSize(2)), 0)
+        StepVerifier.create(client.raw().childNames(ChildrenSpec.of("/p").pageSize(2)), 0)
                 .then(() -> server.expect(Children.class).reply(page(true, null, "a", "b")))
                 .then(() -> server.expect(Children.class).reply(page(true, null, "c", "d")))
                 .thenRequest(1)
@@ -76,7 +76,7 @@ class ListingIT {
     void listingResumesOnTheNextPeer() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<List<String>> listing =
-                call(client.childNames(ChildrenSpec.of("/p").after("0")).collectList());
+                call(client.raw().childNames(ChildrenSpec.of("/p").after("0")).collectList());
         TestServer.Received<Children> first = server.expect(Children.class);
         assertThat(first.request.after()).isEqualTo("0");
         first.reply(page(true, null, "a"));
@@ -92,8 +92,8 @@ class ListingIT {
     @Test
     void pinnedListingSendsItsPinAndReportsTheResumeNameWhenThePinEnds() {
         FluxkeeperClient client = scene.connect();
-        CompletableFuture<List<String>> listing =
-                call(client.childNames(ChildrenSpec.of("/p").asOfOneMoment()).collectList());
+        CompletableFuture<List<String>> listing = call(
+                client.raw().childNames(ChildrenSpec.of("/p").asOfOneMoment()).collectList());
         TestServer.Received<Children> first = server.expect(Children.class);
         assertThat(first.request.pin()).isEqualTo(Children.NEW_PIN);
         first.reply(page(true, 77L, "a", "b"));
@@ -110,7 +110,10 @@ class ListingIT {
     @Test
     void pinEndedErrorIsDeliveredAfterAllEarlierNames() {
         FluxkeeperClient client = scene.connect();
-        StepVerifier.create(client.childNames(ChildrenSpec.of("/p").pageSize(2).asOfOneMoment()), 1)
+        StepVerifier.create(
+                        client.raw()
+                                .childNames(ChildrenSpec.of("/p").pageSize(2).asOfOneMoment()),
+                        1)
                 .then(() -> server.expect(Children.class).reply(page(true, 77L, "a", "b")))
                 .expectNext("a")
                 .then(() -> server.expect(Children.class).reply(page(true, 77L, "c", "d")))
@@ -118,7 +121,7 @@ class ListingIT {
                 .expectNext("b", "c")
                 .then(() -> {
                     server.expect(Children.class).refuse(refused(ErrorCode.PIN_ENDED, 8));
-                    CompletableFuture<?> behindIt = call(client.get("/p"));
+                    CompletableFuture<?> behindIt = call(client.raw().get("/p"));
                     server.expect(GetData.class).reply(ClientFixture.data(9));
                     get(behindIt);
                 })
@@ -132,10 +135,10 @@ class ListingIT {
     @Test
     void malformedUnicodeNameIsRejectedAndTheClientStaysUsable() {
         FluxkeeperClient client = scene.connect();
-        assertThatThrownBy(() -> get(call(client.children("/p", "\ud800", 10))))
+        assertThatThrownBy(() -> get(call(client.raw().children("/p", "\ud800", 10))))
                 .isInstanceOf(BadRequestException.class)
                 .hasMessageStartingWith("BAD_ARGUMENTS: a znode.children request cannot be encoded: ");
-        CompletableFuture<?> behindIt = call(client.children("/p"));
+        CompletableFuture<?> behindIt = call(client.raw().children("/p"));
         server.expect(Children.class).reply(page(false, null, "a"));
         get(behindIt);
     }
@@ -143,8 +146,10 @@ class ListingIT {
     @Test
     void cancellingAListingReleasesItsPin() {
         FluxkeeperClient client = scene.connect();
-        CompletableFuture<List<String>> listing = call(
-                client.childNames(ChildrenSpec.of("/p").asOfOneMoment()).take(1).collectList());
+        CompletableFuture<List<String>> listing = call(client.raw()
+                .childNames(ChildrenSpec.of("/p").asOfOneMoment())
+                .take(1)
+                .collectList());
         server.expect(Children.class).reply(page(true, 77L, "a", "b"));
         assertThat(get(listing)).containsExactly("a");
         assertThat(server.expect(Unpin.class).request.pin()).isEqualTo(77);

@@ -4,9 +4,9 @@ import static io.fluxkeeper.client.ClientFixture.stat;
 import static io.fluxkeeper.client.ClientFixture.zxid;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
-import io.fluxkeeper.client.recipe.lock.Locks;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ClientRequest.Multi;
 import io.fluxkeeper.core.protocol.Operation;
@@ -34,7 +34,7 @@ class LockLostResponseIT {
     @BeforeEach
     void takeAPlace() {
         FluxkeeperClient client = scene.connect(scene.builder().requestTimeout(TIMEOUT), 10);
-        call = Locks.of(client).acquire(LockSpec.exclusive("/a")).subscribe(granted::tryEmitValue);
+        call = DistributedLock.of(LockSpec.exclusive("/a")).acquire(client).subscribe(granted::tryEmitValue);
         scene.server.expect(ClientRequest.Exists.class).reply(new ServerReply.Existence(zxid(1), stat(1)));
         taking = scene.server.expect(Multi.class);
     }

@@ -33,7 +33,7 @@ class PreferredPeerReturnIT {
     }
 
     private static void expectRead(FluxkeeperClient client, TestServer server) {
-        CompletableFuture<?> read = call(client.existence("/a", Freshness.local()));
+        CompletableFuture<?> read = call(client.raw().existence("/a", Freshness.local()));
         server.expect(Exists.class).reply(new ServerReply.Existence(zxid(1), null));
         assertThat(get(read)).isNotNull();
     }

@@ -54,26 +54,26 @@ class ReadsIT {
     @Test
     void aReadCarriesTheLastWriteSentBeforeItAndTheHighestZxidSeen() {
         FluxkeeperClient client = scene.connect();
-        CompletableFuture<?> write = call(client.set("/a", null));
+        CompletableFuture<?> write = call(client.raw().set("/a", null));
         TestServer.Received<SetData> sent = server.expect(SetData.class);
-        send(client.get("/a"));
+        send(client.raw().get("/a"));
         assertThat(server.expect(GetData.class).request.stamp())
                 .isEqualTo(new ReadStamp(ClientFixture.SESSION, 1, zxid(1)));
         sent.reply(dataSet(5));
         get(write);
-        CompletableFuture<?> read = call(client.get("/a"));
+        CompletableFuture<?> read = call(client.raw().get("/a"));
         TestServer.Received<GetData> second = server.expect(GetData.class);
         assertThat(second.request.stamp()).isEqualTo(new ReadStamp(ClientFixture.SESSION, 1, zxid(5)));
         second.reply(data(4)); // the zxid in the stamp never decreases
         get(read);
-        send(client.get("/a"));
+        send(client.raw().get("/a"));
         assertThat(server.expect(GetData.class).request.stamp().atLeast()).isEqualTo(zxid(5));
     }
 
     @Test
     void errorResponseAdvancesTheMinimumZxidOfLaterReads() {
         FluxkeeperClient client = scene.connect();
-        CompletableFuture<?> refused = call(client.get("/none"));
+        CompletableFuture<?> refused = call(client.raw().get("/none"));
         server.expect(GetData.class)
                 .refuse(ServerReply.Refused.at(zxid(8), ErrorCode.NO_NODE, "/none", "/none does not exist"));
         assertThatThrownBy(() -> get(refused))
@@ -82,14 +82,14 @@ class ReadsIT {
                     assertThat(none.code()).isEqualTo(ErrorCode.NO_NODE);
                 })
                 .hasMessage("NO_NODE: /none does not exist");
-        send(client.get("/a"));
+        send(client.raw().get("/a"));
         assertThat(server.expect(GetData.class).request.stamp().atLeast()).isEqualTo(zxid(8));
     }
 
     @Test
     void readIsRetriedOnTheNextPeerAfterConnectionLoss() {
         FluxkeeperClient client = scene.connect();
-        CompletableFuture<ServerReply.Data> read = call(client.get("/a"));
+        CompletableFuture<ServerReply.Data> read = call(client.raw().get("/a"));
         server.expect(GetData.class);
         server.stop();
         other.expect(OpenSession.class).reply(opened(zxid(9), 0, 10));
@@ -102,7 +102,7 @@ class ReadsIT {
     @Test
     void failsOverWhenThePeerCannotServeTheRead() {
         FluxkeeperClient client = scene.connect();
-        CompletableFuture<ServerReply.Data> read = call(client.get("/a"));
+        CompletableFuture<ServerReply.Data> read = call(client.raw().get("/a"));
         server.expect(GetData.class).refuse(refused(ErrorCode.READ_TIMEOUT, 4));
         other.expect(OpenSession.class).reply(opened(zxid(9), 0, 10));
         other.expect(GetData.class).reply(data(9));
@@ -112,17 +112,17 @@ class ReadsIT {
     @Test
     void everyReadTypeSendsItsFreshnessRequirement() {
         FluxkeeperClient client = scene.connect();
-        send(client.get("/a", Freshness.linearizable()));
+        send(client.raw().get("/a", Freshness.linearizable()));
         assertThat(server.expect(GetData.class).request.stamp())
                 .isEqualTo(new ReadStamp(ClientFixture.SESSION, 0, zxid(1), true));
-        send(client.existence("/a", Freshness.atLeast(zxid(7))));
+        send(client.raw().existence("/a", Freshness.atLeast(zxid(7))));
         assertThat(server.expect(Exists.class).request.stamp())
                 .isEqualTo(new ReadStamp(ClientFixture.SESSION, 0, zxid(7)));
-        send(client.exists("/a", Freshness.linearizable()));
+        send(client.raw().exists("/a", Freshness.linearizable()));
         assertThat(server.expect(Exists.class).request.stamp().linearizable()).isTrue();
-        send(client.children("/a", Freshness.linearizable()));
+        send(client.raw().children("/a", Freshness.linearizable()));
         assertThat(server.expect(Children.class).request.stamp().linearizable()).isTrue();
-        send(client.children("/a", "b", 5, Freshness.atLeast(Zxid.ZERO)));
+        send(client.raw().children("/a", "b", 5, Freshness.atLeast(Zxid.ZERO)));
         assertThat(server.expect(Children.class).request.stamp())
                 .as("never behind what this client has seen")
                 .isEqualTo(new ReadStamp(ClientFixture.SESSION, 0, zxid(1)));
@@ -131,32 +131,32 @@ class ReadsIT {
     @Test
     void clientCanReadAtLeastTheZxidSeenByAnotherClient() {
         FluxkeeperClient client = scene.connect();
-        CompletableFuture<?> read = call(client.get("/a"));
+        CompletableFuture<?> read = call(client.raw().get("/a"));
         server.expect(GetData.class).reply(data(6));
         get(read);
         assertThat(client.lastSeen()).isEqualTo(zxid(6));
         FluxkeeperClient second = scene.connect();
-        send(second.get("/a", Freshness.atLeast(client.lastSeen())));
+        send(second.raw().get("/a", Freshness.atLeast(client.lastSeen())));
         assertThat(server.expect(GetData.class).request.stamp().atLeast()).isEqualTo(zxid(6));
     }
 
     @Test
     void unreachedZxidFailsTheReadButKeepsTheConnection() {
         FluxkeeperClient client = scene.connect();
-        CompletableFuture<?> read = call(client.get("/a", Freshness.atLeast(zxid(99))));
+        CompletableFuture<?> read = call(client.raw().get("/a", Freshness.atLeast(zxid(99))));
         server.expect(GetData.class).refuse(refused(ErrorCode.READ_TIMEOUT, 4));
         assertThatThrownBy(() -> get(read)).isInstanceOfSatisfying(NotFreshEnoughException.class, late -> {
             assertThat(late.zxid()).isEqualTo(zxid(4));
             assertThat(late.code()).isEqualTo(ErrorCode.READ_TIMEOUT);
         });
-        send(client.get("/a"));
+        send(client.raw().get("/a"));
         assertThat(server.expect(GetData.class).connection).isEqualTo(1);
     }
 
     @Test
     void tooBusyReadIsRetriedAndReportedAtTheTimeout() {
         FluxkeeperClient client = scene.connect(scene.builder().requestTimeout(Duration.ofSeconds(2)), 10);
-        CompletableFuture<ServerReply.Data> read = call(client.get("/a"));
+        CompletableFuture<ServerReply.Data> read = call(client.raw().get("/a"));
         server.expect(GetData.class).refuse(refused(ErrorCode.TOO_BUSY, 4));
         scene.timer.fire(ClientFixture.RETRY_MIN);
         server.expect(GetData.class).refuse(refused(ErrorCode.TOO_BUSY, 4));
@@ -175,7 +175,7 @@ class ReadsIT {
         FluxkeeperClient client = scene.connect(scene.builder().requestTimeout(Duration.ofSeconds(2)), 10);
         scene.servers.forEach(TestServer::stop);
         await().until(() -> scene.timer.delays().contains(ClientFixture.RETRY_MIN));
-        CompletableFuture<ServerReply.Data> read = call(client.get("/a"));
+        CompletableFuture<ServerReply.Data> read = call(client.raw().get("/a"));
         await().atMost(Duration.ofSeconds(20)).until(() -> {
             scene.timer.advance(Duration.ofMillis(200));
             return read.isDone();
@@ -188,7 +188,7 @@ class ReadsIT {
     @Test
     void timedOutReadFailsAsNotReachable() {
         FluxkeeperClient client = scene.connect(scene.builder().requestTimeout(Duration.ofSeconds(2)), 10);
-        CompletableFuture<ServerReply.Data> read = call(client.get("/a"));
+        CompletableFuture<ServerReply.Data> read = call(client.raw().get("/a"));
         TestServer.Received<GetData> sent = server.expect(GetData.class);
         scene.timer.advance(Duration.ofSeconds(2));
         scene.timer.advance(Duration.ofMillis(200));
@@ -196,7 +196,7 @@ class ReadsIT {
                 .isInstanceOf(NotReachableException.class)
                 .hasMessage("no peer answered znode.get in time");
         sent.reply(data(2)); // a late response, which is ignored
-        CompletableFuture<?> next = call(client.get("/b"));
+        CompletableFuture<?> next = call(client.raw().get("/b"));
         server.expect(GetData.class).reply(data(3));
         get(next);
     }
@@ -204,12 +204,13 @@ class ReadsIT {
     @Test
     void cancellingAReadFreesItsSlotAndIgnoresItsResponse() {
         FluxkeeperClient client = scene.connect(scene.builder().pendingReadsMax(1), 10);
-        Disposable read = client.get("/a").subscribe();
+        Disposable read = client.raw().get("/a").subscribe();
         TestServer.Received<GetData> sent = server.expect(GetData.class);
-        assertThatThrownBy(() -> get(call(client.get("/b")))).isInstanceOf(TooBusyException.class);
+        assertThatThrownBy(() -> get(call(client.raw().get("/b")))).isInstanceOf(TooBusyException.class);
         read.dispose();
         sent.reply(data(2));
-        CompletableFuture<?> next = call(client.get("/c")
+        CompletableFuture<?> next = call(client.raw()
+                .get("/c")
                 .retryWhen(Retry.fixedDelay(1_000, Duration.ofMillis(5)).filter(TooBusyException.class::isInstance)));
         server.expect(GetData.class).reply(data(2));
         get(next);
@@ -219,7 +220,7 @@ class ReadsIT {
     @Test
     void cancellingAListingEndsItAtThePeer() {
         FluxkeeperClient client = scene.connect();
-        Disposable listing = client.childNames(ChildrenSpec.of("/a")).subscribe();
+        Disposable listing = client.raw().childNames(ChildrenSpec.of("/a")).subscribe();
         TestServer.Received<Children> sent = server.expect(Children.class);
         listing.dispose();
         sent.awaitCancelled();
@@ -228,12 +229,12 @@ class ReadsIT {
     @Test
     void aValueWaitsForItsSubscribersDemand() {
         FluxkeeperClient client = scene.connect();
-        StepVerifier.create(client.get("/a"), 0)
+        StepVerifier.create(client.raw().get("/a"), 0)
                 .then(() -> server.expect(GetData.class).reply(data(7)))
                 .then(() -> {
-                    send(client.get("/b")); // a stamp with zxid 7 shows that the first response arrived
+                    send(client.raw().get("/b")); // a stamp with zxid 7 shows that the first response arrived
                     server.expect(GetData.class).reply(data(7));
-                    StepVerifier.create(client.get("/c"))
+                    StepVerifier.create(client.raw().get("/c"))
                             .then(() -> server.expect(GetData.class).reply(data(7)))
                             .expectNextCount(1)
                             .verifyComplete();
@@ -248,26 +249,27 @@ class ReadsIT {
     @Test
     void existsIsEmptyWithoutTheZnodeAndItsStatOtherwise() {
         FluxkeeperClient client = scene.connect();
-        CompletableFuture<?> absent = call(client.exists("/none"));
+        CompletableFuture<?> absent = call(client.raw().exists("/none"));
         server.expect(Exists.class).reply(new ServerReply.Existence(zxid(2), null));
         assertThat(get(absent)).isNull();
-        CompletableFuture<?> present = call(client.exists("/a"));
+        CompletableFuture<?> present = call(client.raw().exists("/a"));
         server.expect(Exists.class).reply(new ServerReply.Existence(zxid(2), stat(2)));
         assertThat(get(present)).isEqualTo(stat(2));
     }
 
     @Test
+    @SuppressWarnings("deprecation") // checks the reply that commit() returns
     void remainingOperationsRoundTrip() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<ServerReply.Created> created =
-                call(client.create("/a-", new byte[] {1}, CreateMode.EPHEMERAL_SEQUENTIAL));
+                call(client.raw().create("/a-", new byte[] {1}, CreateMode.EPHEMERAL_SEQUENTIAL));
         TestServer.Received<Create> create = server.expect(Create.class);
         assertThat(create.request.data()).containsExactly(1);
         assertThat(create.request.mode()).isEqualTo(CreateMode.EPHEMERAL_SEQUENTIAL);
         create.reply(new ServerReply.Created(zxid(2), ZnodePath.of("/a-0000000000"), stat(2)));
         assertThat(get(created).path()).isEqualTo(ZnodePath.of("/a-0000000000"));
 
-        CompletableFuture<ServerReply.ChildNames> names = call(client.children("/", "a", 2));
+        CompletableFuture<ServerReply.ChildNames> names = call(client.raw().children("/", "a", 2));
         TestServer.Received<Children> children = server.expect(Children.class);
         assertThat(children.request.after()).isEqualTo("a");
         assertThat(children.request.limit()).isEqualTo(2);
@@ -290,22 +292,23 @@ class ReadsIT {
         operations.reply(new ServerReply.MultiDone(zxid(3), List.of(new OperationResult.Checked())));
         assertThat(get(multi).results()).containsExactly(new OperationResult.Checked());
 
-        CompletableFuture<ServerReply.Deleted> deleted = call(client.delete("/a", 4));
+        CompletableFuture<ServerReply.Deleted> deleted = call(client.raw().delete("/a", 4));
         TestServer.Received<Delete> delete = server.expect(Delete.class);
         assertThat(delete.request.version()).isEqualTo(4);
         delete.reply(new ServerReply.Deleted(zxid(4)));
         get(deleted);
 
-        CompletableFuture<ServerReply.Synced> synced = call(client.sync());
+        CompletableFuture<ServerReply.Synced> synced = call(client.raw().sync());
         server.expect(Sync.class).reply(new ServerReply.Synced(zxid(5)));
         get(synced);
 
-        CompletableFuture<ServerReply.Status> status = call(client.status());
+        CompletableFuture<ServerReply.Status> status = call(client.admin().status());
         server.expect(EnsembleStatus.class).reply(ClientFixture.status(1, zxid(6)));
         assertThat(get(status).peer().value()).isEqualTo(1);
     }
 
     @Test
+    @SuppressWarnings("deprecation") // checks the reply that commit() returns
     void rejectedMultiIdentifiesTheFailedOperation() {
         FluxkeeperClient client = scene.connect();
         CompletableFuture<?> multi =
@@ -320,9 +323,10 @@ class ReadsIT {
     }
 
     @Test
+    @SuppressWarnings("deprecation") // checks the reply that commit() returns
     void invalidCallSignalsAnErrorAndIsNotSent() {
         FluxkeeperClient client = scene.connect();
-        assertThatThrownBy(() -> get(call(client.get("a"))))
+        assertThatThrownBy(() -> get(call(client.raw().get("a"))))
                 .isInstanceOf(BadRequestException.class)
                 .hasMessage("BAD_ARGUMENTS: a path must start with /: \"a\"");
         assertThatThrownBy(() -> get(call(client.multi().delete("", 0).commit())))

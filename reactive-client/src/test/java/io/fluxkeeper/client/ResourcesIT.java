@@ -51,24 +51,24 @@ class ResourcesIT {
         ByteBufUtil.setLeakListener((type, records) -> leaks.add(type + records));
         FluxkeeperClient client = scene.connect();
         for (int i = 0; i < 20; i++) {
-            CompletableFuture<?> write = call(client.set("/a", new byte[100]));
+            CompletableFuture<?> write = call(client.raw().set("/a", new byte[100]));
             server.expect(SetData.class).reply(dataSet(2));
             get(write);
-            CompletableFuture<?> refused = call(client.get("/a"));
+            CompletableFuture<?> refused = call(client.raw().get("/a"));
             server.expect(GetData.class).refuse(refused(ErrorCode.NO_NODE, 2));
             assertThatThrownBy(() -> get(refused)).isInstanceOf(NoNodeException.class);
-            Disposable cancelled = client.get("/a").subscribe();
+            Disposable cancelled = client.raw().get("/a").subscribe();
             TestServer.Received<GetData> unwanted = server.expect(GetData.class);
             cancelled.dispose();
             unwanted.reply(data(2));
-            Disposable listing = client.childNames(ChildrenSpec.of("/a")).subscribe();
+            Disposable listing = client.raw().childNames(ChildrenSpec.of("/a")).subscribe();
             TestServer.Received<Children> unanswered = server.expect(Children.class);
             listing.dispose();
             unanswered.awaitCancelled();
         }
         client.watch("/a").subscribe();
         server.expect(Watch.class).send(new WatchItem.Started(zxid(2)));
-        send(client.set("/cut", null));
+        send(client.raw().set("/cut", null));
         server.expect(SetData.class);
         server.stop();
         other.expect(OpenSession.class).reply(opened(zxid(9), 20, 10));
@@ -96,7 +96,7 @@ class ResourcesIT {
     @Test
     void blockingTheClientEventLoopIsDetectedInTests() {
         FluxkeeperClient client = scene.connect();
-        CompletableFuture<?> blocking = call(client.get("/a").map(answer -> {
+        CompletableFuture<?> blocking = call(client.raw().get("/a").map(answer -> {
             try {
                 Thread.sleep(1);
             } catch (InterruptedException interrupted) {

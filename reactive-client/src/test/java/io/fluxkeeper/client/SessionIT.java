@@ -149,10 +149,10 @@ class SessionIT {
     @Test
     void expiryFailsResentWritesAsUnknownAndUnsentWritesAsNotApplied() {
         FluxkeeperClient client = scene.connect(scene.builder(), 2);
-        CompletableFuture<?> sent = call(client.set("/sent", null));
+        CompletableFuture<?> sent = call(client.raw().set("/sent", null));
         server.expect(SetData.class);
-        CompletableFuture<?> waits = call(client.set("/waits", null));
-        CompletableFuture<?> read = call(client.get("/read"));
+        CompletableFuture<?> waits = call(client.raw().set("/waits", null));
+        CompletableFuture<?> read = call(client.raw().get("/read"));
         server.expect(GetData.class);
         server.drop();
         other.expect(OpenSession.class).reply(opened(zxid(9), 0, 2));
@@ -172,14 +172,15 @@ class SessionIT {
         StepVerifier.create(client.sessionStates())
                 .expectNext(new SessionState.Expired())
                 .verifyComplete();
-        assertThatThrownBy(() -> get(call(client.get("/later")))).isInstanceOf(SessionExpiredException.class);
-        assertThatThrownBy(() -> get(call(client.set("/later", null)))).isInstanceOf(SessionExpiredException.class);
+        assertThatThrownBy(() -> get(call(client.raw().get("/later")))).isInstanceOf(SessionExpiredException.class);
+        assertThatThrownBy(() -> get(call(client.raw().set("/later", null))))
+                .isInstanceOf(SessionExpiredException.class);
     }
 
     @Test
     void writeSentOnceAndRejectedAsExpiredFailsAsNotApplied() {
         FluxkeeperClient client = scene.connect();
-        CompletableFuture<?> write = call(client.set("/a", null));
+        CompletableFuture<?> write = call(client.raw().set("/a", null));
         server.expect(SetData.class).refuse(refused(ErrorCode.SESSION_EXPIRED, 10));
         assertThatThrownBy(() -> get(write)).isInstanceOf(SessionExpiredException.class);
     }
@@ -244,8 +245,8 @@ class SessionIT {
     @Test
     void subscriberThrowingOnARejectionDoesNotBlockLaterCalls() {
         FluxkeeperClient client = scene.connect();
-        client.set("/a", new byte[16 << 20]).subscribe(set -> {}, SessionIT::thrown);
-        CompletableFuture<?> behindIt = call(client.get("/a"));
+        client.raw().set("/a", new byte[16 << 20]).subscribe(set -> {}, SessionIT::thrown);
+        CompletableFuture<?> behindIt = call(client.raw().get("/a"));
         server.expect(GetData.class).reply(ClientFixture.data(2));
         get(behindIt);
     }
@@ -253,14 +254,14 @@ class SessionIT {
     @Test
     void subscriberThrowingOnTimeoutDoesNotAffectOtherCalls() {
         FluxkeeperClient client = scene.connect(scene.builder().requestTimeout(Duration.ofSeconds(2)), 10);
-        client.exists("/a").subscribe(there -> {}, SessionIT::thrown);
+        client.raw().exists("/a").subscribe(there -> {}, SessionIT::thrown);
         server.expect(Exists.class);
-        CompletableFuture<?> second = call(client.exists("/b"));
+        CompletableFuture<?> second = call(client.raw().exists("/b"));
         server.expect(Exists.class);
         scene.timer.advance(Duration.ofSeconds(2));
         scene.timer.advance(Duration.ofMillis(200));
         assertThatThrownBy(() -> get(second)).isInstanceOf(NotReachableException.class);
-        CompletableFuture<?> third = call(client.exists("/c"));
+        CompletableFuture<?> third = call(client.raw().exists("/c"));
         server.expect(Exists.class);
         scene.timer.advance(Duration.ofSeconds(2));
         scene.timer.advance(Duration.ofMillis(200));
@@ -270,9 +271,9 @@ class SessionIT {
     @Test
     void subscriberThrowingDuringShutdownDoesNotBlockShutdown() {
         FluxkeeperClient client = scene.connect();
-        client.exists("/a").subscribe(there -> {}, SessionIT::thrown);
+        client.raw().exists("/a").subscribe(there -> {}, SessionIT::thrown);
         server.expect(Exists.class);
-        CompletableFuture<?> second = call(client.exists("/b"));
+        CompletableFuture<?> second = call(client.raw().exists("/b"));
         server.expect(Exists.class);
         CompletableFuture<Void> closing = call(client.close());
         server.expect(CloseSession.class).reply(new ServerReply.SessionClosed(zxid(2)));
@@ -328,7 +329,7 @@ class SessionIT {
     @Test
     void aSessionMovedByALateAttachIsAttachedAgain() {
         FluxkeeperClient client = scene.connect();
-        CompletableFuture<?> write = call(client.set("/a", null));
+        CompletableFuture<?> write = call(client.raw().set("/a", null));
         server.expect(SetData.class).refuse(refused(ErrorCode.SESSION_MOVED, 5));
         other.expect(OpenSession.class).reply(opened(zxid(9), 0, 10));
         TestServer.Received<SetData> again = other.expect(SetData.class);
@@ -340,7 +341,7 @@ class SessionIT {
     @Test
     void closeEndsTheSessionAfterPendingWrites() {
         FluxkeeperClient client = scene.connect();
-        CompletableFuture<?> write = call(client.set("/a", null));
+        CompletableFuture<?> write = call(client.raw().set("/a", null));
         TestServer.Received<SetData> sent = server.expect(SetData.class);
         CompletableFuture<Void> closing = call(client.close());
         TestServer.Received<CloseSession> close = server.expect(CloseSession.class);
@@ -353,7 +354,7 @@ class SessionIT {
         StepVerifier.create(client.sessionStates())
                 .expectNext(new SessionState.Closed())
                 .verifyComplete();
-        assertThatThrownBy(() -> get(call(client.get("/a"))))
+        assertThatThrownBy(() -> get(call(client.raw().get("/a"))))
                 .isInstanceOf(ClientClosedException.class)
                 .hasMessage("the client is closed");
         get(call(client.close()));
@@ -380,7 +381,7 @@ class SessionIT {
     @Test
     void failsOverOnAnUndecodableResponse() {
         FluxkeeperClient client = scene.connect();
-        CompletableFuture<?> read = call(client.get("/a"));
+        CompletableFuture<?> read = call(client.raw().get("/a"));
         server.expect(GetData.class).replyBytes(new byte[] {1, 2, 3});
         other.expect(OpenSession.class).reply(opened(zxid(9), 0, 10));
         other.expect(GetData.class).reply(ClientFixture.data(9));
@@ -392,7 +393,7 @@ class SessionIT {
         FluxkeeperClient client = scene.connect();
         other.stop();
         CompletableFuture<List<PeerStatus>> asked =
-                call(client.statusOfAllPeers().collectList());
+                call(client.admin().statusOfAllPeers().collectList());
         server.expect(EnsembleStatus.class).reply(ClientFixture.status(1, zxid(5)));
         List<PeerStatus> answers = new ArrayList<>(get(asked));
         assertThat(answers).extracting(PeerStatus::address).containsExactly(server.address(), other.address());
@@ -406,7 +407,8 @@ class SessionIT {
     @Test
     void reportsAPeerWhoseStatusRequestTimedOut() {
         FluxkeeperClient client = scene.connect(scene.builder().connectTimeout(Duration.ofSeconds(4)), 10);
-        CompletableFuture<PeerStatus> asked = call(client.statusOfAllPeers().next());
+        CompletableFuture<PeerStatus> asked =
+                call(client.admin().statusOfAllPeers().next());
         server.expect(EnsembleStatus.class);
         scene.timer.fire(Duration.ofSeconds(4));
         assertThat(get(asked).failure())

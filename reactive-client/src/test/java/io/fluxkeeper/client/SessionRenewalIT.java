@@ -67,7 +67,7 @@ class SessionRenewalIT {
 
     /** Completes a read, which resets the retry backoff. */
     private void read(FluxkeeperClient client) {
-        CompletableFuture<?> read = call(client.get("/a"));
+        CompletableFuture<?> read = call(client.raw().get("/a"));
         server.expect(GetData.class).reply(ClientFixture.data(30));
         get(read);
     }
@@ -125,10 +125,10 @@ class SessionRenewalIT {
     @Test
     void sentWritesAreNotResentAndQueuedWritesUseTheNewSession() {
         FluxkeeperClient client = scene.connect(scene.builder().lasting(), 2);
-        CompletableFuture<?> sent = call(client.set("/sent", null));
+        CompletableFuture<?> sent = call(client.raw().set("/sent", null));
         server.expect(SetData.class);
-        CompletableFuture<?> waits = call(client.set("/waits", null));
-        CompletableFuture<?> read = call(client.get("/read"));
+        CompletableFuture<?> waits = call(client.raw().set("/waits", null));
+        CompletableFuture<?> read = call(client.raw().get("/read"));
         server.expect(GetData.class);
 
         TestServer.Received<OpenSession> open = expire(FIRST);
@@ -153,7 +153,7 @@ class SessionRenewalIT {
     void callBetweenSessionsRunsInTheNewSession() {
         FluxkeeperClient client = connect();
         TestServer.Received<OpenSession> open = expire(FIRST);
-        CompletableFuture<?> between = call(client.set("/between", null));
+        CompletableFuture<?> between = call(client.raw().set("/between", null));
         open.reply(session(SECOND));
         TestServer.Received<SetData> set = server.expect(SetData.class);
         assertThat(set.request.stamp().session()).isEqualTo(SECOND);
@@ -164,8 +164,8 @@ class SessionRenewalIT {
     @Test
     void writeRejectedAsExpiredAndAllLaterWritesFailAsNotApplied() {
         FluxkeeperClient client = connect();
-        CompletableFuture<?> first = call(client.set("/a", null));
-        CompletableFuture<?> second = call(client.set("/b", null));
+        CompletableFuture<?> first = call(client.raw().set("/a", null));
+        CompletableFuture<?> second = call(client.raw().set("/b", null));
         TestServer.Received<SetData> refusedOne = server.expect(SetData.class);
         server.expect(SetData.class);
         refusedOne.refuse(refused(ErrorCode.SESSION_EXPIRED, 10));
@@ -173,7 +173,7 @@ class SessionRenewalIT {
         assertThatThrownBy(() -> get(second)).isInstanceOf(SessionExpiredException.class);
         scene.timer.fire(ClientFixture.RETRY_MIN);
         server.expect(OpenSession.class).reply(session(SECOND));
-        CompletableFuture<?> third = call(client.set("/c", null));
+        CompletableFuture<?> third = call(client.raw().set("/c", null));
         TestServer.Received<SetData> next = server.expect(SetData.class);
         assertThat(next.request.path()).isEqualTo(ZnodePath.of("/c"));
         next.reply(dataSet(21));
@@ -184,19 +184,20 @@ class SessionRenewalIT {
     void sessionBoundWriteIsNotSentInTheNewSession() {
         FluxkeeperClient client = scene.connect(scene.builder().lasting(), 2);
         FluxkeeperClient bound = client.inSession(FIRST);
-        CompletableFuture<?> sent = call(bound.set("/a", null));
+        CompletableFuture<?> sent = call(bound.raw().set("/a", null));
         server.expect(SetData.class).reply(dataSet(2));
         get(sent);
-        ClientFixture.send(client.set("/sent", null));
+        ClientFixture.send(client.raw().set("/sent", null));
         server.expect(SetData.class);
-        CompletableFuture<?> waits = call(bound.set("/waits", null));
+        CompletableFuture<?> waits = call(bound.raw().set("/waits", null));
 
         TestServer.Received<OpenSession> open = expire(FIRST);
         assertThatThrownBy(() -> get(waits)).isInstanceOf(SessionExpiredException.class);
-        assertThatThrownBy(() -> get(call(bound.set("/between", null)))).isInstanceOf(SessionExpiredException.class);
+        assertThatThrownBy(() -> get(call(bound.raw().set("/between", null))))
+                .isInstanceOf(SessionExpiredException.class);
         open.reply(session(SECOND));
         await().until(() -> client.sessionStates().blockFirst() instanceof SessionState.Connected);
-        assertThatThrownBy(() -> get(call(bound.set("/later", null))))
+        assertThatThrownBy(() -> get(call(bound.raw().set("/later", null))))
                 .isInstanceOfSatisfying(
                         SessionExpiredException.class,
                         expired -> assertThat(expired.session()).isEqualTo(FIRST));
@@ -207,8 +208,8 @@ class SessionRenewalIT {
     void callBetweenSessionsHasItsOwnTimeout() {
         FluxkeeperClient client = scene.connect(scene.builder().lasting().requestTimeout(Duration.ofSeconds(2)), 10);
         expire(FIRST);
-        CompletableFuture<?> write = call(client.set("/a", null));
-        CompletableFuture<?> read = call(client.get("/a"));
+        CompletableFuture<?> write = call(client.raw().set("/a", null));
+        CompletableFuture<?> read = call(client.raw().get("/a"));
         await().untilAsserted(() -> {
             scene.timer.advance(Duration.ofMillis(200));
             assertThat(write).isDone();
@@ -242,7 +243,7 @@ class SessionRenewalIT {
         server.expect(Watch.class);
         client.sessionEvents().subscribe(events::add);
         expire(FIRST);
-        CompletableFuture<?> write = call(client.set("/a", null));
+        CompletableFuture<?> write = call(client.raw().set("/a", null));
         get(call(client.close()));
         assertThatThrownBy(() -> get(write)).isInstanceOf(ClientClosedException.class);
         get(watch);
@@ -268,12 +269,12 @@ class SessionRenewalIT {
     @Test
     void resetsLastSeenZxidWhenTheServiceHasLostItsData() {
         FluxkeeperClient client = connect();
-        CompletableFuture<?> read = call(client.get("/a"));
+        CompletableFuture<?> read = call(client.raw().get("/a"));
         server.expect(GetData.class).reply(ClientFixture.data(500));
         get(read);
         assertThat(client.lastSeen()).isEqualTo(zxid(500));
         expire(FIRST).reply(session(SECOND));
-        CompletableFuture<?> again = call(client.get("/a"));
+        CompletableFuture<?> again = call(client.raw().get("/a"));
         TestServer.Received<GetData> asked = server.expect(GetData.class);
         assertThat(asked.request.stamp().atLeast()).isEqualTo(zxid(20));
         asked.reply(ClientFixture.data(21));
@@ -288,7 +289,7 @@ class SessionRenewalIT {
         SessionId[] sessions = {FIRST, SECOND, THIRD};
         Duration wait = ClientFixture.RETRY_MIN;
         for (int i = 0; i < 2; i++) {
-            client.get("/a").subscribe(data -> {}, failed -> {});
+            client.raw().get("/a").subscribe(data -> {}, failed -> {});
             server.expect(GetData.class).refuse(refused(ErrorCode.SESSION_EXPIRED, 10));
             scene.timer.fire(wait);
             wait = wait.multipliedBy(2);
@@ -305,7 +306,7 @@ class SessionRenewalIT {
         server.drop();
         scene.timer.fire(ClientFixture.RETRY_MIN);
         server.expect(OpenSession.class).reply(opened(zxid(7), 0, 10));
-        client.get("/a").subscribe(data -> {}, failed -> {});
+        client.raw().get("/a").subscribe(data -> {}, failed -> {});
         server.expect(GetData.class).refuse(refused(ErrorCode.SESSION_EXPIRED, 10));
         assertThat(get(events))
                 .containsExactly(

@@ -139,7 +139,7 @@ class WatchIT {
         second.send(new WatchItem.Started(zxid(4)));
         second.send(new WatchItem.Bookmark(zxid(8)));
         await().until(() -> {
-            CompletableFuture<?> read = call(client.get("/a"));
+            CompletableFuture<?> read = call(client.raw().get("/a"));
             TestServer.Received<GetData> asked = other.expect(GetData.class);
             asked.reply(data(1));
             get(read);
@@ -157,7 +157,7 @@ class WatchIT {
 
     private static void seenAt(TestServer at, FluxkeeperClient client, long counter) {
         await().until(() -> {
-            CompletableFuture<?> read = call(client.get("/a"));
+            CompletableFuture<?> read = call(client.raw().get("/a"));
             TestServer.Received<GetData> asked = at.expect(GetData.class);
             asked.reply(data(1));
             get(read);
@@ -465,7 +465,7 @@ class WatchIT {
                                 told -> assertThat(told.zxid()).isEqualTo(zxid(6))))
                 .verify(PATIENCE);
         assertThat(client.lastSeen()).isEqualTo(zxid(6));
-        CompletableFuture<?> set = call(client.set("/a", null));
+        CompletableFuture<?> set = call(client.raw().set("/a", null));
         assertThat(other.expect(ClientRequest.SetData.class).request.stamp().cxid())
                 .isEqualTo(1);
         set.cancel(true);
@@ -503,7 +503,7 @@ class WatchIT {
         watch.awaitCancelled();
         server.drop();
         other.expect(OpenSession.class).reply(opened(zxid(9), 0, 10));
-        CompletableFuture<?> read = call(client.get("/a"));
+        CompletableFuture<?> read = call(client.raw().get("/a"));
         other.expect(GetData.class).reply(data(9)); // no watch request precedes the read
         get(read);
     }

@@ -49,8 +49,8 @@ class WritesIT {
     @Test
     void cxidIsAssignedOnSendNotOnCreation() {
         FluxkeeperClient client = scene.connect();
-        Mono<ServerReply.DataSet> madeFirst = client.set("/first", null);
-        CompletableFuture<?> second = call(client.set("/second", null));
+        Mono<ServerReply.DataSet> madeFirst = client.raw().set("/first", null);
+        CompletableFuture<?> second = call(client.raw().set("/second", null));
         TestServer.Received<SetData> sentFirst = server.expect(SetData.class);
         CompletableFuture<?> first = call(madeFirst);
         TestServer.Received<SetData> sentSecond = server.expect(SetData.class);
@@ -69,9 +69,9 @@ class WritesIT {
     @Test
     void cxidOfAWriteUnknownToAnOlderPeerIsFilledByANoOp() {
         FluxkeeperClient client = scene.connect();
-        CompletableFuture<?> unknown = call(client.setAcl("/a", null));
+        CompletableFuture<?> unknown = call(client.raw().setAcl("/a", null));
         TestServer.Received<SetAcl> sent = server.expect(SetAcl.class);
-        CompletableFuture<?> next = call(client.set("/a", null));
+        CompletableFuture<?> next = call(client.raw().set("/a", null));
         TestServer.Received<SetData> tooEarly = server.expect(SetData.class);
 
         sent.refuse(refused(ErrorCode.UNKNOWN_ROUTE, 0));
@@ -97,28 +97,28 @@ class WritesIT {
         List<TestServer.Received<SetData>> sent = new ArrayList<>();
         List<CompletableFuture<?>> answers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            answers.add(call(client.set("/a", null)));
+            answers.add(call(client.raw().set("/a", null)));
             sent.add(server.expect(SetData.class));
         }
         sent.get(1).reply(dataSet(3));
         get(answers.get(1));
-        send(client.set("/a", null));
+        send(client.raw().set("/a", null));
         assertThat(server.expect(SetData.class).request.stamp().acked()).isEqualTo(0);
 
         sent.get(0).reply(dataSet(2));
         get(answers.get(0));
-        send(client.set("/a", null));
+        send(client.raw().set("/a", null));
         assertThat(server.expect(SetData.class).request.stamp().acked()).isEqualTo(2);
     }
 
     @Test
     void unansweredWritesAreResentInOrderWithTheSameCxidsAfterReconnect() {
         FluxkeeperClient client = scene.connect();
-        CompletableFuture<ServerReply.DataSet> first = call(client.set("/1", null));
+        CompletableFuture<ServerReply.DataSet> first = call(client.raw().set("/1", null));
         TestServer.Received<SetData> sent = server.expect(SetData.class);
-        CompletableFuture<ServerReply.DataSet> second = call(client.set("/2", null));
+        CompletableFuture<ServerReply.DataSet> second = call(client.raw().set("/2", null));
         TestServer.Received<SetData> answered = server.expect(SetData.class);
-        CompletableFuture<ServerReply.DataSet> third = call(client.set("/3", null));
+        CompletableFuture<ServerReply.DataSet> third = call(client.raw().set("/3", null));
         server.expect(SetData.class);
         answered.reply(dataSet(3));
         get(second);
@@ -149,7 +149,7 @@ class WritesIT {
     void nextCxidContinuesFromTheRestoredSession() {
         FluxkeeperClient client = scene.connect();
         for (int i = 1; i <= 3; i++) {
-            CompletableFuture<ServerReply.DataSet> answered = call(client.set("/1", null));
+            CompletableFuture<ServerReply.DataSet> answered = call(client.raw().set("/1", null));
             server.expect(SetData.class).reply(dataSet(i + 1));
             get(answered);
         }
@@ -157,18 +157,18 @@ class WritesIT {
         scene.timer.fire(ClientFixture.RETRY_MIN);
         server.expect(OpenSession.class).reply(opened(zxid(50), 1, 10));
 
-        send(client.set("/2", null));
+        send(client.raw().set("/2", null));
         assertThat(server.expect(SetData.class).request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 2, 1));
     }
 
     @Test
     void writeWhileDisconnectedGetsTheNextCxidAfterResentWrites() {
         FluxkeeperClient client = scene.connect();
-        send(client.set("/1", null));
+        send(client.raw().set("/1", null));
         server.expect(SetData.class);
         server.drop();
         await().until(() -> client.sessionStates().blockFirst() instanceof SessionState.Suspended);
-        send(client.set("/2", null));
+        send(client.raw().set("/2", null));
         scene.timer.fire(ClientFixture.RETRY_MIN);
         server.expect(OpenSession.class).reply(opened(zxid(9), 0, 10));
         assertThat(server.expect(SetData.class).request.stamp().cxid()).isEqualTo(1);
@@ -181,7 +181,7 @@ class WritesIT {
         List<TestServer.Received<SetData>> sent = new ArrayList<>();
         List<CompletableFuture<?>> answers = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            answers.add(call(client.set("/a", null)));
+            answers.add(call(client.raw().set("/a", null)));
             sent.add(server.expect(SetData.class));
         }
         sent.get(1).refuse(gap(1));
@@ -198,9 +198,9 @@ class WritesIT {
     @Test
     void persistentCxidGapIsRetriedOnlyAfterBackoff() {
         FluxkeeperClient client = scene.connect();
-        send(client.set("/1", null));
+        send(client.raw().set("/1", null));
         server.expect(SetData.class);
-        send(client.set("/2", null));
+        send(client.raw().set("/2", null));
         server.expect(SetData.class).refuse(gap(1));
         server.expect(SetData.class);
         server.expect(SetData.class).refuse(gap(1));
@@ -212,10 +212,10 @@ class WritesIT {
     @Test
     void tooBusyWriteKeepsItsCxidAndIsNotOvertaken() {
         FluxkeeperClient client = scene.connect();
-        CompletableFuture<?> first = call(client.set("/1", null));
+        CompletableFuture<?> first = call(client.raw().set("/1", null));
         server.expect(SetData.class).refuse(refused(ErrorCode.TOO_BUSY, 0));
         await().until(() -> scene.timer.delays().contains(ClientFixture.RETRY_MIN));
-        CompletableFuture<?> second = call(client.set("/2", null));
+        CompletableFuture<?> second = call(client.raw().set("/2", null));
         scene.timer.fire(ClientFixture.RETRY_MIN);
         TestServer.Received<SetData> again = server.expect(SetData.class);
         assertThat(again.request.path()).isEqualTo(ZnodePath.of("/1"));
@@ -232,11 +232,11 @@ class WritesIT {
     void sendsNoMoreThanTheWindowAllowsAndLeavesRoomForTheClose() {
         FluxkeeperClient client = scene.connect(scene.builder(), 3);
         for (int i = 0; i < 3; i++) {
-            send(client.set("/a", null));
+            send(client.raw().set("/a", null));
         }
         TestServer.Received<SetData> first = server.expect(SetData.class);
         server.expect(SetData.class);
-        CompletableFuture<?> read = call(client.get("/a"));
+        CompletableFuture<?> read = call(client.raw().get("/a"));
         server.expect(GetData.class).reply(ClientFixture.data(5)); // arrives after any write sent so far
         get(read);
         server.expectNothing();
@@ -250,10 +250,10 @@ class WritesIT {
     @Test
     void writesBeyondThePendingLimitFailAsTooBusyAndAreNotSent() {
         FluxkeeperClient client = scene.connect(scene.builder().pendingWritesMax(1), 2);
-        send(client.set("/sent", null));
+        send(client.raw().set("/sent", null));
         server.expect(SetData.class);
-        send(client.set("/waits", null));
-        assertThatThrownBy(() -> get(call(client.set("/refused", null))))
+        send(client.raw().set("/waits", null));
+        assertThatThrownBy(() -> get(call(client.raw().set("/refused", null))))
                 .isInstanceOf(TooBusyException.class)
                 .hasMessage("1 calls are pending, which is the limit; slow down and retry");
     }
@@ -261,10 +261,10 @@ class WritesIT {
     @Test
     void writeCancelledBeforeCxidAssignmentIsNotSent() {
         FluxkeeperClient client = scene.connect(scene.builder(), 2);
-        send(client.set("/sent", null));
+        send(client.raw().set("/sent", null));
         TestServer.Received<SetData> sent = server.expect(SetData.class);
-        Disposable cancelled = client.set("/cancelled", null).subscribe();
-        CompletableFuture<?> kept = call(client.set("/kept", null));
+        Disposable cancelled = client.raw().set("/cancelled", null).subscribe();
+        CompletableFuture<?> kept = call(client.raw().set("/kept", null));
         cancelled.dispose();
         sent.reply(dataSet(2));
         TestServer.Received<SetData> next = server.expect(SetData.class);
@@ -278,12 +278,12 @@ class WritesIT {
     @Test
     void cancelledWriteGetsNoCxidEvenBeforeTheCancellationTaskRuns() {
         FluxkeeperClient client = scene.connect();
-        send(client.set("/sent", null));
+        send(client.raw().set("/sent", null));
         server.expect(SetData.class).refuse(refused(ErrorCode.TOO_BUSY, 0));
         await().until(() -> scene.timer.delays().contains(ClientFixture.RETRY_MIN));
-        Disposable cancelled = client.set("/cancelled", null).subscribe();
-        CompletableFuture<?> kept = call(client.set("/kept", null));
-        CompletableFuture<?> onTheClientsThread = call(client.get("/a")).thenAccept(read -> {
+        Disposable cancelled = client.raw().set("/cancelled", null).subscribe();
+        CompletableFuture<?> kept = call(client.raw().set("/kept", null));
+        CompletableFuture<?> onTheClientsThread = call(client.raw().get("/a")).thenAccept(read -> {
             cancelled.dispose();
             scene.timer.advance(ClientFixture.RETRY_MIN);
         });
@@ -300,7 +300,7 @@ class WritesIT {
     @Test
     void cancellingAfterCxidAssignmentDropsOnlyTheResponse() {
         FluxkeeperClient client = scene.connect();
-        Disposable cancelled = client.set("/cancelled", null).subscribe();
+        Disposable cancelled = client.raw().set("/cancelled", null).subscribe();
         server.expect(SetData.class);
         cancelled.dispose();
         server.drop();
@@ -309,17 +309,17 @@ class WritesIT {
         TestServer.Received<SetData> again = server.expect(SetData.class);
         assertThat(again.request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 1, 0));
         again.reply(dataSet(10));
-        CompletableFuture<?> laterRead = call(client.get("/a")); // its reply follows the write's
+        CompletableFuture<?> laterRead = call(client.raw().get("/a")); // its reply follows the write's
         server.expect(GetData.class).reply(ClientFixture.data(10));
         get(laterRead);
-        send(client.set("/next", null));
+        send(client.raw().set("/next", null));
         assertThat(server.expect(SetData.class).request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 2, 1));
     }
 
     @Test
     void rejectedWriteConsumesItsCxidAndReportsStructuredDetails() {
         FluxkeeperClient client = scene.connect();
-        CompletableFuture<?> refused = call(client.set("/a", null, 3));
+        CompletableFuture<?> refused = call(client.raw().set("/a", null, 3));
         server.expect(SetData.class)
                 .refuse(new ServerReply.Refused(
                         zxid(2), ErrorCode.BAD_VERSION, "/a", "version is 5, not 3", null, 3L, 5L, null));
@@ -330,14 +330,14 @@ class WritesIT {
             assertThat(bad.zxid()).isEqualTo(zxid(2));
             assertThat(bad).hasMessage("BAD_VERSION: version is 5, not 3");
         });
-        send(client.set("/a", null));
+        send(client.raw().set("/a", null));
         assertThat(server.expect(SetData.class).request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 2, 1));
     }
 
     @Test
     void timedOutWriteHasUnknownOutcomeAndKeepsItsCxid() {
         FluxkeeperClient client = scene.connect(scene.builder().requestTimeout(Duration.ofSeconds(2)), 10);
-        CompletableFuture<?> slow = call(client.create("/a", null, CreateMode.EPHEMERAL));
+        CompletableFuture<?> slow = call(client.raw().create("/a", null, CreateMode.EPHEMERAL));
         TestServer.Received<Create> sent = server.expect(Create.class);
         scene.timer.advance(Duration.ofSeconds(2));
         scene.timer.advance(Duration.ofMillis(200));
@@ -347,29 +347,29 @@ class WritesIT {
                         unknown -> assertThat(unknown.cxid()).isEqualTo(1))
                 .hasMessage("write 1 may or may not have been applied: no response arrived in time");
         sent.reply(new ServerReply.Created(zxid(2), ZnodePath.of("/a"), stat(2)));
-        CompletableFuture<?> behindIt = call(client.get("/a")); // its reply follows the late one
+        CompletableFuture<?> behindIt = call(client.raw().get("/a")); // its reply follows the late one
         server.expect(GetData.class).reply(new ServerReply.Data(zxid(2), null, stat(2)));
         get(behindIt);
-        send(client.set("/a", null));
+        send(client.raw().set("/a", null));
         assertThat(server.expect(SetData.class).request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 2, 1));
     }
 
     @Test
     void sessionlessWriteHasUnknownOutcomeOnDisconnectAndIsNotResent() {
         FluxkeeperClient client = connectedWithoutSession(scene.builder());
-        CompletableFuture<?> cut = call(client.set("/a", null));
+        CompletableFuture<?> cut = call(client.raw().set("/a", null));
         assertThat(server.expect(SetData.class).request.stamp()).isNull();
         server.drop();
         assertThatThrownBy(() -> get(cut))
                 .isInstanceOf(OutcomeUnknownException.class)
                 .hasMessage(
                         "the write may or may not have been applied: the connection was lost before the response arrived");
-        assertThatThrownBy(() -> get(call(client.create("/e", null, CreateMode.EPHEMERAL))))
+        assertThatThrownBy(() -> get(call(client.raw().create("/e", null, CreateMode.EPHEMERAL))))
                 .isInstanceOf(BadRequestException.class)
                 .hasMessage("BAD_ARGUMENTS: an ephemeral znode needs a session; this client has none");
         scene.timer.fire(ClientFixture.RETRY_MIN);
         server.expect(EnsembleStatus.class).reply(ClientFixture.status(1, zxid(5)));
-        send(client.get("/a"));
+        send(client.raw().get("/a"));
         server.expect(GetData.class);
     }
 
@@ -383,19 +383,19 @@ class WritesIT {
     @Test
     void sessionlessWriteIsNotRetriedAfterItsCallerTimedOut() {
         FluxkeeperClient client = connectedWithoutSession(scene.builder().requestTimeout(Duration.ofSeconds(2)));
-        CompletableFuture<?> slow = call(client.set("/a", null));
+        CompletableFuture<?> slow = call(client.raw().set("/a", null));
         TestServer.Received<SetData> sent = server.expect(SetData.class);
         scene.timer.advance(Duration.ofSeconds(2));
         scene.timer.advance(Duration.ofMillis(200));
         assertThatThrownBy(() -> get(slow)).isInstanceOf(OutcomeUnknownException.class);
 
         sent.refuse(refused(ErrorCode.TOO_BUSY, 3));
-        CompletableFuture<?> behindIt = call(client.get("/a")); // its reply follows the rejection
+        CompletableFuture<?> behindIt = call(client.raw().get("/a")); // its reply follows the rejection
         server.expect(GetData.class).reply(new ServerReply.Data(zxid(3), null, stat(3)));
         get(behindIt);
         scene.timer.fire(ClientFixture.RETRY_MIN);
 
-        send(client.get("/a"));
+        send(client.raw().get("/a"));
         server.expect(GetData.class);
     }
 
@@ -404,11 +404,11 @@ class WritesIT {
         FluxkeeperClient client = scene.connect();
         String longPath = "/" + "a".repeat(15 << 20);
 
-        assertTooLong("znode.set", client.set("/a", new byte[15 << 20]));
-        assertTooLong("znode.get", client.get(longPath));
+        assertTooLong("znode.set", client.raw().set("/a", new byte[15 << 20]));
+        assertTooLong("znode.get", client.raw().get(longPath));
         assertTooLong("watch", client.watch(longPath).next());
 
-        send(client.set("/b", null));
+        send(client.raw().set("/b", null));
         assertThat(server.expect(SetData.class).request.stamp()).isEqualTo(new WriteStamp(ClientFixture.SESSION, 1, 0));
     }
 

@@ -111,9 +111,11 @@ public final class EmbeddedEnsemble {
                 Mono.fromCallable(() -> operatorOfAnotherPeer(peer))
                         .subscribeOn(Schedulers.boundedElastic())
                         .flatMap(FluxkeeperClientBuilder::connect),
-                client -> client.members()
+                client -> client.admin()
+                        .members()
                         .change(Map.of(peer.value(), wanted))
-                        .then(client.members()
+                        .then(client.admin()
+                                .members()
                                 .list()
                                 .filter(list -> votes(list, peer) == votes)
                                 .repeatWhenEmpty(CHANGE_POLLS_MAX, polls -> polls.delayElements(POLL_INTERVAL)))

@@ -302,7 +302,10 @@ public final class FluxkeeperExtension
     public void expireSession(FluxkeeperClient client) {
         SessionId before = session(client, null);
         String witness = "/session-" + before;
-        client.inSession(before).create(witness, null, CreateMode.EPHEMERAL).block(TIMEOUT);
+        client.inSession(before)
+                .raw()
+                .create(witness, null, CreateMode.EPHEMERAL)
+                .block(TIMEOUT);
         FluxkeeperClient observer = client();
         cutOff(client);
         observer.observe(ObserveSpec.znode(witness))

@@ -1,9 +1,11 @@
 package example;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.FluxkeeperConnection;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.WatchSpec;
-import java.nio.charset.StandardCharsets;
+import io.fluxkeeper.client.Znode;
+import io.fluxkeeper.client.ZnodeHandle;
 import java.time.Duration;
 import reactor.core.publisher.Flux;
 
@@ -16,30 +18,28 @@ public final class Application {
 
     /** @param args the peers, each as HOST:PORT */
     public static void main(String[] args) {
-        FluxkeeperClient client =
-                FluxkeeperClient.builder().addresses(args).lasting().connect().block(PATIENCE);
+        try (FluxkeeperConnection connection =
+                FluxkeeperClient.builder().addresses(args).lasting().open()) {
+            run(connection.client());
+        }
+        System.out.println("done");
+    }
 
-        var created = client.create("/greeting", text("hello")).block(PATIENCE);
-        var read = client.get("/greeting").block(PATIENCE);
-        System.out.println("read " + new String(read.data(), StandardCharsets.UTF_8));
+    private static void run(FluxkeeperClient client) {
+        ZnodeHandle greeting = client.at("/greeting");
+        Znode created = greeting.create("hello").block(PATIENCE);
+        System.out.println("read " + greeting.text().block(PATIENCE));
 
         Flux.interval(Duration.ofMillis(100))
                 .take(UPDATES)
                 .onBackpressureBuffer(UPDATES)
-                .concatMap(i -> client.set("/greeting", text("hello " + (i + 1))))
+                .concatMap(i -> greeting.set("hello " + (i + 1)))
                 .subscribe(set -> {}, Throwable::printStackTrace);
 
-        client.watch(WatchSpec.znode("/greeting").after(created.zxid()).includingData())
+        client.watch(WatchSpec.znode("/greeting").after(created.stat().czxid()).includingData())
                 .ofType(TreeEvent.Changed.class)
                 .take(UPDATES)
-                .doOnNext(change -> System.out.println("saw " + new String(change.data(), StandardCharsets.UTF_8)))
+                .doOnNext(change -> System.out.println("saw " + change.text()))
                 .blockLast(PATIENCE);
-
-        client.close().block(PATIENCE);
-        System.out.println("done");
-    }
-
-    private static byte[] text(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -31,7 +31,7 @@ public class Application {
                 .lasting()
                 .connect()
                 .block(PATIENCE);
-        client.create(Greeting.PATH, null).block(PATIENCE);
+        client.at(Greeting.PATH).create("").block(PATIENCE);
         return client;
     }
 }

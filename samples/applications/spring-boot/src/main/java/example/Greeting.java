@@ -4,8 +4,8 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.server.EmbeddedEnsemble;
-import java.nio.charset.StandardCharsets;
 import org.springframework.http.MediaType;
 import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -30,14 +30,13 @@ class Greeting {
 
     @GetMapping(PATH)
     Mono<String> get() {
-        return client.get(PATH).map(read -> text(read.data()));
+        return client.at(PATH).text();
     }
 
     /** Sets the value and responds with the znode's new version. */
     @PutMapping(PATH)
     Mono<Integer> set(@RequestBody String greeting) {
-        return client.set(PATH, greeting.getBytes(StandardCharsets.UTF_8))
-                .map(set -> set.stat().version());
+        return client.at(PATH).set(greeting).map(Stat::version);
     }
 
     /** Streams the current value, then every change. */
@@ -45,7 +44,7 @@ class Greeting {
     Flux<String> changes() {
         return client.observe(ObserveSpec.znode(PATH).includingData())
                 .ofType(TreeEvent.OfZnode.class)
-                .map(event -> text(event.data()));
+                .map(TreeEvent.OfZnode::text);
     }
 
     /** Simulates a leader crash to demonstrate failover, and responds with the id of the stopped peer. */
@@ -53,9 +52,5 @@ class Greeting {
     Mono<String> killLeader() {
         PeerId leader = ensemble.leader().orElseThrow();
         return ensemble.kill(leader).thenReturn(leader.toString());
-    }
-
-    private static String text(byte[] data) {
-        return data == null ? "" : new String(data, StandardCharsets.UTF_8);
     }
 }

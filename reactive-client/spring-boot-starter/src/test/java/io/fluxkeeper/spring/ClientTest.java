@@ -37,6 +37,7 @@ class ClientTest {
         ConnectionMonitor connection = application.getBean(ConnectionMonitor.class);
         CompletableFuture<?> early = application
                 .getBean(FluxkeeperClient.class)
+                .raw()
                 .create("/early", null)
                 .toFuture();
         assertThat(connection.state()).isEqualTo(ConnectionMonitor.State.CONNECTING);
@@ -46,7 +47,7 @@ class ClientTest {
 
         assertThat(early).succeedsWithin(PATIENCE);
         assertThat(connection.isConnected()).isTrue();
-        assertThat(stage.client.exists("/teams/shop/early").block()).isNotNull();
+        assertThat(stage.client.raw().exists("/teams/shop/early").block()).isNotNull();
     }
 
     @Test
@@ -54,13 +55,13 @@ class ClientTest {
         ConfigurableApplicationContext application =
                 stage.start("fluxkeeper.auth-scheme=digest", "fluxkeeper.username=shop", "fluxkeeper.password=secret");
         FluxkeeperClient client = application.getBean(FluxkeeperClient.class);
-        client.create("/here", null, CreateMode.EPHEMERAL).block();
+        client.raw().create("/here", null, CreateMode.EPHEMERAL).block();
         assertThat(client.whoAmI().block()).anyMatch(who -> who.id().startsWith("shop"));
         assertThat(application.getBean(FluxkeeperProperties.class).toString()).doesNotContain("secret");
 
         application.close();
 
-        assertThat(stage.client.exists("/here").block()).isNull();
+        assertThat(stage.client.raw().exists("/here").block()).isNull();
     }
 
     @ParameterizedTest

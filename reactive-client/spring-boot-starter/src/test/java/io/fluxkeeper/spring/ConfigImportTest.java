@@ -116,11 +116,11 @@ class ConfigImportTest {
                 .set("/whole/limits/low", "3".getBytes(UTF_8), -1)
                 .create("/whole/limits/high", "4".getBytes(UTF_8), CreateMode.PERSISTENT)
                 .create("/elsewhere", null, CreateMode.PERSISTENT)
-                .commit()
+                .run()
                 .block();
         eventually(() -> assertThat(shop.changes).containsExactly(Set.of("limits.low", "limits.high")));
         assertThat(shop.mutable.get().low).isEqualTo(3);
-        stage.client.deleteSubtree("/whole").blockLast();
+        stage.client.raw().deleteSubtree("/whole").blockLast();
 
         assertThat(seen)
                 .succeedsWithin(PATIENCE)

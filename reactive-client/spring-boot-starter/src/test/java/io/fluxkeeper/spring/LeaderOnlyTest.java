@@ -5,7 +5,7 @@ import static io.fluxkeeper.spring.Stage.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.fluxkeeper.client.recipe.leader.Elections;
+import io.fluxkeeper.client.recipe.leader.Election;
 import io.fluxkeeper.client.recipe.lock.Contender;
 import io.fluxkeeper.spring.leader.LeaderOnly;
 import io.fluxkeeper.spring.leader.LeadershipChangedEvent;
@@ -97,7 +97,7 @@ class LeaderOnlyTest {
     }
 
     private static List<String> candidates(String office) {
-        return Elections.of(stage.client).candidates("/leaders/shop/" + office).blockFirst().stream()
+        return Election.of("/leaders/shop/" + office).candidates(stage.client).blockFirst().stream()
                 .map(Contender::name)
                 .toList();
     }
@@ -155,7 +155,7 @@ class LeaderOnlyTest {
                 .onErrorReturn(CancellationException.class, "deposed")
                 .toFuture();
 
-        stage.client.deleteSubtree("/leaders/shop/default").blockLast();
+        stage.client.raw().deleteSubtree("/leaders/shop/default").blockLast();
 
         assertThat(blocking).succeedsWithin(PATIENCE).isEqualTo(false);
         assertThat(reactive).succeedsWithin(PATIENCE).isEqualTo("deposed");

@@ -136,7 +136,8 @@ class ShedLockTest {
         stage.put("/shedlock/shared", "2001-01-01T00:00:00.000Z");
         LockConfiguration wanted = forAnHour("shared");
         assertThat(provider.lock(wanted)).isPresent();
-        assertThat(Instant.parse(stage.client.get("/shedlock/shared").block().text()))
+        assertThat(Instant.parse(
+                        stage.client.raw().get("/shedlock/shared").block().text()))
                 .isEqualTo(wanted.getLockAtMostUntil());
 
         stage.put("/shedlock/shared", "soon");

@@ -60,9 +60,9 @@ public final class Stage implements BeforeAllCallback, AfterEachCallback, AfterA
                 .connect()
                 .block(PATIENCE);
         // A new ensemble starts serving shortly before it supports creating parents.
-        eventually(
-                () -> assertThat(client.createWithParents("/stage/ready", null).toFuture())
-                        .succeedsWithin(PATIENCE));
+        eventually(() -> assertThat(
+                        client.raw().createWithParents("/stage/ready", null).toFuture())
+                .succeedsWithin(PATIENCE));
     }
 
     @Override
@@ -107,11 +107,12 @@ public final class Stage implements BeforeAllCallback, AfterEachCallback, AfterA
     }
 
     void put(String path, String text) {
-        client.createWithParents(path, text.getBytes(UTF_8))
+        client.raw()
+                .createWithParents(path, text.getBytes(UTF_8))
                 .then()
                 .onErrorResume(
                         NodeExistsException.class,
-                        there -> client.set(path, text.getBytes(UTF_8)).then())
+                        there -> client.raw().set(path, text.getBytes(UTF_8)).then())
                 .block(PATIENCE);
     }
 

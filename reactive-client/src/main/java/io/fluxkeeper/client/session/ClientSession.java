@@ -72,6 +72,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     /** The number of activities that would fail if the client moved to another peer, such as point-in-time listings. */
     private final AtomicInteger peerPins = new AtomicInteger();
 
+    private final CloseSteps closeSteps = new CloseSteps();
     private final SessionStates states;
     private final SessionEvents events = new SessionEvents();
     private final Sinks.Empty<Void> closed = Sinks.empty();
@@ -231,9 +232,15 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     /** Closes the session after all earlier writes, and completes when it is closed. Thread-safe. */
     public Mono<Void> close() {
         return Mono.defer(() -> {
-            loop.execute(this::beginClose);
+            closeSteps.run(
+                    options.session() ? timeout() : options.sessionTimeout(), () -> loop.execute(this::beginClose));
             return closed.asMono();
         });
+    }
+
+    /** Registers a step that {@link #close} waits for, until the result is disposed. Thread-safe. */
+    public Disposable beforeClose(Mono<Void> step) {
+        return closeSteps.add(step);
     }
 
     public ClientOptions options() {

@@ -16,7 +16,8 @@ public sealed interface StreamSpec {
     Routes.Route<? extends ClientRequest, WatchItem> route();
 
     /** The start position; null to start now, or with the current state. */
-    @Nullable ChangePosition from();
+    @Nullable
+    ChangePosition from();
 
     /** Whether newer events may replace older ones of the same path. */
     boolean conflated();
@@ -33,7 +34,7 @@ public sealed interface StreamSpec {
             @Nullable Zxid atLeast);
 
     /** A watch, which streams changes. */
-    record Watched(WatchSpec spec) implements StreamSpec {
+    record Watched(WatchSpec spec, Runnable onStart) implements StreamSpec {
         @Override
         public Routes.Route<? extends ClientRequest, WatchItem> route() {
             return Routes.WATCH;

@@ -232,6 +232,16 @@ public final class WatchSubscription implements Subscription {
         }
     }
 
+    private void signalStart() {
+        if (spec instanceof StreamSpec.Watched watched && !cancelled) {
+            try {
+                watched.onStart().run();
+            } catch (RuntimeException thrown) {
+                end(thrown);
+            }
+        }
+    }
+
     private void replenishCredit() {
         Incoming current = incoming;
         if (current != null && current.stream != null) {
@@ -382,8 +392,11 @@ public final class WatchSubscription implements Subscription {
         public void onItem(WatchItem item) {
             if (incoming == this) {
                 credit.arrived();
-                acceptedBefore = true;
                 waitsSinceNanos = null;
+                if (!acceptedBefore) {
+                    acceptedBefore = true;
+                    signalStart();
+                }
                 WatchSubscription.this.onItem(item);
             }
         }

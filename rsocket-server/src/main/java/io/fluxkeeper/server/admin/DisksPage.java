@@ -29,7 +29,7 @@ public record DisksPage(PeersByClient peers) implements AdminEndpoint {
                         token,
                         client -> Mono.usingWhen(
                                 client.withoutSession().connect(),
-                                connected -> connected.peer().measure(),
+                                connected -> connected.admin().peer().measure(),
                                 FluxkeeperClient::close))
                 .map(measured -> json(address, measured))
                 .timeout(PEER_TIMEOUT, Mono.fromSupplier(() -> failure(address, "no answer")))

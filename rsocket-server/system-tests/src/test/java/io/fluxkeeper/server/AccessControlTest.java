@@ -70,21 +70,21 @@ class AccessControlTest {
     @Test
     void onlyIdentitiesInTheAclCanReadAndWrite() {
         FluxkeeperClient anna = client("anna:secret");
-        anna.create("/mine", new byte[] {1}, CreateMode.PERSISTENT, MINE).block(SOON);
+        anna.raw().create("/mine", new byte[] {1}, CreateMode.PERSISTENT, MINE).block(SOON);
         FluxkeeperClient again = client("anna:secret");
-        assertThat(again.get("/mine").block(SOON).data()).containsExactly(1);
+        assertThat(again.raw().get("/mine").block(SOON).data()).containsExactly(1);
         assertThat(again.whoAmI().block(SOON)).contains(new Identity("digest", "anna:x"));
         for (FluxkeeperClient other : List.of(client(), client("anna:wrong"))) {
-            assertDenied(() -> other.get("/mine").block(SOON));
-            assertDenied(() -> other.exists("/mine").block(SOON));
-            assertDenied(() -> other.children("/mine").block(SOON));
-            assertDenied(() -> other.set("/mine", null).block(SOON));
-            assertDenied(() -> other.setAcl("/mine", null).block(SOON));
-            assertDenied(() -> other.acl("/mine").block(SOON));
-            assertDenied(() -> other.create("/mine/a", null).block(SOON));
+            assertDenied(() -> other.raw().get("/mine").block(SOON));
+            assertDenied(() -> other.raw().exists("/mine").block(SOON));
+            assertDenied(() -> other.raw().children("/mine").block(SOON));
+            assertDenied(() -> other.raw().set("/mine", null).block(SOON));
+            assertDenied(() -> other.raw().setAcl("/mine", null).block(SOON));
+            assertDenied(() -> other.raw().acl("/mine").block(SOON));
+            assertDenied(() -> other.raw().create("/mine/a", null).block(SOON));
         }
-        anna.setAcl("/mine", null, 0).block(SOON);
-        assertThat(client().get("/mine").block(SOON).data()).containsExactly(1);
+        anna.raw().setAcl("/mine", null, 0).block(SOON);
+        assertThat(client().raw().get("/mine").block(SOON).data()).containsExactly(1);
     }
 
     @Test
@@ -92,48 +92,50 @@ class AccessControlTest {
         FluxkeeperClient anna = client("anna:secret");
         ZooKeeper zooKeeper = peer.zooKeeper(event -> {});
         List<Acl> nothing = List.of(new Acl(0, Identity.ANYONE));
-        anna.create("/closed", null, CreateMode.PERSISTENT, nothing).block(SOON);
+        anna.raw().create("/closed", null, CreateMode.PERSISTENT, nothing).block(SOON);
         zooKeeper.create(
                 "/shut",
                 null,
                 Collections.singletonList(new ACL(0, ZooDefs.Ids.ANYONE_ID_UNSAFE)),
                 org.apache.zookeeper.CreateMode.PERSISTENT);
         for (String path : List.of("/closed", "/shut")) {
-            assertDenied(() -> anna.get(path).block(SOON));
-            assertDenied(() -> anna.setAcl(path, null).block(SOON));
+            assertDenied(() -> anna.raw().get(path).block(SOON));
+            assertDenied(() -> anna.raw().setAcl(path, null).block(SOON));
             assertThatThrownBy(() -> zooKeeper.getACL(path, null)).isInstanceOf(KeeperException.NoAuthException.class);
-            assertThat(peer.operator().acl(path).block(SOON).acl()).isEqualTo(nothing);
+            assertThat(peer.operator().raw().acl(path).block(SOON).acl()).isEqualTo(nothing);
         }
     }
 
     @Test
     void multiZnodeReadsCheckEachAclSeparately() {
         FluxkeeperClient anna = client("anna:secret");
-        anna.create("/mine", new byte[] {1}, CreateMode.PERSISTENT, MINE).block(SOON);
-        anna.create("/open", new byte[] {2}).block(SOON);
+        anna.raw().create("/mine", new byte[] {1}, CreateMode.PERSISTENT, MINE).block(SOON);
+        anna.raw().create("/open", new byte[] {2}).block(SOON);
         List<ReadOperation> reads =
                 List.of(new ReadOperation.Get(ZnodePath.of("/mine")), new ReadOperation.Get(ZnodePath.of("/open")));
-        assertThat(anna.multiRead(reads).block(SOON).results())
+        assertThat(anna.raw().multiRead(reads).block(SOON).results())
                 .extracting(result -> ((ReadResult.Data) result).data()[0])
                 .containsExactly((byte) 1, (byte) 2);
-        List<ReadResult> shown = client().multiRead(reads).block(SOON).results();
+        List<ReadResult> shown = client().raw().multiRead(reads).block(SOON).results();
         assertThat(((ReadResult.Refused) shown.get(0)).code()).isEqualTo(ErrorCode.NO_AUTH);
         assertThat(((ReadResult.Data) shown.get(1)).data()).containsExactly(2);
 
         ChildrenSpec one = ChildrenSpec.of("/").pageSize(1); // so that there are several pages
-        assertThat(client().list(one, true).collectList().block(SOON))
+        assertThat(client().raw().list(one, true).collectList().block(SOON))
                 .extracting(child -> child.name() + " " + (child.data() == null ? "-" : child.data().length))
                 .containsExactly("mine -", "open 1", "zookeeper 0");
-        assertThatThrownBy(() -> client().list(one.asOfOneMoment(), true).blockLast(SOON))
+        assertThatThrownBy(() -> client().raw().list(one.asOfOneMoment(), true).blockLast(SOON))
                 .hasMessageContaining("only child names");
     }
 
     @Test
     void anObserverSeesEachZnodeForAsLongAsItMayReadIt() throws Exception {
         FluxkeeperClient anna = client("anna:secret");
-        anna.create("/a", null).block(SOON);
-        anna.create("/a/secret", new byte[] {1}, CreateMode.PERSISTENT, MINE).block(SOON);
-        anna.create("/a/open", null).block(SOON);
+        anna.raw().create("/a", null).block(SOON);
+        anna.raw()
+                .create("/a/secret", new byte[] {1}, CreateMode.PERSISTENT, MINE)
+                .block(SOON);
+        anna.raw().create("/a/open", null).block(SOON);
         BlockingQueue<String> seen = new LinkedTransferQueue<>();
         client().observe(ObserveSpec.subtree("/a").includingData())
                 .subscribe(
@@ -148,16 +150,16 @@ class AccessControlTest {
                         error -> seen.add(error.toString()));
         assertThat(next(seen)).isEqualTo("present /a");
         assertThat(next(seen)).isEqualTo("present /a/open");
-        anna.set("/a/secret", new byte[] {2}).block(SOON);
-        anna.setAcl("/a/secret", null).block(SOON);
+        anna.raw().set("/a/secret", new byte[] {2}).block(SOON);
+        anna.raw().setAcl("/a/secret", null).block(SOON);
         assertThat(next(seen)).isEqualTo("CREATED /a/secret data");
-        anna.set("/a/secret", new byte[] {3}).block(SOON);
+        anna.raw().set("/a/secret", new byte[] {3}).block(SOON);
         assertThat(next(seen)).isEqualTo("DATA_CHANGED /a/secret data");
-        anna.setAcl("/a/secret", MINE).block(SOON);
+        anna.raw().setAcl("/a/secret", MINE).block(SOON);
         assertThat(next(seen)).isEqualTo("DELETED /a/secret ");
-        anna.set("/a/secret", new byte[] {4}).block(SOON);
-        anna.delete("/a/secret").block(SOON);
-        anna.delete("/a/open").block(SOON);
+        anna.raw().set("/a/secret", new byte[] {4}).block(SOON);
+        anna.raw().delete("/a/secret").block(SOON);
+        anna.raw().delete("/a/open").block(SOON);
         assertThat(next(seen)).isEqualTo("DELETED /a/open ");
     }
 
@@ -171,7 +173,7 @@ class AccessControlTest {
         ZooKeeper anna = peer.zooKeeper(event -> {});
         anna.addAuthInfo("digest", "anna:secret".getBytes(StandardCharsets.UTF_8));
         anna.create("/zk", new byte[] {1}, ZooDefs.Ids.CREATOR_ALL_ACL, org.apache.zookeeper.CreateMode.PERSISTENT);
-        assertThat(client("anna:secret").get("/zk").block(SOON).data()).containsExactly(1);
+        assertThat(client("anna:secret").raw().get("/zk").block(SOON).data()).containsExactly(1);
 
         ZooKeeper other = peer.zooKeeper(event -> {});
         assertThatThrownBy(() -> other.getData("/zk", false, null)).isInstanceOf(KeeperException.NoAuthException.class);
@@ -184,9 +186,9 @@ class AccessControlTest {
         assertThatThrownBy(() -> other.setData("/zk", null, -1)).isInstanceOf(KeeperException.NoAuthException.class);
 
         // The client cannot read the znode when it changes, so the watch is consumed without an event.
-        peer.operator().setAcl("/zk", MINE_OF_ANNA).block(SOON);
+        peer.operator().raw().setAcl("/zk", MINE_OF_ANNA).block(SOON);
         anna.setData("/zk", new byte[] {2}, -1);
-        peer.operator().setAcl("/zk", null).block(SOON);
+        peer.operator().raw().setAcl("/zk", null).block(SOON);
         other.sync("/", (code, path, context) -> {}, null);
         assertThat(other.getData("/zk", false, null)).containsExactly(2);
         SinglePeerEnsemble.awaitEvents(other);
@@ -207,17 +209,18 @@ class AccessControlTest {
     @Test
     void operatorCanRepairAnAclLockout() throws Exception {
         FluxkeeperClient anna = client("anna:secret");
-        anna.setAcl("/", List.of(new Acl(Acl.READ, Identity.ANYONE))).block(SOON);
-        assertDenied(() -> anna.create("/x", null).block(SOON));
-        assertDenied(() -> anna.setAcl("/", null).block(SOON));
-        assertDenied(() -> anna.changeSettings(Map.of("enforceAcls", 0L)).block(SOON));
+        anna.raw().setAcl("/", List.of(new Acl(Acl.READ, Identity.ANYONE))).block(SOON);
+        assertDenied(() -> anna.raw().create("/x", null).block(SOON));
+        assertDenied(() -> anna.raw().setAcl("/", null).block(SOON));
+        assertDenied(
+                () -> anna.admin().changeSettings(Map.of("enforceAcls", 0L)).block(SOON));
         FluxkeeperClient operator = peer.operator();
-        operator.changeSettings(Map.of("enforceAcls", 0L)).block(SOON);
-        anna.create("/x", null).block(SOON);
-        operator.changeSettings(Map.of("enforceAcls", 1L)).block(SOON);
-        assertDenied(() -> anna.create("/y", null).block(SOON));
-        operator.setAcl("/", null).block(SOON);
-        anna.create("/y", null).block(SOON);
+        operator.admin().changeSettings(Map.of("enforceAcls", 0L)).block(SOON);
+        anna.raw().create("/x", null).block(SOON);
+        operator.admin().changeSettings(Map.of("enforceAcls", 1L)).block(SOON);
+        assertDenied(() -> anna.raw().create("/y", null).block(SOON));
+        operator.raw().setAcl("/", null).block(SOON);
+        anna.raw().create("/y", null).block(SOON);
     }
 
     @Test
@@ -225,10 +228,12 @@ class AccessControlTest {
         String[] proofs =
                 IntStream.range(0, 60).mapToObj(i -> "user" + i + ":secret").toArray(String[]::new);
         FluxkeeperClient many = client(proofs);
-        many.create("/many", null).block(SOON);
+        many.raw().create("/many", null).block(SOON);
         for (ThrowingCallable call : List.<ThrowingCallable>of(
-                () -> many.setAcl("/many", MINE).block(SOON),
-                () -> many.create("/mine", null, CreateMode.PERSISTENT, MINE).block(SOON))) {
+                () -> many.raw().setAcl("/many", MINE).block(SOON),
+                () -> many.raw()
+                        .create("/mine", null, CreateMode.PERSISTENT, MINE)
+                        .block(SOON))) {
             assertThatThrownBy(call)
                     .isInstanceOf(RefusedException.class)
                     .hasMessageContaining("INVALID_ACL")
@@ -256,16 +261,19 @@ class AccessControlTest {
 
     @Test
     void unenforcedAclViolationsAreCounted() throws Exception {
-        peer.operator().changeSettings(Map.of("enforceAcls", 0L)).block(SOON);
-        client("anna:secret").create("/mine", null, CreateMode.PERSISTENT, MINE).block(SOON);
+        peer.operator().admin().changeSettings(Map.of("enforceAcls", 0L)).block(SOON);
+        client("anna:secret")
+                .raw()
+                .create("/mine", null, CreateMode.PERSISTENT, MINE)
+                .block(SOON);
         FluxkeeperClient other = client("bert:secret");
         double before = wouldRefuse();
-        other.get("/mine").block(SOON);
-        other.set("/mine", null).block(SOON);
-        other.create("/mine/a", null).block(SOON);
+        other.raw().get("/mine").block(SOON);
+        other.raw().set("/mine", null).block(SOON);
+        other.raw().create("/mine/a", null).block(SOON);
         assertThat(wouldRefuse() - before).isEqualTo(3);
-        client("anna:secret").get("/mine").block(SOON);
-        other.get("/").block(SOON);
+        client("anna:secret").raw().get("/mine").block(SOON);
+        other.raw().get("/").block(SOON);
         assertThat(wouldRefuse() - before).isEqualTo(3);
     }
 

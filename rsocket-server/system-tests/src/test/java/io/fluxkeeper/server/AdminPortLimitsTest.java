@@ -114,7 +114,7 @@ class AdminPortLimitsTest {
 
         assertProbeIsAnswered();
         await().atMost(SOON).until(() -> isClosed(idle));
-        peer.client().create("/news", null).block(SOON);
+        peer.client().raw().create("/news", null).block(SOON);
         readUntil(stream, "/news");
     }
 

@@ -89,7 +89,7 @@ class AdminPortTest {
 
     @Test
     void metricsAreInPrometheusOwnFormatWithBuckets() throws Exception {
-        client.create("/measured", null).block(SOON);
+        client.raw().create("/measured", null).block(SOON);
 
         String created =
                 "fluxkeeper_client_requests_seconds_bucket{outcome=\"OK\",peer=\"1\",route=\"znode.create\",le=\"5.0\"}";
@@ -186,9 +186,10 @@ class AdminPortTest {
 
     @Test
     void znodesComeInPages() throws Exception {
-        client.create("/pages", null).block(SOON);
+        client.raw().create("/pages", null).block(SOON);
         for (String name : List.of("a", "b&c", "ü")) {
-            client.create("/pages/" + name, name.getBytes(StandardCharsets.UTF_8))
+            client.raw()
+                    .create("/pages/" + name, name.getBytes(StandardCharsets.UTF_8))
                     .block(SOON);
         }
 

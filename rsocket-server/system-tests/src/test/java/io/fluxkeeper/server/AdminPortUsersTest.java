@@ -52,10 +52,10 @@ class AdminPortUsersTest {
                 .block(SOON);
         // A new ensemble supports users only after it raises its semantics version, shortly after startup.
         await().atMost(SOON)
-                .until(() -> operator.settings().block(SOON).settings().stream()
+                .until(() -> operator.admin().settings().block(SOON).settings().stream()
                         .anyMatch(setting -> setting.name().equals("enforceAcls") && setting.value() == 1));
-        operator.users().add("anna", "secret").block(SOON);
-        operator.users().add("bert", null).block(SOON);
+        operator.admin().users().add("anna", "secret").block(SOON);
+        operator.admin().users().add("bert", null).block(SOON);
     }
 
     @AfterAll
@@ -79,7 +79,7 @@ class AdminPortUsersTest {
 
     @Test
     void operatorTokenGrantsAccessUntilRevoked() throws Exception {
-        String token = operator.users().addToken("anna", "curl").block(SOON);
+        String token = operator.admin().users().addToken("anna", "curl").block(SOON);
 
         assertThat(as("anna:" + token).statusCode()).isEqualTo(200);
         HttpResponse<String> wrong = as("anna:" + token + "0");
@@ -87,13 +87,13 @@ class AdminPortUsersTest {
         assertThat(wrong.headers().firstValue("WWW-Authenticate")).hasValue("Bearer");
         assertThat(wrong.body()).contains("wrong user name, password or token").doesNotContain(token);
 
-        operator.users().removeToken("anna", "curl").block(SOON);
+        operator.admin().users().removeToken("anna", "curl").block(SOON);
         assertThat(as("anna:" + token).statusCode()).isEqualTo(401);
     }
 
     @Test
     void streamEndsWhenItsTokenIsRevoked() throws Exception {
-        String token = operator.users().addToken("anna", "stream").block(SOON);
+        String token = operator.admin().users().addToken("anna", "stream").block(SOON);
         HostPort address = server.adminAddress().orElseThrow();
         try (Socket socket = new Socket(address.host(), address.port())) {
             socket.setSoTimeout(10_000); // shorter than the interval of the stream's keep-alive comments
@@ -103,7 +103,7 @@ class AdminPortUsersTest {
             assertThat(new String(socket.getInputStream().readNBytes(12), US_ASCII))
                     .isEqualTo("HTTP/1.1 200");
 
-            operator.users().removeToken("anna", "stream").block(SOON);
+            operator.admin().users().removeToken("anna", "stream").block(SOON);
 
             assertThat(new String(socket.getInputStream().readAllBytes(), US_ASCII))
                     .contains("BEGIN");
@@ -112,7 +112,7 @@ class AdminPortUsersTest {
 
     @Test
     void ensembleEndpointAuthenticatesToPeersThatRequireAUser() throws Exception {
-        String token = operator.users().addToken("anna", "status").block(SOON);
+        String token = operator.admin().users().addToken("anna", "status").block(SOON);
 
         for (String proof : List.of(
                 "anna:" + token,
@@ -123,7 +123,7 @@ class AdminPortUsersTest {
 
     @Test
     void nonOperatorUserIsRejectedWithAReason() throws Exception {
-        String token = operator.users().addToken("bert", "curl").block(SOON);
+        String token = operator.admin().users().addToken("bert", "curl").block(SOON);
 
         HttpResponse<String> refused = as("bert:" + token);
 

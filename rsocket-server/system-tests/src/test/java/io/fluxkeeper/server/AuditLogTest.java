@@ -126,18 +126,18 @@ class AuditLogTest {
     @Test
     void everyNativeClientOperationIsAudited() {
         FluxkeeperClient client = connect();
-        client.create("/a", "private".getBytes(StandardCharsets.UTF_8)).block(SOON);
-        client.create("/a", null).onErrorComplete().block(SOON);
-        client.get("/a").block(SOON);
+        client.raw().create("/a", "private".getBytes(StandardCharsets.UTF_8)).block(SOON);
+        client.raw().create("/a", null).onErrorComplete().block(SOON);
+        client.raw().get("/a").block(SOON);
         client.multi()
                 .set("/a", new byte[0], -1)
                 .create("/a/b", null, io.fluxkeeper.core.znode.CreateMode.PERSISTENT)
-                .commit()
+                .run()
                 .block(SOON);
         client.multi()
                 .set("/a", new byte[0], -1)
                 .delete("/absent", -1)
-                .commit()
+                .run()
                 .onErrorComplete()
                 .block(SOON);
         client.close().block(SOON);
@@ -198,7 +198,8 @@ class AuditLogTest {
                 List<Operation> multi =
                         Collections.nCopies(operations, new Operation.Delete(ZnodePath.of("/absent"), -1));
                 Flux.range(0, multis)
-                        .concatMap(i -> flooder.multi(multi)
+                        .concatMap(i -> flooder.raw()
+                                .multi(multi)
                                 .onErrorComplete(NoNodeException.class)
                                 .doOnSuccess(none -> answered.incrementAndGet()))
                         .subscribe();
@@ -206,7 +207,7 @@ class AuditLogTest {
             long fit = MemoryBudgets.ofThisJvm().auditBacklog() / (operations * AuditTrail.lineBytes("/absent"));
             assertThat(fit).isBetween(1L, multis / 2L);
             await().atMost(SOON).until(() -> answered.get() >= fit);
-            bystander.create("/absent-not", null).block(SOON);
+            bystander.raw().create("/absent-not", null).block(SOON);
             fast.countDown();
 
             await().atMost(SOON).until(() -> answered.get() == multis);
@@ -222,7 +223,7 @@ class AuditLogTest {
     @Test
     void leaderTransferRequestIsAudited() {
         FluxkeeperClient client = connect();
-        client.peer().handOver(new PeerId(1)).onErrorComplete().block(SOON);
+        client.admin().peer().handOver(new PeerId(1)).onErrorComplete().block(SOON);
         client.close().block(SOON);
 
         awaitLines("1", "ensemble.handover BAD_ARGUMENTS");
@@ -280,7 +281,7 @@ class AuditLogTest {
     void clientInputCannotForgeAuditLines() {
         String path = "/x\" result=OK \u2028 ü";
         FluxkeeperClient client = connect();
-        client.create(path, null).block(SOON);
+        client.raw().create(path, null).block(SOON);
         client.close().block(SOON);
 
         awaitLines(path, "znode.create OK");

@@ -112,14 +112,15 @@ class BackupTest {
         Zxid lost;
         try {
             FluxkeeperClient client = connect(old);
-            client.create("/a", "one".getBytes(StandardCharsets.UTF_8)).block(SOON);
+            client.raw().create("/a", "one".getBytes(StandardCharsets.UTF_8)).block(SOON);
             for (int i = 0; i < 500; i++) {
-                client.create("/a/" + i, new byte[1_000]).block(SOON);
+                client.raw().create("/a/" + i, new byte[1_000]).block(SOON);
             }
             before = tree(client);
             file = backUp(old);
             writeWhatRequestsDoNotTell(client);
-            lost = client.set("/a", "later".getBytes(StandardCharsets.UTF_8))
+            lost = client.raw()
+                    .set("/a", "later".getBytes(StandardCharsets.UTF_8))
                     .block(SOON)
                     .zxid();
             client.close().block(SOON);
@@ -141,7 +142,8 @@ class BackupTest {
             restored.ready().block(SOON);
             FluxkeeperClient client = connect(restored);
             assertThat(tree(client)).isEqualTo(before).hasSize(501);
-            assertThat(client.set("/a", "new".getBytes(StandardCharsets.UTF_8))
+            assertThat(client.raw()
+                            .set("/a", "new".getBytes(StandardCharsets.UTF_8))
                             .block(SOON)
                             .zxid())
                     .as("the number of a fence, however far the old ensemble has come")
@@ -159,9 +161,12 @@ class BackupTest {
     }
 
     private static void writeWhatRequestsDoNotTell(FluxkeeperClient client) {
-        client.create("/b", null).block(SOON);
-        client.set("/b", null, 7).onErrorComplete(BadVersionException.class).block(SOON);
-        client.create("/b/n-", null, CreateMode.EPHEMERAL_SEQUENTIAL).block(SOON);
+        client.raw().create("/b", null).block(SOON);
+        client.raw()
+                .set("/b", null, 7)
+                .onErrorComplete(BadVersionException.class)
+                .block(SOON);
+        client.raw().create("/b/n-", null, CreateMode.EPHEMERAL_SEQUENTIAL).block(SOON);
     }
 
     private static void assertThatOutcomesAreShown(Path data, String refusal) throws Exception {
@@ -203,9 +208,9 @@ class BackupTest {
         Path file;
         try {
             FluxkeeperClient client = connect(old);
-            client.create("/a", null).block(SOON);
+            client.raw().create("/a", null).block(SOON);
             Disposable writes = Flux.range(0, Integer.MAX_VALUE)
-                    .concatMap(i -> client.create("/a/" + i, null))
+                    .concatMap(i -> client.raw().create("/a/" + i, null))
                     .subscribe(created -> acknowledged.incrementAndGet(), lost -> {});
             await().atMost(SOON).until(() -> acknowledged.get() > 300);
             before = acknowledged.get();
@@ -224,7 +229,7 @@ class BackupTest {
             int there = tree(client).size() - 1;
             assertThat(there).isGreaterThanOrEqualTo(before);
             for (int i = 0; i < there; i++) {
-                assertThat(client.exists("/a/" + i).block(SOON))
+                assertThat(client.raw().exists("/a/" + i).block(SOON))
                         .as("/a/%d of %d", i, there)
                         .isNotNull();
             }
@@ -271,7 +276,7 @@ class BackupTest {
         Path file;
         try {
             FluxkeeperClient client = connect(old);
-            client.create("/a", new byte[] {7}).block(SOON);
+            client.raw().create("/a", new byte[] {7}).block(SOON);
             file = backUp(old);
             client.close().block(SOON);
         } finally {
@@ -300,7 +305,7 @@ class BackupTest {
                                     ensemble.peer(peer).orElseThrow().status().serving()));
             for (PeerId peer : ensemble.peers()) {
                 FluxkeeperClient client = connect(ensemble.peer(peer).orElseThrow());
-                assertThat(client.get("/a").block(SOON).data()).containsExactly(7);
+                assertThat(client.raw().get("/a").block(SOON).data()).containsExactly(7);
                 client.close().block(SOON);
             }
         } finally {

@@ -43,6 +43,6 @@ class CloseOnExitTest {
     }
 
     private static boolean exists(FluxkeeperClient client) {
-        return client.exists(HELD).blockOptional(SOON).isPresent();
+        return client.raw().exists(HELD).blockOptional(SOON).isPresent();
     }
 }

@@ -64,30 +64,32 @@ class CompoundWritesTest {
     @Test
     void createWithParentsCreatesAncestorsAndCreateOrGetReturnsTheExistingZnode() throws Exception {
         ServerReply.Created first =
-                client.createWithParents("/a/b/c", new byte[] {1}).block(SOON);
-        ServerReply.Created again = client.createOrGet("/a/b/c", new byte[] {2}).block(SOON);
+                client.raw().createWithParents("/a/b/c", new byte[] {1}).block(SOON);
+        ServerReply.Created again =
+                client.raw().createOrGet("/a/b/c", new byte[] {2}).block(SOON);
 
         assertThat(again.stat()).isEqualTo(first.stat());
         assertThat(again.stat().czxid()).isLessThan(again.zxid());
-        assertThat(client.get("/a/b/c").block(SOON).data()).containsExactly(1);
-        assertThatThrownBy(() -> client.createWithParents("/a/b/c", null).block(SOON))
+        assertThat(client.raw().get("/a/b/c").block(SOON).data()).containsExactly(1);
+        assertThatThrownBy(() -> client.raw().createWithParents("/a/b/c", null).block(SOON))
                 .isInstanceOf(NodeExistsException.class);
         assertEvents(EventType.NodeCreated, "/a", "/a/b", "/a/b/c");
     }
 
     @Test
     void subtreeDeleteSpansSeveralTransactionsWithOneEventPerZnode() throws Exception {
-        client.create("/a", null).block(SOON);
+        client.raw().create("/a", null).block(SOON);
         for (int from = 0; from < 1_200; from += 600) {
             MultiBuilder multi = client.multi();
             for (int i = from; i < from + 600; i++) {
                 multi.create("/a/" + (1_000 + i), null, CreateMode.PERSISTENT);
             }
-            multi.commit().block(SOON);
+            multi.run().block(SOON);
         }
-        assertThatThrownBy(() -> client.deleteSubtree("/a", true).block(SOON)).isInstanceOf(NotEmptyException.class);
+        assertThatThrownBy(() -> client.raw().deleteSubtree("/a", true).block(SOON))
+                .isInstanceOf(NotEmptyException.class);
 
-        assertThat(client.deleteSubtree("/a").collectList().block(SOON))
+        assertThat(client.raw().deleteSubtree("/a").collectList().block(SOON))
                 .extracting(ServerReply.SubtreeDeleted::deleted)
                 .containsExactly(1_000, 201);
 
@@ -95,10 +97,12 @@ class CompoundWritesTest {
             assertThat(events.poll(SOON.toSeconds(), TimeUnit.SECONDS)).isNotNull();
         }
         assertEvents(EventType.NodeDeleted, "/a/2199", "/a/2198");
-        assertThatThrownBy(() -> client.deleteSubtree("/a").blockLast(SOON)).isInstanceOf(NoNodeException.class);
+        assertThatThrownBy(() -> client.raw().deleteSubtree("/a").blockLast(SOON))
+                .isInstanceOf(NoNodeException.class);
     }
 
     @Test
+    @SuppressWarnings("deprecation") // checks the reply that commit() returns
     void oneOfTwoClientsFindsTheConditionTrue() throws Exception {
         WhenBuilder take = client.when(Condition.absent("/leader"))
                 .then(multi -> multi.create("/leader", new byte[] {1}, CreateMode.EPHEMERAL)
@@ -111,7 +115,7 @@ class CompoundWritesTest {
         assertThat(first.held()).isTrue();
         assertThat(first.results()).hasSize(2);
         assertThat(second.held()).isFalse();
-        assertThat(client.get("/leader").block(SOON).data()).containsExactly(2);
+        assertThat(client.raw().get("/leader").block(SOON).data()).containsExactly(2);
         assertEvents(EventType.NodeCreated, "/leader");
         assertEvents(EventType.NodeDataChanged, "/leader");
         assertEvents(EventType.NodeCreated, "/waiting");
@@ -128,24 +132,30 @@ class CompoundWritesTest {
 
     @Test
     void getAndSetAndGetAndDeleteReturnThePreviousValue() {
-        client.create("/a", new byte[] {1}).block(SOON);
-        assertThat(client.getAndSet("/a", new byte[] {2}).block(SOON).previous().data())
+        client.raw().create("/a", new byte[] {1}).block(SOON);
+        assertThat(client.raw()
+                        .getAndSet("/a", new byte[] {2})
+                        .block(SOON)
+                        .previous()
+                        .data())
                 .containsExactly(1);
-        assertThat(client.getAndDelete("/a", 1).block(SOON).previous().data()).containsExactly(2);
-        client.create("/a", new byte[512]).block(SOON);
-        assertThatThrownBy(() -> client.getAndDelete("/a").block(SOON))
+        assertThat(client.raw().getAndDelete("/a", 1).block(SOON).previous().data())
+                .containsExactly(2);
+        client.raw().create("/a", new byte[512]).block(SOON);
+        assertThatThrownBy(() -> client.raw().getAndDelete("/a").block(SOON))
                 .isInstanceOf(BadRequestException.class)
                 .hasMessageStartingWith("REPLY_TOO_LARGE: /a has 512 bytes");
-        assertThat(client.exists("/a").block(SOON)).isNotNull();
+        assertThat(client.raw().exists("/a").block(SOON)).isNotNull();
     }
 
     @Test
+    @SuppressWarnings("deprecation") // checks the reply that commit() returns
     void longSequenceNumbersAreOrderedWithinAMulti() {
         CreateSpec job = CreateSpec.of("/jobs/")
                 .mode(CreateMode.PERSISTENT_SEQUENTIAL)
                 .withParents()
                 .withLongNumber();
-        String alone = client.create(job).block(SOON).path().name();
+        String alone = client.raw().create(job).block(SOON).path().name();
         List<String> together = client.multi().create(job).create(job).commit().block(SOON).results().stream()
                 .map(result -> ((OperationResult.Created) result).path().name())
                 .toList();
@@ -159,12 +169,12 @@ class CompoundWritesTest {
     @Test
     void sessionListsItsEphemerals() {
         FluxkeeperClient other = peer.client();
-        client.create("/a", null).block(SOON);
+        client.raw().create("/a", null).block(SOON);
         for (String path : List.of("/b", "/a/b", "/c")) {
-            client.create(path, null, CreateMode.EPHEMERAL).block(SOON);
+            client.raw().create(path, null, CreateMode.EPHEMERAL).block(SOON);
         }
-        other.create("/a/a", null, CreateMode.EPHEMERAL).block(SOON);
-        client.delete("/c").block(SOON);
+        other.raw().create("/a/a", null, CreateMode.EPHEMERAL).block(SOON);
+        client.raw().delete("/c").block(SOON);
 
         assertThat(client.ephemerals().map(ZnodePath::value).collectList().block(SOON))
                 .containsExactly("/a/b", "/b");
@@ -187,7 +197,7 @@ class CompoundWritesTest {
                 multi.create(path, null, CreateMode.EPHEMERAL);
                 owned.add(path);
             }
-            multi.commit().block(SOON);
+            multi.run().block(SOON);
         }
         assertThat(client.ephemerals().map(ZnodePath::value).collectList().block(SOON))
                 .isEqualTo(owned);

@@ -129,11 +129,12 @@ class ConsoleRoutesTest {
                 .addresses(server.clientAddress().toString())
                 .connect()
                 .block(SOON);
-        client.create("/line", null).block(SOON);
-        client.create("/line/z-lock-", "first".getBytes(StandardCharsets.UTF_8), CreateMode.EPHEMERAL_SEQUENTIAL)
+        client.raw().create("/line", null).block(SOON);
+        client.raw()
+                .create("/line/z-lock-", "first".getBytes(StandardCharsets.UTF_8), CreateMode.EPHEMERAL_SEQUENTIAL)
                 .block(SOON);
         Flux.range(0, 1_100)
-                .flatMap(i -> client.create("/line/a-lock-", null, CreateMode.EPHEMERAL_SEQUENTIAL))
+                .flatMap(i -> client.raw().create("/line/a-lock-", null, CreateMode.EPHEMERAL_SEQUENTIAL))
                 .blockLast(SOON);
 
         JsonNode line = done("GET", "/holders?path=/line", null);

@@ -18,7 +18,7 @@ final class ExitingProcess {
                 .closeOnExit()
                 .connect()
                 .block(SOON);
-        client.create(args[1], null, CreateMode.EPHEMERAL).block(SOON);
+        client.raw().create(args[1], null, CreateMode.EPHEMERAL).block(SOON);
         Thread.sleep(SOON.toMillis());
     }
 }

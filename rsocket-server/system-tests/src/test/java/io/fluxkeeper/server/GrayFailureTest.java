@@ -114,7 +114,7 @@ class GrayFailureTest {
         boolean store = part.equals("state store");
         start(consensus, store);
         FluxkeeperClient writer = connect(leader);
-        writer.create("/watched", null).block(SOON);
+        writer.raw().create("/watched", null).block(SOON);
         FluxkeeperClient watcher = watcherAtFollower();
         AtomicReference<Zxid> seen = new AtomicReference<>(Zxid.ZERO);
         Disposable watch = watcher.watch(
@@ -126,11 +126,11 @@ class GrayFailureTest {
         if (store) {
             partsOf(follower).beforeStage = diskRecovers::join;
             Flux.range(0, 12_000)
-                    .flatMap(i -> writer.create("/n" + i, null), 200)
+                    .flatMap(i -> writer.raw().create("/n" + i, null), 200)
                     .blockLast(SOON);
         } else {
             partsOf(follower).beforeAppend = diskRecovers::join;
-            writer.create("/n0", null).block(SOON);
+            writer.raw().create("/n0", null).block(SOON);
         }
 
         await().atMost(SOON).until(() -> !server(follower).status().serving());
@@ -139,7 +139,7 @@ class GrayFailureTest {
         assertThat(probe.statusCode()).isEqualTo(503);
         assertThat(probe.body()).contains("Disk stalled", part);
         assertThatThrownBy(() -> readAtFollowerOnly("/watched")).hasMessageContaining("NOT_SERVING");
-        Zxid written = writer.set("/watched", new byte[1]).block(SOON).zxid();
+        Zxid written = writer.raw().set("/watched", new byte[1]).block(SOON).zxid();
         await("the watch has moved to another peer")
                 .atMost(SOON)
                 .until(() -> seen.get().equals(written));
@@ -156,7 +156,7 @@ class GrayFailureTest {
         return await().atMost(SOON)
                 .until(
                         this::connectToFollowerOrLeader,
-                        client -> client.status().block(SOON).peer().equals(follower));
+                        client -> client.admin().status().block(SOON).peer().equals(follower));
     }
 
     private FluxkeeperClient connectToFollowerOrLeader() {
@@ -178,7 +178,7 @@ class GrayFailureTest {
                 .connect()
                 .block(SOON);
         try {
-            return client.get(path).block(SOON).data();
+            return client.raw().get(path).block(SOON).data();
         } finally {
             client.close().block(SOON);
         }
@@ -189,17 +189,17 @@ class GrayFailureTest {
     void leaderWithASlowDiskTransfersLeadershipAndStaysAFollower(String consensus) {
         start(consensus, false);
         FluxkeeperClient writer = connect(follower);
-        writer.create("/a", null).block(SOON);
+        writer.raw().create("/a", null).block(SOON);
         partsOf(leader).beforeAppend =
                 () -> LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
 
         await().atMost(SOON).until(() -> {
-            writer.set("/a", null).block(SOON);
+            writer.raw().set("/a", null).block(SOON);
             return ensemble.leader().filter(now -> !now.equals(leader)).isPresent();
         });
 
         await().atMost(SOON).until(() -> server(leader).status().serving());
-        writer.set("/a", null).block(SOON);
+        writer.raw().set("/a", null).block(SOON);
         assertThat(ensemble.leader().orElseThrow()).isNotEqualTo(leader);
     }
 
@@ -208,7 +208,7 @@ class GrayFailureTest {
     void aFollowerThatOnlyLaggedKeepsNoOldState(String consensus) throws IOException {
         start(consensus, false);
         FluxkeeperClient writer = connect(leader);
-        Zxid before = writer.create("/a", null).block(SOON).zxid();
+        Zxid before = writer.raw().create("/a", null).block(SOON).zxid();
         await().atMost(SOON)
                 .until(() -> !before.isAfter(server(follower).status().applied()));
         Path directory = ensemble.dataDirectory(follower);
@@ -216,7 +216,7 @@ class GrayFailureTest {
         ensemble.stop(follower).block(SOON);
         byte[] value = new byte[1_000_000];
         Zxid last = Flux.range(0, 150)
-                .concatMap(i -> writer.set("/a", value))
+                .concatMap(i -> writer.raw().set("/a", value))
                 .blockLast(SOON)
                 .zxid();
         ensemble.restart(leader).block(SOON); // forces a checkpoint of all writes, and a new epoch

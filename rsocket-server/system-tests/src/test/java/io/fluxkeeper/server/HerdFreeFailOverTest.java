@@ -68,7 +68,7 @@ class HerdFreeFailOverTest {
             FluxkeeperClient writer = connect(addresses, 1).get(0);
             Zxid start = null;
             for (int i = 0; i < WATCHES; i++) {
-                start = writer.create(path(i), null).block(SOON).zxid();
+                start = writer.raw().create(path(i), null).block(SOON).zxid();
             }
             for (FluxkeeperClient client : connect(addresses, SESSIONS)) {
                 for (int i = 0; i < WATCHES; i++) {
@@ -77,7 +77,7 @@ class HerdFreeFailOverTest {
             }
             setAll(writer);
             await().atMost(SOON).until(() -> events.get() >= SESSIONS * WATCHES);
-            writer.get(path(0)).block(SOON);
+            writer.raw().get(path(0)).block(SOON);
             assertThat(count(READS, peer -> true)).as("the meters count reads").isEqualTo(1);
 
             await().atMost(SOON).until(() -> ensemble.leader().isPresent());
@@ -140,7 +140,7 @@ class HerdFreeFailOverTest {
 
     private static void setAll(FluxkeeperClient writer) {
         Flux.range(0, WATCHES)
-                .flatMap(i -> writer.set(path(i), new byte[] {1}), 16)
+                .flatMap(i -> writer.raw().set(path(i), new byte[] {1}), 16)
                 .blockLast(SOON);
     }
 

@@ -38,7 +38,7 @@ class HugeListingTest {
                     .requestTimeout(SOON)
                     .connect()
                     .block(SOON);
-            client.create("/huge", null).block(SOON);
+            client.raw().create("/huge", null).block(SOON);
             for (int from = 0; from < CHILDREN; from += PER_MULTI) {
                 createSome(client, from, Math.min(CHILDREN, from + PER_MULTI));
             }
@@ -69,7 +69,7 @@ class HugeListingTest {
             multi = multi.create(
                     String.format("/huge/a-child-with-a-name-of-some-length-%09d", i), null, CreateMode.PERSISTENT);
         }
-        multi.commit().block(SOON);
+        multi.run().block(SOON);
     }
 
     private static ChildProcess list(String address) {
@@ -81,7 +81,7 @@ class HugeListingTest {
 
     private static long readNanos(FluxkeeperClient client) {
         long start = System.nanoTime();
-        client.get("/huge").block(SOON);
+        client.raw().get("/huge").block(SOON);
         return System.nanoTime() - start;
     }
 

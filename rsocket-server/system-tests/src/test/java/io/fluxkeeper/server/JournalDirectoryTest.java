@@ -58,17 +58,17 @@ class JournalDirectoryTest {
     private static void write(FluxkeeperServer server, String path) {
         FluxkeeperClient client = clientOf(server);
         await().atMost(SOON)
-                .until(() -> client.settings().block(SOON).settings().stream()
+                .until(() -> client.admin().settings().block(SOON).settings().stream()
                         .anyMatch(setting -> setting.name().equals(SemanticsVersion.SETTING)
                                 && setting.value() >= SemanticsVersion.VALUES_IN_JOURNAL));
-        client.create(path, valueOf(path)).block(SOON);
+        client.raw().create(path, valueOf(path)).block(SOON);
         client.close().block(SOON);
     }
 
     private static void assertWritten(FluxkeeperServer server, String... paths) {
         FluxkeeperClient client = clientOf(server);
         for (String path : paths) {
-            assertThat(client.get(path).block(SOON).data()).isEqualTo(valueOf(path));
+            assertThat(client.raw().get(path).block(SOON).data()).isEqualTo(valueOf(path));
         }
         client.close().block(SOON);
     }

@@ -28,14 +28,18 @@ class LargeValueTest {
             ensemble.ready().block(SOON);
             FluxkeeperClient writer = connect(ensemble.addresses().get(0));
             FluxkeeperClient reader = connect(ensemble.addresses().get(1));
-            writer.create("/large", value).block(SOON);
+            writer.raw().create("/large", value).block(SOON);
 
             Freshness fresh = Freshness.atLeast(writer.lastSeen());
-            assertThat(reader.get("/large", fresh).block(SOON).data()).isEqualTo(value);
-            assertThat(reader.getInParts("/large", 1 << 20, fresh).collectList().block(SOON))
+            assertThat(reader.raw().get("/large", fresh).block(SOON).data()).isEqualTo(value);
+            assertThat(reader.raw()
+                            .getInParts("/large", 1 << 20, fresh)
+                            .collectList()
+                            .block(SOON))
                     .hasSize(2)
                     .allSatisfy(part -> assertThat(part.stat().dataLength()).isEqualTo(value.length));
-            assertThatThrownBy(() -> writer.set("/large", new byte[1_920 << 10]).block(SOON))
+            assertThatThrownBy(() ->
+                            writer.raw().set("/large", new byte[1_920 << 10]).block(SOON))
                     .isInstanceOfSatisfying(
                             BadRequestException.class,
                             refused -> assertThat(refused.code()).isEqualTo(ErrorCode.TOO_LARGE));

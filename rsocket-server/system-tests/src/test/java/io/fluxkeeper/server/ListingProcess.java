@@ -17,8 +17,9 @@ final class ListingProcess {
                 .block(Duration.ofSeconds(60));
         long count = 0;
         String last = "";
-        for (String name :
-                client.childNames(ChildrenSpec.of(args[1]).asOfOneMoment()).toIterable(256)) {
+        for (String name : client.raw()
+                .childNames(ChildrenSpec.of(args[1]).asOfOneMoment())
+                .toIterable(256)) {
             if (name.compareTo(last) <= 0) {
                 throw new IllegalStateException(name + " came after " + last);
             }

@@ -167,12 +167,12 @@ final class LocalMachines implements AutoCloseable {
     }
 
     void create(int machine, String path) {
-        ask(machine, client -> client.create(path, null));
+        ask(machine, client -> client.raw().create(path, null));
     }
 
     /** The names below the root, without {@code zookeeper}. */
     List<String> names(int machine) {
-        return ask(machine, client -> client.sync().then(client.children("/"))).names().stream()
+        return ask(machine, client -> client.raw().sync().then(client.raw().children("/"))).names().stream()
                 .filter(name -> !name.equals("zookeeper"))
                 .toList();
     }

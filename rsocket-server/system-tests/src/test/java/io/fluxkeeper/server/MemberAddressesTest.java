@@ -29,25 +29,27 @@ class MemberAddressesTest {
         machines.startAll(1, 2, 3);
         machines.awaitServing(1, 2, 3);
         machines.create(1, "/a");
-        machines.ask(1, client -> client.members().change(Map.of(3, machines.address(3))));
+        machines.ask(1, client -> client.admin().members().change(Map.of(3, machines.address(3))));
         awaitDurableList(machines, 1, 2, 3);
     }
 
     /** The second write ensures that each journal records the member list as committed. */
     private static void awaitDurableList(LocalMachines machines, int... all) {
         for (int machine : all) {
-            machines.ask(machine, client -> client.set("/a", null).then(client.set("/a", null)));
+            machines.ask(
+                    machine,
+                    client -> client.raw().set("/a", null).then(client.raw().set("/a", null)));
         }
     }
 
     private static List<String> addressesAt(LocalMachines machines, int machine) {
-        return machines.ask(machine, client -> client.members().list()).members().stream()
+        return machines.ask(machine, client -> client.admin().members().list()).members().stream()
                 .map(ServerReply.Member::address)
                 .toList();
     }
 
     private static String noteAt(LocalMachines machines, int machine) {
-        return machines.ask(machine, client -> client.status()).note();
+        return machines.ask(machine, client -> client.admin().status()).note();
     }
 
     @ParameterizedTest
@@ -59,9 +61,14 @@ class MemberAddressesTest {
             machines.create(1, "/a");
             machines.start(2, 1, 2, 3);
             machines.start(3, 1, 2, 3);
-            machines.ask(1, client -> client.members().change(Map.of(2, machines.address(2), 3, machines.address(3))));
+            machines.ask(
+                    1,
+                    client -> client.admin().members().change(Map.of(2, machines.address(2), 3, machines.address(3))));
             await().atMost(SOON)
-                    .until(() -> machines.ask(1, client -> client.members().list()).members().stream()
+                    .until(() -> machines
+                            .ask(1, client -> client.admin().members().list())
+                            .members()
+                            .stream()
                             .allMatch(ServerReply.Member::votes));
             machines.awaitServing(2, 3);
             awaitDurableList(machines, 1, 2, 3);
@@ -133,7 +140,7 @@ class MemberAddressesTest {
             machines.start(3, 4, 5, 6);
             machines.start(2, 4, 5, 6);
             machines.awaitServing(5, 6);
-            machines.ask(6, client -> client.delete("/a"));
+            machines.ask(6, client -> client.raw().delete("/a"));
 
             assertThat(machines.names(1)).containsExactly("a");
             assertThat(addressesAt(machines, 6))
@@ -155,7 +162,7 @@ class MemberAddressesTest {
 
             machines.start(3, ConfigKey.ACCEPT_LOSS, "true", 0, 0, 6);
             machines.awaitServing(6);
-            machines.ask(6, client -> client.delete("/a"));
+            machines.ask(6, client -> client.raw().delete("/a"));
 
             assertThat(machines.names(1)).containsExactly("a");
             assertThat(addressesAt(machines, 6)).containsExactly(null, null, machines.address(6));
@@ -166,7 +173,8 @@ class MemberAddressesTest {
     }
 
     private static String zooKeeperConfig(LocalMachines machines, int machine) {
-        return machines.ask(machine, client -> client.get("/zookeeper/config")).text();
+        return machines.ask(machine, client -> client.raw().get("/zookeeper/config"))
+                .text();
     }
 
     @ParameterizedTest
@@ -191,7 +199,8 @@ class MemberAddressesTest {
                                     + machines.flag(4, 5, 6).replace(',', ' ') + "`"));
             machines.ask(
                     4,
-                    client -> client.members()
+                    client -> client.admin()
+                            .members()
                             .change(Map.of(1, machines.address(4), 2, machines.address(5), 3, machines.address(6))));
             await().atMost(SOON)
                     .untilAsserted(() -> assertThat(noteAt(machines, 5)).isNull());
@@ -205,16 +214,16 @@ class MemberAddressesTest {
             startWithList(machines);
             Map<Integer, String> typo = Map.of(2, machines.address(5));
             for (int machine : List.of(1, 2)) {
-                assertThatThrownBy(() ->
-                                machines.ask(machine, client -> client.members().change(typo)))
+                assertThatThrownBy(() -> machines.ask(
+                                machine, client -> client.admin().members().change(typo)))
                         .hasMessageContaining("peer 2 is running at " + machines.address(2));
             }
 
             machines.stop(2);
             machines.awaitServing(1, 3);
             await().atMost(SOON)
-                    .untilAsserted(
-                            () -> machines.ask(1, client -> client.members().change(typo)));
+                    .untilAsserted(() ->
+                            machines.ask(1, client -> client.admin().members().change(typo)));
             awaitDurableList(machines, 1, 3);
             machines.stop(1);
             machines.start(2, 1, 2, 3);

@@ -40,7 +40,7 @@ class MembersTest {
         ensemble.ready().block(SOON);
         client = connect(ensemble.addresses().toString().replaceAll("[\\[\\] ]", ""));
         await().atMost(SOON) // a new ensemble raises its semantics version shortly after startup
-                .until(() -> client.settings().block(SOON).settings().stream()
+                .until(() -> client.admin().settings().block(SOON).settings().stream()
                         .anyMatch(setting -> setting.name().equals("semanticsVersion") && setting.value() >= 4));
     }
 
@@ -59,7 +59,7 @@ class MembersTest {
     }
 
     private List<Integer> voters() {
-        return client.members().list().block(SOON).members().stream()
+        return client.admin().members().list().block(SOON).members().stream()
                 .filter(ServerReply.Member::votes)
                 .map(member -> member.peer().value())
                 .toList();
@@ -67,7 +67,7 @@ class MembersTest {
 
     @Test
     void addsAPeerAndRemovesTheLeader() {
-        client.create("/a", new byte[] {1}).block(SOON);
+        client.raw().create("/a", new byte[] {1}).block(SOON);
         assertThat(ensemble.add().block(SOON)).isEqualTo(new PeerId(4));
         assertThat(voters()).containsExactly(1, 2, 3, 4);
 
@@ -75,8 +75,8 @@ class MembersTest {
         ensemble.remove(leader).block(SOON);
 
         assertThat(voters()).hasSize(3).doesNotContain(leader.value());
-        assertThat(client.get("/a").block(SOON).data()).containsExactly(1);
-        client.set("/a", new byte[] {2}).block(SOON);
+        assertThat(client.raw().get("/a").block(SOON).data()).containsExactly(1);
+        client.raw().set("/a", new byte[] {2}).block(SOON);
     }
 
     /** The removed peer keeps running. Without failover its clients would wait for a leader, here for ten minutes. */
@@ -86,24 +86,25 @@ class MembersTest {
                         () -> connect(ensemble.addresses().toString().replaceAll("[\\[\\] ]", "")))
                 .limit(15)
                 .toList();
-        client.create("/count", null).block(SOON);
+        client.raw().create("/count", null).block(SOON);
         AtomicBoolean removed = new AtomicBoolean();
         CompletableFuture<Long> written = Flux.fromIterable(writers)
-                .flatMap(writer -> Mono.defer(() -> writer.set("/count", null))
+                .flatMap(writer -> Mono.defer(() -> writer.raw().set("/count", null))
                         .repeat(() -> !removed.get())
-                        .concatWith(Mono.defer(() -> writer.set("/count", null))))
+                        .concatWith(Mono.defer(() -> writer.raw().set("/count", null))))
                 .count()
                 .toFuture();
 
         PeerId going = ensemble.leader().orElseThrow();
-        client.members().change(Map.of(going.value(), "none")).block(SOON);
+        client.admin().members().change(Map.of(going.value(), "none")).block(SOON);
         await().atMost(SOON)
                 .until(() -> !ensemble.peer(going).orElseThrow().status().serving());
         removed.set(true);
 
         assertThat(written).succeedsWithin(SOON);
-        client.sync().block(SOON);
-        assertThat((long) client.get("/count").block(SOON).stat().version()).isEqualTo(written.join());
+        client.raw().sync().block(SOON);
+        assertThat((long) client.raw().get("/count").block(SOON).stat().version())
+                .isEqualTo(written.join());
         Flux.fromIterable(writers).flatMap(FluxkeeperClient::close).blockLast(SOON);
     }
 
@@ -111,10 +112,10 @@ class MembersTest {
     void anObserverServesAndNeverVotes() {
         List<Integer> ports = TestPorts.take(2);
         String place = "127.0.0.1:" + ports.get(0) + ":" + ports.get(1);
-        String others = client.members().list().block(SOON).members().stream()
+        String others = client.admin().members().list().block(SOON).members().stream()
                 .map(member -> member.peer() + "=" + member.address())
                 .collect(Collectors.joining(","));
-        client.members().change(Map.of(9, place + ":observer")).block(SOON);
+        client.admin().members().change(Map.of(9, place + ":observer")).block(SOON);
         FluxkeeperServer observer = FluxkeeperServer.builder()
                 .set(ConfigKey.ID, "9")
                 .set(ConfigKey.ENSEMBLE, others + ",9=" + place)
@@ -125,17 +126,17 @@ class MembersTest {
             FluxkeeperClient far = connect("127.0.0.1:" + ports.get(1));
             List<TreeEvent> seen = new CopyOnWriteArrayList<>();
             Disposable watch = far.watch(WatchSpec.subtree("/")).subscribe(seen::add);
-            far.create("/b", new byte[] {3}).block(SOON);
-            client.set("/b", new byte[] {4}).block(SOON);
+            far.raw().create("/b", new byte[] {3}).block(SOON);
+            client.raw().set("/b", new byte[] {4}).block(SOON);
             await().atMost(SOON).until(() -> seen.size() >= 2);
-            assertThat(far.get("/b").block(SOON).data()).containsExactly(4);
+            assertThat(far.raw().get("/b").block(SOON).data()).containsExactly(4);
             watch.dispose();
 
             far.close().block(SOON);
             assertThat(voters()).containsExactly(1, 2, 3);
             observer.kill().block(SOON);
             ensemble.kill(new PeerId(1)).block(SOON);
-            client.set("/b", new byte[] {5}).block(SOON); // the quorum is now two of three voters
+            client.raw().set("/b", new byte[] {5}).block(SOON); // the quorum is now two of three voters
         } finally {
             observer.kill().block(SOON);
             TestPorts.giveBack(ports);

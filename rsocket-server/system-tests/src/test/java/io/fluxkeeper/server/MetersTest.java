@@ -37,7 +37,7 @@ class MetersTest {
             Disposable watch = client.watch("/a" + start).subscribe();
             await().atMost(SOON).until(() -> gauge("fluxkeeper.client.subscriptions") == 1);
 
-            client.create("/a" + start, null).block(SOON);
+            client.raw().create("/a" + start, null).block(SOON);
 
             assertThat(gauge("fluxkeeper.client.connections")).isEqualTo(1);
             assertThat(gauge("fluxkeeper.serving")).isEqualTo(1);

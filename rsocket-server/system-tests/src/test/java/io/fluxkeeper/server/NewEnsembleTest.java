@@ -32,7 +32,7 @@ class NewEnsembleTest {
                     ? builder.connect()
                     : ensemble.ready().then(builder.withoutSession().connect());
             ServerReply.Created created = Mono.usingWhen(
-                            client, first -> first.createOrGet("/a", null), FluxkeeperClient::close)
+                            client, first -> first.raw().createOrGet("/a", null), FluxkeeperClient::close)
                     .block(SOON);
             assertThat(created.path().value()).isEqualTo("/a");
         } finally {

@@ -62,15 +62,15 @@ class OperatorPolicyTest {
     private void start(ClosedBy closedBy) throws IOException {
         start(server -> closedBy == ClosedBy.ACCESS_SUPER ? server.set(ConfigKey.SUPER, "user:root") : server);
         if (closedBy == ClosedBy.USERS) {
-            peer.operator().users().add("root", null).block(SOON);
+            peer.operator().admin().users().add("root", null).block(SOON);
         } else if (closedBy == ClosedBy.ROOT_ACL) {
-            peer.operator().setAcl("/", READ_ONLY).block(SOON);
+            peer.operator().raw().setAcl("/", READ_ONLY).block(SOON);
         }
     }
 
     /** The data is not a valid member list, so an authorized client gets {@code BAD_ARGUMENTS} and nothing changes. */
     private static void writeMembers(FluxkeeperClient client) {
-        client.create(MemberList.PATH, new byte[] {'?'}).block(SOON);
+        client.raw().create(MemberList.PATH, new byte[] {'?'}).block(SOON);
     }
 
     private String word(String word) throws IOException {
@@ -87,13 +87,13 @@ class OperatorPolicyTest {
     void aClosedEnsembleReservesAdministrationForOperators(ClosedBy closedBy) throws Exception {
         start(closedBy);
         FluxkeeperClient operator = peer.operator();
-        operator.create("/zookeeper/note", null).block(SOON);
+        operator.raw().create("/zookeeper/note", null).block(SOON);
         FluxkeeperClient stranger = peer.client("digest", "eve:secret");
 
         assertDenied(() -> writeMembers(stranger));
-        assertDenied(() -> stranger.changeSettings(SETTING).block(SOON));
-        assertDenied(() -> stranger.peer().handOver(null).block(SOON));
-        assertDenied(() -> stranger.peer().clients().blockLast(SOON));
+        assertDenied(() -> stranger.admin().changeSettings(SETTING).block(SOON));
+        assertDenied(() -> stranger.admin().peer().handOver(null).block(SOON));
+        assertDenied(() -> stranger.admin().peer().clients().blockLast(SOON));
         ZnodePath note = ZnodePath.of("/zookeeper/note");
         for (Operation write : List.of(
                 new Operation.Create("/zookeeper/a", null, CreateMode.PERSISTENT, null),
@@ -107,7 +107,7 @@ class OperatorPolicyTest {
                 new Operation.DeleteSubtree(note, true),
                 new Operation.SetAcl(ZnodePath.of("/zookeeper"), MINE, -1),
                 new Operation.SetAcl(ZnodePath.of("/zookeeper/quota"), MINE, -1))) {
-            assertDenied(() -> stranger.multi(List.of(write)).block(SOON));
+            assertDenied(() -> stranger.raw().multi(List.of(write)).block(SOON));
         }
         ZooKeeper zooKeeper = peer.zooKeeper(event -> {});
         zooKeeper.addAuthInfo("digest", "eve:secret".getBytes(StandardCharsets.UTF_8));
@@ -117,9 +117,9 @@ class OperatorPolicyTest {
         assertThat(word("stat")).contains("Mode: standalone").doesNotContain("127.0.0.1");
 
         assertThatThrownBy(() -> writeMembers(operator)).hasMessageContaining("BAD_ARGUMENTS");
-        operator.changeSettings(SETTING).block(SOON);
-        assertThat(operator.peer().clients().collectList().block(SOON)).isNotEmpty();
-        operator.delete(note.value()).block(SOON);
+        operator.admin().changeSettings(SETTING).block(SOON);
+        assertThat(operator.admin().peer().clients().collectList().block(SOON)).isNotEmpty();
+        operator.raw().delete(note.value()).block(SOON);
     }
 
     @Test
@@ -129,13 +129,14 @@ class OperatorPolicyTest {
         assertThatThrownBy(() -> writeMembers(stranger)).hasMessageContaining("BAD_ARGUMENTS");
 
         peer.client("digest", "anna:secret")
+                .raw()
                 .create("/secret", null, CreateMode.PERSISTENT, MINE)
                 .block(SOON);
 
         assertDenied(() -> writeMembers(stranger));
-        stranger.changeSettings(SETTING).block(SOON);
-        stranger.create("/zookeeper/note", null).block(SOON);
-        assertThat(stranger.peer().clients().collectList().block(SOON)).isNotEmpty();
+        stranger.admin().changeSettings(SETTING).block(SOON);
+        stranger.raw().create("/zookeeper/note", null).block(SOON);
+        assertThat(stranger.admin().peer().clients().collectList().block(SOON)).isNotEmpty();
         assertThat(word("cons")).contains("127.0.0.1");
     }
 
@@ -144,18 +145,19 @@ class OperatorPolicyTest {
         start(UnaryOperator.identity());
         FluxkeeperClient anna = peer.client("digest", "anna:secret");
         FluxkeeperClient eve = peer.client("digest", "eve:secret");
-        anna.create("/anna", null, CreateMode.PERSISTENT, MINE).block(SOON);
-        peer.operator().setAcl("/", READ_ONLY).block(SOON);
+        anna.raw().create("/anna", null, CreateMode.PERSISTENT, MINE).block(SOON);
+        peer.operator().raw().setAcl("/", READ_ONLY).block(SOON);
         String directory = "/zookeeper/quota/anna";
 
+        assertDenied(() ->
+                eve.raw().create(directory, null, CreateMode.PERSISTENT, MINE).block(SOON));
         assertDenied(
-                () -> eve.create(directory, null, CreateMode.PERSISTENT, MINE).block(SOON));
-        assertDenied(() -> eve.create(directory, null, CreateMode.EPHEMERAL).block(SOON));
-        anna.setQuota("/anna", new QuotaLimits(null, null, 10L, null)).block(SOON);
-        assertDenied(() -> eve.setAcl(directory, MINE).block(SOON));
-        assertDenied(() -> eve.delete(directory + "/zookeeper_stats").block(SOON));
-        anna.deleteQuota("/anna").block(SOON);
+                () -> eve.raw().create(directory, null, CreateMode.EPHEMERAL).block(SOON));
+        anna.admin().setQuota("/anna", new QuotaLimits(null, null, 10L, null)).block(SOON);
+        assertDenied(() -> eve.raw().setAcl(directory, MINE).block(SOON));
+        assertDenied(() -> eve.raw().delete(directory + "/zookeeper_stats").block(SOON));
+        anna.admin().deleteQuota("/anna").block(SOON);
 
-        assertThat(anna.exists(directory).block(SOON)).isNull();
+        assertThat(anna.raw().exists(directory).block(SOON)).isNull();
     }
 }

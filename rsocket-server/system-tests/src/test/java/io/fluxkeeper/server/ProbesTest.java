@@ -172,7 +172,7 @@ class ProbesTest {
             assertThat(ask(server, "/livez").statusCode()).isEqualTo(200);
 
             parts.beforeRequest = () -> awaitUninterrupted(goesOn);
-            client.get("/").subscribe(data -> {}, failed -> {});
+            client.raw().get("/").subscribe(data -> {}, failed -> {});
 
             await().atMost(SOON).until(() -> ask(server, "/livez").statusCode() == 503);
             assertThat(ask(server, "/livez").body()).contains("the replica has made no progress for ");

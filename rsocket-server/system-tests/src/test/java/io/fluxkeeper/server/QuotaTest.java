@@ -46,7 +46,7 @@ class QuotaTest {
     void start() {
         peer = new SinglePeerEnsemble(data, server -> server.meterRegistry(meters), client -> client);
         client = peer.client();
-        client.create("/app", new byte[3]).block(SOON);
+        client.raw().create("/app", new byte[3]).block(SOON);
     }
 
     @AfterEach
@@ -73,44 +73,48 @@ class QuotaTest {
     @Test
     void clientSetsReadsHitsAndRemovesAQuota() {
         QuotaLimits limits = new QuotaLimits(1L, null, 2L, 10L);
-        assertThat(client.quota("/app").block(SOON)).isNull();
-        client.setQuota("/app", new QuotaLimits(null, null, 1L, null)).block(SOON);
-        client.setQuota("/app", limits).block(SOON);
-        client.create("/app/a", new byte[4]).block(SOON);
+        assertThat(client.admin().quota("/app").block(SOON)).isNull();
+        client.admin().setQuota("/app", new QuotaLimits(null, null, 1L, null)).block(SOON);
+        client.admin().setQuota("/app", limits).block(SOON);
+        client.raw().create("/app/a", new byte[4]).block(SOON);
 
-        assertThat(client.quota("/app").block(SOON)).isEqualTo(new Quota(limits, new QuotaUse(2, 7)));
-        assertThatThrownBy(() -> client.create("/app/b", null).block(SOON))
+        assertThat(client.admin().quota("/app").block(SOON)).isEqualTo(new Quota(limits, new QuotaUse(2, 7)));
+        assertThatThrownBy(() -> client.raw().create("/app/b", null).block(SOON))
                 .isInstanceOfSatisfying(
                         RefusedException.class,
                         refused -> assertThat(refused.code()).isEqualTo(ErrorCode.QUOTA_EXCEEDED));
         await().atMost(SOON)
                 .until(() -> meters.get("fluxkeeper.quotas.exceeded").gauge().value() == 1);
 
-        client.deleteQuota("/app").block(SOON);
-        client.create("/app/b", null).block(SOON);
-        assertThat(client.quota("/app").block(SOON)).isNull();
-        assertThat(client.children("/zookeeper/quota").block(SOON).names()).isEmpty();
+        client.admin().deleteQuota("/app").block(SOON);
+        client.raw().create("/app/b", null).block(SOON);
+        assertThat(client.admin().quota("/app").block(SOON)).isNull();
+        assertThat(client.raw().children("/zookeeper/quota").block(SOON).names())
+                .isEmpty();
     }
 
     /** Quota usage includes znodes that the caller may not be allowed to read. */
     @Test
     void quotaUsageIsVisibleOnlyWithAdminPermission() {
-        client.setQuota("/app", new QuotaLimits(null, null, 1L, null)).block(SOON);
-        client.setAcl("/app", List.of(new Acl(Acl.ALL - Acl.ADMIN, Identity.ANYONE)))
+        client.admin().setQuota("/app", new QuotaLimits(null, null, 1L, null)).block(SOON);
+        client.raw()
+                .setAcl("/app", List.of(new Acl(Acl.ALL - Acl.ADMIN, Identity.ANYONE)))
                 .block(SOON);
-        assertDenied(() -> client.quota("/app").block(SOON));
-        assertThatThrownBy(() -> client.create("/app/a", null).block(SOON))
+        assertDenied(() -> client.admin().quota("/app").block(SOON));
+        assertThatThrownBy(() -> client.raw().create("/app/a", null).block(SOON))
                 .hasMessage("QUOTA_EXCEEDED: this exceeds the quota of /app");
     }
 
     @Test
     void quotaOnAMissingOrReservedPathIsRejectedWithAReason() {
-        assertThatThrownBy(() -> client.setQuota("/none/a", QuotaLimits.NONE).block(SOON))
+        assertThatThrownBy(() ->
+                        client.admin().setQuota("/none/a", QuotaLimits.NONE).block(SOON))
                 .isInstanceOf(NoNodeException.class)
                 .hasMessage("NO_NODE: /none/a does not exist");
-        assertThatThrownBy(() -> client.deleteQuota("/app").block(SOON)).isInstanceOf(NoNodeException.class);
+        assertThatThrownBy(() -> client.admin().deleteQuota("/app").block(SOON)).isInstanceOf(NoNodeException.class);
         for (String path : List.of("/", "/zookeeper", "/zookeeper/config")) {
-            assertThatThrownBy(() -> client.setQuota(path, QuotaLimits.NONE).block(SOON))
+            assertThatThrownBy(() ->
+                            client.admin().setQuota(path, QuotaLimits.NONE).block(SOON))
                     .isInstanceOf(BadRequestException.class)
                     .hasMessageContaining(path + " cannot have a quota");
         }
@@ -165,8 +169,9 @@ class QuotaTest {
                         "Output quota for /app count=-1,bytes=-1=;byteHardLimit=5;countHardLimit=-1",
                         "Output stat for /app count=3,bytes=3",
                         "quota for /app does not exist.");
-        assertThat(client.get("/app/a").block(SOON).data()).hasSize(3);
-        assertThat(client.children("/zookeeper/quota").block(SOON).names()).isEmpty();
+        assertThat(client.raw().get("/app/a").block(SOON).data()).hasSize(3);
+        assertThat(client.raw().children("/zookeeper/quota").block(SOON).names())
+                .isEmpty();
     }
 
     /**

@@ -50,10 +50,10 @@ class RequiredAccessTest {
         FluxkeeperClient operator =
                 client("super", Files.readString(data.resolve("operator.token")).strip());
         await().atMost(SOON)
-                .until(() -> operator.settings().block(SOON).settings().stream()
+                .until(() -> operator.admin().settings().block(SOON).settings().stream()
                         .anyMatch(setting -> setting.name().equals("enforceAcls") && setting.value() == 1));
-        operator.users().add("anna", "secret").block(SOON);
-        operator.users().add("bert", "secret").block(SOON);
+        operator.admin().users().add("anna", "secret").block(SOON);
+        operator.admin().users().add("bert", "secret").block(SOON);
     }
 
     @AfterEach
@@ -81,7 +81,7 @@ class RequiredAccessTest {
                     .isInstanceOf(RefusedException.class)
                     .hasMessageContaining("access.required");
         }
-        client("user", "bert:secret").get("/").block(SOON);
+        client("user", "bert:secret").raw().get("/").block(SOON);
     }
 
     @Test
@@ -101,16 +101,16 @@ class RequiredAccessTest {
     void aUserThatTheConfigurationNamesIsAnOperator() {
         FluxkeeperClient anna = client("user", "anna:secret");
         assertThat(anna.whoAmI().block(SOON)).contains(Identity.SUPER);
-        anna.changeSettings(Map.of("enforceAcls", 0L)).block(SOON);
+        anna.admin().changeSettings(Map.of("enforceAcls", 0L)).block(SOON);
         FluxkeeperClient bert = client("user", "bert:secret");
-        assertThatThrownBy(
-                        () -> bert.changeSettings(Map.of("ephemeralsMax", 5L)).block(SOON))
+        assertThatThrownBy(() ->
+                        bert.admin().changeSettings(Map.of("ephemeralsMax", 5L)).block(SOON))
                 .hasMessageContaining("operator");
     }
 
     @Test
     void clientsOfZooKeeperThatDoNotAuthenticateCannotUseUpTheSessions() throws Exception {
-        clients.get(0).changeSettings(Map.of("sessionsMax", 16L)).block(SOON);
+        clients.get(0).admin().changeSettings(Map.of("sessionsMax", 16L)).block(SOON);
         HostPort address = server.zooKeeperAddress().orElseThrow();
         byte[] connect = ByteBuffer.allocate(48)
                 .putInt(44)
@@ -137,7 +137,7 @@ class RequiredAccessTest {
                 }
             }
 
-            client("user", "anna:secret").create("/a", null).block(SOON);
+            client("user", "anna:secret").raw().create("/a", null).block(SOON);
             try (ZooKeeper bert = new ZooKeeper(address.toString(), 10_000, event -> {})) {
                 bert.addAuthInfo("user", "bert:secret".getBytes(StandardCharsets.UTF_8));
                 assertThat(bert.exists("/a", false)).isNotNull();

@@ -92,7 +92,7 @@ class RestoreBootstrapTest {
                 machines.restore(machine, 1, backup);
                 machines.start(1, machine);
                 machines.awaitServing(machine);
-                Zxid token = machines.ask(machine, client -> client.create("/lock", null))
+                Zxid token = machines.ask(machine, client -> client.raw().create("/lock", null))
                         .zxid();
                 assertThat(token.epoch()).isGreaterThan(before.epoch());
                 before = token;

@@ -68,7 +68,7 @@ class RestoreTest {
                         .create("/apple", null, CreateMode.PERSISTENT)
                         .create("/apple/b", "b".repeat(600).getBytes(UTF_8), CreateMode.PERSISTENT)
                         .create("/apple/a", "a".repeat(700).getBytes(UTF_8), CreateMode.PERSISTENT)
-                        .commit()
+                        .run()
                         .block(SOON);
                 tool(
                         "backup",
@@ -115,14 +115,18 @@ class RestoreTest {
             peers.restore(restored, backups.resolve(consensus));
             order.forEach(peers::start);
             peers.awaitVotes();
-            peers.ask(restored, client -> client.create("/app/new", null));
+            peers.ask(restored, client -> client.raw().create("/app/new", null));
 
             peers.loseDisk(restored);
             peers.start(restored);
             peers.awaitVotes();
 
             for (int id : order) {
-                assertThat(peers.ask(id, client -> client.sync().then(client.children("/app")))
+                assertThat(peers.ask(
+                                        id,
+                                        client -> client.raw()
+                                                .sync()
+                                                .then(client.raw().children("/app")))
                                 .names())
                         .as("at peer %d", id)
                         .containsExactlyInAnyOrder("binary", "read", "new");
@@ -136,6 +140,7 @@ class RestoreTest {
                 .isZero();
         try (SinglePeerEnsemble peer = new SinglePeerEnsemble(directory, server -> server, client -> client)) {
             assertThat(peer.client(client -> client)
+                            .raw()
                             .children("/zookeeper")
                             .block(SOON)
                             .names())

@@ -47,8 +47,8 @@ class SetupCredentialTest {
     void start() throws Exception {
         peer = new SinglePeerEnsemble(data, settings -> settings.set(ConfigKey.AUDIT, "on"), UnaryOperator.identity());
         FluxkeeperClient operator = peer.operator();
-        operator.users().add("anna", "secret").block(SOON);
-        token = operator.users().addToken("anna", "backup").block(SOON);
+        operator.admin().users().add("anna", "secret").block(SOON);
+        token = operator.admin().users().addToken("anna", "backup").block(SOON);
     }
 
     @AfterEach

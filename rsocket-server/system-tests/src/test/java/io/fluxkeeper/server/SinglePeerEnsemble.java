@@ -53,7 +53,7 @@ final class SinglePeerEnsemble implements AutoCloseable {
         server.ready().block(SOON);
         FluxkeeperClient client = client(first);
         await().atMost(SOON)
-                .until(() -> client.settings().block(SOON).settings().stream()
+                .until(() -> client.admin().settings().block(SOON).settings().stream()
                         .anyMatch(setting -> setting.name().equals("enforceAcls") && setting.value() == 1));
     }
 

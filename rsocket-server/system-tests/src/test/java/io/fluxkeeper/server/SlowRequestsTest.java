@@ -88,14 +88,14 @@ class SlowRequestsTest {
                 .block(SOON);
 
         parts.beforeAppend = SlowRequestsTest::holdUp;
-        client.create("/slow", null).block(SOON);
+        client.raw().create("/slow", null).block(SOON);
         parts.beforeAppend = () -> {};
         String write = awaitLine("operation=znode.create path=\"/slow\" ");
         assertThat(millis(write, "fsync")).isBetween(HELD_UP_MILLIS - 50, millis(write, "took"));
         assertThat(write).contains("identities=[\"ip:127.0.0.1\",\"digest:ann:x\"]", "address=127.0.0.1:");
 
         parts.beforeRequest = SlowRequestsTest::holdUp;
-        client.get("/slow").block(SOON);
+        client.raw().get("/slow").block(SOON);
         parts.beforeRequest = () -> {};
         String read = awaitLine("operation=znode.get path=\"/slow\" ");
         assertThat(millis(read, "mailbox")).isBetween(HELD_UP_MILLIS - 50, millis(read, "took"));

@@ -117,20 +117,20 @@ class TracesTest {
 
     @Test
     void clientAndServerHaveASpanEachOfTheSameTrace() {
-        client.create("/a", null).block(SOON);
+        client.raw().create("/a", null).block(SOON);
         awaitSpans("znode.create", 1, 1);
 
-        client.children("/").block(SOON); // bypasses the pipeline
+        client.raw().children("/").block(SOON); // bypasses the pipeline
         awaitSpans("znode.children", 2, 1);
 
         int many = 100; // more than fit in the metadata of one payload
-        Flux.range(0, many).flatMap(i -> client.get("/a"), many).blockLast(SOON);
+        Flux.range(0, many).flatMap(i -> client.raw().get("/a"), many).blockLast(SOON);
         awaitSpans("znode.get", 3, many);
     }
 
     @Test
     void serverLogsIncludeTheTraceId() {
-        client.create("/a", null).block(SOON);
+        client.raw().create("/a", null).block(SOON);
 
         await().atMost(SOON)
                 .until(() -> List.copyOf(lines.list).stream()

@@ -63,28 +63,38 @@ class UsersTest {
 
     @Test
     void userAuthenticatesByPasswordOrToken() {
-        operator.users().add("anna", "secret").block(SOON);
-        String token = operator.users().addToken("anna", "backup").block(SOON);
+        operator.admin().users().add("anna", "secret").block(SOON);
+        String token = operator.admin().users().addToken("anna", "backup").block(SOON);
         FluxkeeperClient anna = peer.client("user", "anna:secret");
         assertThat(anna.whoAmI().block(SOON)).contains(ANNA);
-        anna.create("/mine", new byte[] {1}, CreateMode.PERSISTENT, List.of(new Acl(Acl.ALL, new Identity("auth", ""))))
+        anna.raw()
+                .create(
+                        "/mine",
+                        new byte[] {1},
+                        CreateMode.PERSISTENT,
+                        List.of(new Acl(Acl.ALL, new Identity("auth", ""))))
                 .block(SOON);
-        assertThat(anna.acl("/mine").block(SOON).acl()).isEqualTo(ANNAS);
-        assertThat(peer.client("user", "anna:" + token).get("/mine").block(SOON).data())
+        assertThat(anna.raw().acl("/mine").block(SOON).acl()).isEqualTo(ANNAS);
+        assertThat(peer.client("user", "anna:" + token)
+                        .raw()
+                        .get("/mine")
+                        .block(SOON)
+                        .data())
                 .containsExactly(1);
-        assertDenied(() -> peer.client().get("/mine").block(SOON));
+        assertDenied(() -> peer.client().raw().get("/mine").block(SOON));
         for (String wrong :
                 List.of("anna:wrong", "anna:", "bert:secret", "anna", "../anna:secret", "anna:" + token + "0")) {
             assertDenied(() -> peer.client("user", wrong));
         }
-        assertThat(operator.users().list().collectList().block(SOON))
+        assertThat(operator.admin().users().list().collectList().block(SOON))
                 .containsExactly(new User("anna", true, List.of("backup")));
     }
 
     @Test
     void shellCredentialsAccumulateAndAWrongOneChangesNothing() {
-        operator.users().add("anna", "secret").block(SOON);
-        operator.create("/mine", "hers".getBytes(StandardCharsets.UTF_8), CreateMode.PERSISTENT, ANNAS)
+        operator.admin().users().add("anna", "secret").block(SOON);
+        operator.raw()
+                .create("/mine", "hers".getBytes(StandardCharsets.UTF_8), CreateMode.PERSISTENT, ANNAS)
                 .block(SOON);
         String script = """
                 get /mine
@@ -115,33 +125,33 @@ class UsersTest {
 
     @Test
     void newPasswordTakesEffectImmediatelyAndChangesNoAcl() {
-        operator.users().add("anna", "secret").block(SOON);
+        operator.admin().users().add("anna", "secret").block(SOON);
         FluxkeeperClient before = peer.client("user", "anna:secret");
-        before.create("/mine", null, CreateMode.PERSISTENT, ANNAS).block(SOON);
-        operator.users().setPassword("anna", "other").block(SOON);
+        before.raw().create("/mine", null, CreateMode.PERSISTENT, ANNAS).block(SOON);
+        operator.admin().users().setPassword("anna", "other").block(SOON);
         assertDenied(() -> peer.client("user", "anna:secret"));
-        peer.client("user", "anna:other").get("/mine").block(SOON);
-        before.get("/mine").block(SOON);
+        peer.client("user", "anna:other").raw().get("/mine").block(SOON);
+        before.raw().get("/mine").block(SOON);
     }
 
     @Test
     void removedUserIsDisconnectedAndCannotAuthenticate() {
-        operator.users().add("anna", "secret").block(SOON);
+        operator.admin().users().add("anna", "secret").block(SOON);
         FluxkeeperClient anna = peer.client("user", "anna:secret");
-        anna.create("/mine", null, CreateMode.PERSISTENT, ANNAS).block(SOON);
-        operator.users().remove("anna").block(SOON);
+        anna.raw().create("/mine", null, CreateMode.PERSISTENT, ANNAS).block(SOON);
+        operator.admin().users().remove("anna").block(SOON);
         anna.sessionStates().ofType(SessionState.Suspended.class).next().block(SOON);
         assertDenied(() -> peer.client("user", "anna:secret"));
-        operator.get("/mine").block(SOON);
-        operator.users().add("anna", "secret").block(SOON); // the client can authenticate again
-        anna.get("/mine").block(SOON);
+        operator.raw().get("/mine").block(SOON);
+        operator.admin().users().add("anna", "secret").block(SOON); // the client can authenticate again
+        anna.raw().get("/mine").block(SOON);
     }
 
     @Test
     void revokingATokenClosesOnlyItsConnections() throws Exception {
-        operator.users().add("anna", null).block(SOON);
-        String token = operator.users().addToken("anna", "backup").block(SOON);
-        String other = operator.users().addToken("anna", "report").block(SOON);
+        operator.admin().users().add("anna", null).block(SOON);
+        String token = operator.admin().users().addToken("anna", "backup").block(SOON);
+        String other = operator.admin().users().addToken("anna", "report").block(SOON);
         BlockingQueue<WatchedEvent> ended = new LinkedTransferQueue<>();
         BlockingQueue<WatchedEvent> goesOn = new LinkedTransferQueue<>();
         ZooKeeper first = peer.zooKeeper(ended::add);
@@ -150,7 +160,7 @@ class UsersTest {
         second.addAuthInfo("user", ("anna:" + other).getBytes(StandardCharsets.UTF_8));
         first.create("/mine", null, ZooDefs.Ids.CREATOR_ALL_ACL, org.apache.zookeeper.CreateMode.PERSISTENT);
         second.getData("/mine", false, null);
-        operator.users().removeToken("anna", "backup").block(SOON);
+        operator.admin().users().removeToken("anna", "backup").block(SOON);
         awaitState(ended, Watcher.Event.KeeperState.AuthFailed);
         assertThatThrownBy(() -> first.getData("/mine", false, null)).isInstanceOf(KeeperException.class);
         second.getData("/mine", false, null);
@@ -169,7 +179,7 @@ class UsersTest {
 
     @Test
     void wrongPasswordGivesAZooKeeperClientAuthFailed() throws Exception {
-        operator.users().add("anna", "secret").block(SOON);
+        operator.admin().users().add("anna", "secret").block(SOON);
         BlockingQueue<WatchedEvent> events = new LinkedTransferQueue<>();
         peer.zooKeeper(events::add).addAuthInfo("user", "anna:wrong".getBytes(StandardCharsets.UTF_8));
         awaitState(events, Watcher.Event.KeeperState.AuthFailed);
@@ -178,7 +188,7 @@ class UsersTest {
     @Test
     void userRecordsAreHiddenFromNonOperators() throws Exception {
         for (long enforced : List.of(1L, 0L)) {
-            operator.changeSettings(Map.of("enforceAcls", enforced)).block(SOON);
+            operator.admin().changeSettings(Map.of("enforceAcls", enforced)).block(SOON);
             BlockingQueue<String> observed = new LinkedTransferQueue<>();
             FluxkeeperClient other = peer.client();
             for (String path : List.of("/", "/zookeeper/users", "/zookeeper/users/bert")) {
@@ -188,25 +198,25 @@ class UsersTest {
             BlockingQueue<WatchedEvent> events = new LinkedTransferQueue<>();
             ZooKeeper watcher = peer.zooKeeper(event -> {});
             watcher.addWatch("/zookeeper/users", events::add, org.apache.zookeeper.AddWatchMode.PERSISTENT_RECURSIVE);
-            operator.users().add("bert", null).block(SOON);
-            operator.users().addToken("bert", "backup").block(SOON);
+            operator.admin().users().add("bert", null).block(SOON);
+            operator.admin().users().addToken("bert", "backup").block(SOON);
             for (String path : List.of("/zookeeper/users", "/zookeeper/users/bert", "/zookeeper/users/nobody")) {
-                assertDenied(() -> other.get(path).block(SOON));
-                assertDenied(() -> other.exists(path).block(SOON));
-                assertDenied(() -> other.acl(path).block(SOON));
-                assertDenied(() -> other.childNames(ChildrenSpec.of(path)).blockLast(SOON));
-                assertDenied(() -> other.set(path, null).block(SOON));
-                assertDenied(() -> other.delete(path).block(SOON));
-                assertDenied(() -> other.setAcl(path, null).block(SOON));
-                assertDenied(() -> other.create(path, null).block(SOON));
-                assertDenied(() -> other.create(path + "/x", null).block(SOON));
+                assertDenied(() -> other.raw().get(path).block(SOON));
+                assertDenied(() -> other.raw().exists(path).block(SOON));
+                assertDenied(() -> other.raw().acl(path).block(SOON));
+                assertDenied(() -> other.raw().childNames(ChildrenSpec.of(path)).blockLast(SOON));
+                assertDenied(() -> other.raw().set(path, null).block(SOON));
+                assertDenied(() -> other.raw().delete(path).block(SOON));
+                assertDenied(() -> other.raw().setAcl(path, null).block(SOON));
+                assertDenied(() -> other.raw().create(path, null).block(SOON));
+                assertDenied(() -> other.raw().create(path + "/x", null).block(SOON));
                 assertThatThrownBy(() -> watcher.exists(path, false))
                         .isInstanceOf(KeeperException.NoAuthException.class);
                 assertThatThrownBy(() -> watcher.getAllChildrenNumber(path))
                         .isInstanceOf(KeeperException.NoAuthException.class);
             }
-            operator.users().remove("bert").block(SOON);
-            other.create("/done" + enforced, null).block(SOON);
+            operator.admin().users().remove("bert").block(SOON);
+            other.raw().create("/done" + enforced, null).block(SOON);
             await().atMost(SOON).until(() -> observed.contains("/ /done" + enforced));
             assertThat(observed).noneMatch(event -> event.contains(" /zookeeper/users"));
             SinglePeerEnsemble.awaitEvents(watcher);
@@ -221,30 +231,34 @@ class UsersTest {
     @Test
     void onlyOperatorsChangeSettingsOnceUsersExist() {
         FluxkeeperClient other = peer.client();
-        other.changeSettings(Map.of("ephemeralsMax", 20_000L)).block(SOON);
-        operator.users().add("anna", null).block(SOON);
-        assertDenied(
-                () -> other.changeSettings(Map.of("ephemeralsMax", 30_000L)).block(SOON));
-        operator.changeSettings(Map.of("ephemeralsMax", 30_000L)).block(SOON);
-        operator.users().remove("anna").block(SOON);
-        other.changeSettings(Map.of("ephemeralsMax", 10_000L)).block(SOON);
+        other.admin().changeSettings(Map.of("ephemeralsMax", 20_000L)).block(SOON);
+        operator.admin().users().add("anna", null).block(SOON);
+        assertDenied(() ->
+                other.admin().changeSettings(Map.of("ephemeralsMax", 30_000L)).block(SOON));
+        operator.admin().changeSettings(Map.of("ephemeralsMax", 30_000L)).block(SOON);
+        operator.admin().users().remove("anna").block(SOON);
+        other.admin().changeSettings(Map.of("ephemeralsMax", 10_000L)).block(SOON);
     }
 
     @Test
     void invalidUserIsRejectedWithAReason() {
-        operator.users().add("anna", "secret").block(SOON);
-        assertThatThrownBy(() -> operator.users().add("anna", "other").block(SOON))
+        operator.admin().users().add("anna", "secret").block(SOON);
+        assertThatThrownBy(() -> operator.admin().users().add("anna", "other").block(SOON))
                 .isInstanceOf(NodeExistsException.class);
-        assertThatThrownBy(() -> operator.users().add("a/b", "secret").block(SOON))
+        assertThatThrownBy(() -> operator.admin().users().add("a/b", "secret").block(SOON))
                 .isInstanceOf(BadRequestException.class)
                 .hasMessageContaining("64 characters");
-        assertThatThrownBy(() -> operator.users().add("bert", "").block(SOON)).hasMessageContaining("empty");
-        assertThatThrownBy(() ->
-                        operator.set("/zookeeper/users/anna", new byte[] {1}).block(SOON))
+        assertThatThrownBy(() -> operator.admin().users().add("bert", "").block(SOON))
+                .hasMessageContaining("empty");
+        assertThatThrownBy(() -> operator.raw()
+                        .set("/zookeeper/users/anna", new byte[] {1})
+                        .block(SOON))
                 .hasMessageContaining("password pbkdf2-sha256");
-        assertThatThrownBy(() -> operator.setAcl("/zookeeper/users/anna", null).block(SOON))
+        assertThatThrownBy(() ->
+                        operator.raw().setAcl("/zookeeper/users/anna", null).block(SOON))
                 .hasMessageContaining("the ACL of a user znode cannot be changed");
-        assertThatThrownBy(() -> operator.create("/zookeeper/users/e", null, CreateMode.EPHEMERAL)
+        assertThatThrownBy(() -> operator.raw()
+                        .create("/zookeeper/users/e", null, CreateMode.EPHEMERAL)
                         .block(SOON))
                 .hasMessageContaining("persistent");
     }

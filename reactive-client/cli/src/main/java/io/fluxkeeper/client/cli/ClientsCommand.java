@@ -26,7 +26,7 @@ final class ClientsCommand extends ServiceCommand {
     @Override
     int run(BlockingClient service) throws InterruptedException {
         List<PeerResponse<List<ConnectedClient>>> peers =
-                service.queryEach(client -> client.peer().clients().collectList());
+                service.queryEach(client -> client.admin().peer().clients().collectList());
         List<List<String>> rows = new ArrayList<>(List.of(HEADER));
         for (PeerResponse<List<ConnectedClient>> peer : peers) {
             for (ConnectedClient client : peer.value() == null ? List.<ConnectedClient>of() : peer.value()) {

@@ -162,10 +162,10 @@ final class CopyCommand extends ServiceCommand {
      */
     private boolean destinationExists(FluxkeeperClient target, BlockingClient other) throws InterruptedException {
         if (to.isRoot()) {
-            return other.await(target.children("/", null, 2)).names().stream()
+            return other.await(target.raw().children("/", null, 2)).names().stream()
                     .anyMatch(name -> !ReservedZnodes.contain(target.root(), to.child(name)));
         }
-        return other.awaitNullable(target.exists(to.value())) != null;
+        return other.awaitNullable(target.raw().exists(to.value())) != null;
     }
 
     /** Fails if any source znode is unreadable, because the copy would silently omit it. */

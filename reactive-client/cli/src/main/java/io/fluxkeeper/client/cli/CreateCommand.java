@@ -114,7 +114,9 @@ final class CreateCommand extends ServiceCommand {
         CreateSpec wanted = wanted().data(value);
         ServerReply.Created created;
         try {
-            created = parents ? createWithParents(wanted, client, service) : service.awaitWrite(client.create(wanted));
+            created = parents
+                    ? createWithParents(wanted, client, service)
+                    : service.awaitWrite(client.raw().create(wanted));
         } catch (NoNodeException noParent) {
             if (parents) {
                 throw noParent;
@@ -129,15 +131,15 @@ final class CreateCommand extends ServiceCommand {
     private ServerReply.Created createWithParents(CreateSpec wanted, FluxkeeperClient client, BlockingClient service)
             throws InterruptedException {
         try {
-            return service.awaitWrite(client.create(wanted.withParents()));
+            return service.awaitWrite(client.raw().create(wanted.withParents()));
         } catch (BadRequestException tooOld) {
             // The server is too old, or the parents do not fit in one transaction: create them one by one.
         }
         try {
-            return service.awaitWrite(client.create(wanted));
+            return service.awaitWrite(client.raw().create(wanted));
         } catch (NoNodeException noParent) {
             createParents(client, service);
-            return service.awaitWrite(client.create(wanted));
+            return service.awaitWrite(client.raw().create(wanted));
         }
     }
 
@@ -148,7 +150,8 @@ final class CreateCommand extends ServiceCommand {
     private void createParents(FluxkeeperClient client, BlockingClient service) throws InterruptedException {
         for (int end = path.indexOf('/', 1); end > 0; end = path.indexOf('/', end + 1)) {
             try {
-                service.awaitWrite(client.create(path.substring(0, end), null, CreateMode.PERSISTENT, aclOrNull()));
+                service.awaitWrite(
+                        client.raw().create(path.substring(0, end), null, CreateMode.PERSISTENT, aclOrNull()));
             } catch (NodeExistsException there) {
                 // this parent already exists; continue with the next level
             }

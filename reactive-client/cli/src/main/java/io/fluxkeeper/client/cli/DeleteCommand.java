@@ -66,8 +66,8 @@ final class DeleteCommand extends ServiceCommand {
         FluxkeeperClient client = service.forWrites();
         ServerReply.Deleted reply = service.awaitWrite(
                 previous
-                        ? client.getAndDelete(path.value(), extent.version)
-                        : client.delete(path.value(), extent.version));
+                        ? client.raw().getAndDelete(path.value(), extent.version)
+                        : client.raw().delete(path.value(), extent.version));
         Previous deleted = reply.previous();
         if (environment().json() || deleted != null) {
             printData(

@@ -59,7 +59,7 @@ final class EnsembleCommand extends ServiceCommand {
         Map<Integer, String> changes = changes();
         FluxkeeperClient client = changes.isEmpty() ? service.forReads() : service.forWrites();
         if (!changes.isEmpty()) {
-            EnsembleMembers members = client.members();
+            EnsembleMembers members = client.admin().members();
             try {
                 service.awaitDone(all ? members.replace(changes) : members.change(changes));
             } catch (IllegalArgumentException wrong) {
@@ -68,7 +68,7 @@ final class EnsembleCommand extends ServiceCommand {
         }
         List<List<String>> shown = List.of();
         while (true) {
-            ServerReply.Members present = service.await(client.members().list());
+            ServerReply.Members present = service.await(client.admin().members().list());
             boolean done = changes.isEmpty() || noWait || isChangeComplete(present);
             Map<String, String> roles = roles(service, present);
             List<List<String>> rows = rows(present, roles);

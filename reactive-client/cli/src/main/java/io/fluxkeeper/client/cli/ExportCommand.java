@@ -54,7 +54,7 @@ final class ExportCommand extends ServiceCommand {
     @Override
     int run(BlockingClient service) throws InterruptedException {
         FluxkeeperClient client = service.forReads();
-        if (service.awaitNullable(client.exists(path.value())) == null) {
+        if (service.awaitNullable(client.raw().exists(path.value())) == null) {
             environment().console().printError("NO_NODE: " + path + " does not exist");
             return Cli.REFUSED;
         }
@@ -115,7 +115,8 @@ final class ExportCommand extends ServiceCommand {
 
     private Mono<Seen> fetchAcl(FluxkeeperClient client, TreeEvent event) {
         return withAcl && event instanceof TreeEvent.OfZnode znode && isPersistent(znode)
-                ? client.acl(znode.path().value())
+                ? client.raw()
+                        .acl(znode.path().value())
                         .map(access -> Optional.ofNullable(access.acl()))
                         .onErrorResume(NoNodeException.class, gone -> Mono.just(Optional.empty()))
                         .map(acl -> new Seen(event, acl.orElse(null)))

@@ -16,7 +16,7 @@ final class GetAclCommand extends ServiceCommand {
 
     @Override
     int run(BlockingClient service) throws InterruptedException {
-        ServerReply.Access reply = service.await(service.forReads().acl(path.value()));
+        ServerReply.Access reply = service.await(service.forReads().raw().acl(path.value()));
         String acl = AclText.of(reply.acl());
         printLines(
                 () -> AclFormat.formatLines(AclText.orOpen(reply.acl())),

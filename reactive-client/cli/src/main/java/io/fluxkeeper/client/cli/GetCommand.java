@@ -44,7 +44,8 @@ final class GetCommand extends ServiceCommand {
             throw new ParameterException(
                     Objects.requireNonNull(spec).commandLine(), "--raw cannot be combined with --json or --stat");
         }
-        ServerReply.Data reply = service.await(service.forReads().get(path.value(), FreshnessOptions.of(freshness)));
+        ServerReply.Data reply =
+                service.await(service.forReads().raw().get(path.value(), FreshnessOptions.of(freshness)));
         byte[] data = reply.data();
         if (!raw) {
             printData(data, () -> json(reply));

@@ -51,7 +51,7 @@ final class HandoverCommand extends ServiceCommand {
         ServerReply.Status oldLeaderStatus = Objects.requireNonNull(old.status());
         long begun = System.nanoTime();
         PeerResponse<ServerReply.HandedOver> answer = service.awaitEnd(
-                service.query(old.address(), client -> client.peer().handOver(to)));
+                service.query(old.address(), client -> client.admin().peer().handOver(to)));
         if (answer.failure() != null) {
             throw answer.failure() instanceof BadRequestException refused && Failures.isUnsupported(refused)
                     ? new IllegalStateException(PeerFailures.describe(refused))

@@ -68,7 +68,8 @@ final class HoldersCommand extends ServiceCommand {
         shown.forEach(participant -> owners.add(participant.owner()));
         List<PeerResponse<List<ConnectedClient>>> peers = owners.isEmpty()
                 ? List.of()
-                : service.queryEach(client -> client.peer()
+                : service.queryEach(client -> client.admin()
+                        .peer()
                         .clients()
                         .filter(connected -> connected.sessions().stream().anyMatch(owners::contains))
                         .collectList());
@@ -84,14 +85,14 @@ final class HoldersCommand extends ServiceCommand {
 
     private List<Participant> read(BlockingClient service) throws InterruptedException {
         FluxkeeperClient client = service.forReads();
-        ServerReply.Existence found = service.await(client.existence(path.value(), Freshness.linearizable()));
+        ServerReply.Existence found = service.await(client.raw().existence(path.value(), Freshness.linearizable()));
         Stat stat = found.stat();
         if (stat == null) {
             throw new NoNodeException(
                     ServerReply.Refused.at(found.zxid(), ErrorCode.NO_NODE, path.value(), path + " does not exist"));
         }
         if (!stat.ephemeralOwner().equals(SessionId.NONE)) { // a one-znode election: its owner is the leader
-            byte[] data = service.await(client.get(path.value())).data();
+            byte[] data = service.await(client.raw().get(path.value())).data();
             return List.of(new Participant(true, stat.ctime(), LockQueueView.holderName(data), stat.ephemeralOwner()));
         }
         LockQueueView queue = readQueue(service, client, path);
@@ -105,7 +106,8 @@ final class HoldersCommand extends ServiceCommand {
     private LockQueueView readQueue(BlockingClient service, FluxkeeperClient client, ZnodePath parent)
             throws InterruptedException {
         LockQueueView queue = new LockQueueView(top);
-        service.awaitEnd(client.list(ChildrenSpec.of(parent.value()), true)
+        service.awaitEnd(client.raw()
+                .list(ChildrenSpec.of(parent.value()), true)
                 .doOnNext(queue::add)
                 .onErrorComplete(NoNodeException.class)
                 .then(Mono.just(queue)));

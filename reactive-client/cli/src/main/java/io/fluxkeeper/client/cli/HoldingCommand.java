@@ -3,9 +3,9 @@ package io.fluxkeeper.client.cli;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperException;
 import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
-import io.fluxkeeper.client.recipe.lock.Locks;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.io.IOException;
@@ -95,8 +95,8 @@ abstract class HoldingCommand extends ServiceCommand {
                 .flatMap(late -> capacityError(client))
                 .subscribe(console::printError);
         try {
-            return service.awaitEnd(Locks.of(client)
-                            .acquire(spec)
+            return service.awaitEnd(DistributedLock.of(spec)
+                            .acquire(client)
                             .map(Optional::of)
                             .onErrorResume(TimeoutException.class, taken -> {
                                 waiting.dispose();
@@ -115,9 +115,10 @@ abstract class HoldingCommand extends ServiceCommand {
      * the user would assume that another client holds the lock.
      */
     private Mono<String> capacityError(FluxkeeperClient client) {
-        return client.exists(path.value())
+        return client.raw()
+                .exists(path.value())
                 .hasElement()
-                .flatMap(exists -> exists ? Mono.empty() : client.createWithParents(path.value(), null))
+                .flatMap(exists -> exists ? Mono.empty() : client.raw().createWithParents(path.value(), null))
                 .then(Mono.<String>empty())
                 .onErrorResume(
                         FluxkeeperException.class,

@@ -247,31 +247,31 @@ final class ImportCommand extends ServiceCommand {
                         (multi, line) -> line.getValue()
                                 ? replace(multi, line.getKey())
                                 : multi.create(line.getKey().spec()))
-                .flatMap(MultiBuilder::commit)
+                .flatMap(MultiBuilder::run)
                 .thenReturn(batch.size())
                 .flux()
                 .onErrorResume(RefusedException.class, refused -> oneByOne);
     }
 
     private Mono<Boolean> isToBeReplaced(FluxkeeperClient client, ImportedLine znode) {
-        return overwrite ? client.exists(znode.path).hasElement() : Mono.just(false);
+        return overwrite ? client.raw().exists(znode.path).hasElement() : Mono.just(false);
     }
 
     private Mono<Void> write(FluxkeeperClient client, ImportedLine znode) {
         if (znode.isRoot()) { // the root always exists
             return overwrite ? replace(client, znode) : Mono.empty();
         }
-        Mono<Void> created = client.create(znode.spec()).then();
+        Mono<Void> created = client.raw().create(znode.spec()).then();
         return overwrite ? created.onErrorResume(NodeExistsException.class, there -> replace(client, znode)) : created;
     }
 
     private static Mono<Void> replace(FluxkeeperClient client, ImportedLine znode) {
         if (znode.isRoot() && znode.data == null) {
-            return znode.namesAcl ? client.setAcl(znode.path, znode.acl).then() : Mono.empty();
+            return znode.namesAcl ? client.raw().setAcl(znode.path, znode.acl).then() : Mono.empty();
         }
         return znode.namesAcl
-                ? replace(client.multi(), znode).commit().then()
-                : client.set(znode.path, znode.data).then();
+                ? replace(client.multi(), znode).run().then()
+                : client.raw().set(znode.path, znode.data).then();
     }
 
     private static MultiBuilder replace(MultiBuilder multi, ImportedLine znode) {

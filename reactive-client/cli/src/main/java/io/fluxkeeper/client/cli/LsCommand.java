@@ -71,7 +71,7 @@ final class LsCommand extends ServiceCommand {
     }
 
     private void listWithStats(FluxkeeperClient client, ChildrenSpec spec) {
-        Iterator<ListedChild> children = new BlockingFluxIterator<>(client.list(spec, false), AHEAD);
+        Iterator<ListedChild> children = new BlockingFluxIterator<>(client.raw().list(spec, false), AHEAD);
         while (children.hasNext() && !isOutputClosed()) {
             ListedChild child = children.next();
             if (environment().json()) {
@@ -146,13 +146,15 @@ final class LsCommand extends ServiceCommand {
      */
     private static Iterator<Found> children(FluxkeeperClient client, ChildrenSpec spec) {
         return new BlockingFluxIterator<>(
-                client.childNames(spec)
+                client.raw()
+                        .childNames(spec)
                         .flatMapSequential(name -> found(client, spec.path().child(name)), AHEAD),
                 AHEAD);
     }
 
     private static Mono<Found> found(FluxkeeperClient client, ZnodePath znode) {
-        return client.children(znode.value(), null, 1)
+        return client.raw()
+                .children(znode.value(), null, 1)
                 .map(first -> new Found(znode, !first.names().isEmpty(), null))
                 .onErrorResume(LsCommand::isDenied, denied -> Mono.just(new Found(znode, false, denied.getMessage())))
                 .onErrorComplete(NoNodeException.class);
@@ -167,7 +169,7 @@ final class LsCommand extends ServiceCommand {
     }
 
     private static Iterator<String> names(FluxkeeperClient client, ChildrenSpec spec) {
-        return new BlockingFluxIterator<>(client.childNames(spec), AHEAD);
+        return new BlockingFluxIterator<>(client.raw().childNames(spec), AHEAD);
     }
 
     /**

@@ -61,7 +61,7 @@ final class MultiCommand extends ServiceCommand {
             return Cli.OK;
         }
         try {
-            ServerReply.MultiDone done = service.awaitWrite(client.multi(operations));
+            ServerReply.MultiDone done = service.awaitWrite(client.raw().multi(operations));
             done.results().forEach(result -> print(result, done.zxid()));
             return Cli.OK;
         } catch (RefusedException refused) {
@@ -76,11 +76,9 @@ final class MultiCommand extends ServiceCommand {
 
     private void choose(TransactionScript instructions, FluxkeeperClient client, BlockingClient service)
             throws InterruptedException {
-        Condition[] when = Objects.requireNonNull(instructions.when()).toArray(Condition[]::new);
-        ServerReply.Chosen chosen = service.awaitWrite(client.when(when)
-                .then(orNothing(instructions.then()))
-                .otherwise(orNothing(instructions.otherwise()))
-                .commit());
+        List<Condition> when = Objects.requireNonNull(instructions.when());
+        ServerReply.Chosen chosen = service.awaitWrite(
+                client.raw().when(when, orNothing(instructions.then()), orNothing(instructions.otherwise())));
         print(
                 () -> chosen.held() ? "then" : "otherwise",
                 () -> new JsonLine()

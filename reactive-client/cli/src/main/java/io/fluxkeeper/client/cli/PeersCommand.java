@@ -72,9 +72,10 @@ final class PeersCommand extends ServiceCommand {
 
     /** Measures one peer. Measurements that fail are omitted from the map. */
     private static Mono<Map<Measure, Long>> measure(FluxkeeperClient client) {
-        Mono<Long> reply = shortest(client.status());
-        Mono<Long> quorum = shortest(client.sync());
-        Mono<Long> disk = client.peer()
+        Mono<Long> reply = shortest(client.admin().status());
+        Mono<Long> quorum = shortest(client.raw().sync());
+        Mono<Long> disk = client.admin()
+                .peer()
                 .measure()
                 .filter(measured -> measured.appends() > 0)
                 .map(ServerReply.Measured::appendMicros)

@@ -94,15 +94,17 @@ final class QuotaCommand extends ServiceCommand {
     int run(BlockingClient service) throws InterruptedException {
         Limits limits = change.limits;
         if (change.delete) {
-            service.awaitWrite(service.forWrites().deleteQuota(path.value()).thenReturn(path));
+            service.awaitWrite(
+                    service.forWrites().admin().deleteQuota(path.value()).thenReturn(path));
             return Cli.OK;
         } else if (limits != null) {
             FluxkeeperClient client = service.forWrites();
-            QuotaLimits before =
-                    service.await(client.quota(path.value()).map(Quota::limits).defaultIfEmpty(QuotaLimits.NONE));
-            service.awaitWrite(client.setQuota(path.value(), limits.in(before)).thenReturn(path));
+            QuotaLimits before = service.await(
+                    client.admin().quota(path.value()).map(Quota::limits).defaultIfEmpty(QuotaLimits.NONE));
+            service.awaitWrite(
+                    client.admin().setQuota(path.value(), limits.in(before)).thenReturn(path));
         }
-        Quota quota = service.awaitNullable(service.forReads().quota(path.value()));
+        Quota quota = service.awaitNullable(service.forReads().admin().quota(path.value()));
         if (quota == null) {
             environment().console().printError("NO_NODE: " + path + " has no quota");
             return Cli.REFUSED;

@@ -89,7 +89,8 @@ final class RecursiveDelete {
         while (more) {
             service.begin();
             try {
-                ServerReply.SubtreeDeleted done = service.awaitWrite(client.deleteSubtree(top.value(), false));
+                ServerReply.SubtreeDeleted done =
+                        service.awaitWrite(client.raw().deleteSubtree(top.value(), false));
                 deleted += done.deleted();
                 zxid = done.zxid();
                 more = done.more();
@@ -113,7 +114,7 @@ final class RecursiveDelete {
      * up. Otherwise a lagging peer could list only part of the subtree in the pass that follows.
      */
     private void requireTop() throws InterruptedException {
-        ServerReply.Existence found = service.await(client.existence(top.value(), Freshness.linearizable()));
+        ServerReply.Existence found = service.await(client.raw().existence(top.value(), Freshness.linearizable()));
         if (found.stat() == null && deleted == 0) {
             throw new NoNodeException(
                     ServerReply.Refused.at(found.zxid(), ErrorCode.NO_NODE, top.value(), top + " does not exist"));
@@ -172,7 +173,7 @@ final class RecursiveDelete {
                 List<Operation> deletions = batch.stream()
                         .<Operation>map(znode -> new Operation.Delete(znode, Operation.ANY_VERSION))
                         .toList();
-                ServerReply.MultiDone done = service.awaitWrite(client.multi(deletions));
+                ServerReply.MultiDone done = service.awaitWrite(client.raw().multi(deletions));
                 deleted += batch.size();
                 topIsGone |= batch.contains(top);
                 zxid = done.zxid();

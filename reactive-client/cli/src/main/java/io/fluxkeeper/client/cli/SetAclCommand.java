@@ -46,7 +46,7 @@ final class SetAclCommand extends ServiceCommand {
     @Override
     int run(BlockingClient service) throws InterruptedException {
         ServerReply.AclSet reply =
-                service.awaitWrite(service.forWrites().setAcl(path.value(), acl.unlessOpen(), version));
+                service.awaitWrite(service.forWrites().raw().setAcl(path.value(), acl.unlessOpen(), version));
         print(
                 () -> "version " + reply.stat().aversion(),
                 () -> new JsonLine()

@@ -66,7 +66,9 @@ final class SetCommand extends ServiceCommand {
         service.begin(); // restart the timeout: reading the data must not count against it
         FluxkeeperClient client = service.forWrites();
         ServerReply.DataSet reply = service.awaitWrite(
-                previous ? client.getAndSet(path.value(), value, version) : client.set(path.value(), value, version));
+                previous
+                        ? client.raw().getAndSet(path.value(), value, version)
+                        : client.raw().set(path.value(), value, version));
         Previous replaced = reply.previous();
         Supplier<JsonLine> json = () -> new JsonLine()
                 .put("path", path.value())

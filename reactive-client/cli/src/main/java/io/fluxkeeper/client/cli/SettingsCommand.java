@@ -43,9 +43,9 @@ final class SettingsCommand extends ServiceCommand {
         Map<String, Long> changes = changes();
         FluxkeeperClient client = service.forReads();
         if (!changes.isEmpty()) {
-            service.awaitWrite(client.changeSettings(changes));
+            service.awaitWrite(client.admin().changeSettings(changes));
         }
-        ServerReply.Settings settings = service.await(client.settings());
+        ServerReply.Settings settings = service.await(client.admin().settings());
         List<ServerReply.SettingValue> shown = settings.settings().stream()
                 .filter(setting -> changes.isEmpty() || changes.containsKey(setting.name()))
                 .toList();

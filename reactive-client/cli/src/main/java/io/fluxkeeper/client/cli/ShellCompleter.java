@@ -65,13 +65,13 @@ final class ShellCompleter implements Completer {
         try {
             FluxkeeperClient client = service.forWrites();
             List<String> names = new ArrayList<>();
-            if (!begun.isEmpty() && service.awaitNullable(client.exists(word)) != null) {
+            if (!begun.isEmpty() && service.awaitNullable(client.raw().exists(word)) != null) {
                 names.add(begun);
             }
             // Names are sorted, so listing from the typed prefix onwards returns the matches first.
             String after = begun.isEmpty() ? null : begun;
-            names.addAll(
-                    service.await(client.children(parent, after, NAMES_MAX)).names());
+            names.addAll(service.await(client.raw().children(parent, after, NAMES_MAX))
+                    .names());
             return names.stream()
                     .filter(name -> name.startsWith(begun))
                     .map(name -> prefix + name)

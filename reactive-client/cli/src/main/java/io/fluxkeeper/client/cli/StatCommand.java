@@ -22,7 +22,7 @@ final class StatCommand extends ServiceCommand {
     @Override
     int run(BlockingClient service) throws InterruptedException {
         ServerReply.Existence reply =
-                service.await(service.forReads().existence(path.value(), FreshnessOptions.of(freshness)));
+                service.await(service.forReads().raw().existence(path.value(), FreshnessOptions.of(freshness)));
         Stat stat = reply.stat();
         if (stat == null) {
             environment().console().printError("NO_NODE: " + path + " does not exist");

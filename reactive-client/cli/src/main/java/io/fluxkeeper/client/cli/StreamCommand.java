@@ -19,7 +19,8 @@ abstract class StreamCommand extends ServiceCommand {
             paramLabel = "N",
             converter = Arguments.CountConverter.class,
             description = "Exit after this many events.")
-    @Nullable Long count;
+    @Nullable
+    Long count;
 
     @Parameters(
             index = "0",
@@ -36,7 +37,7 @@ abstract class StreamCommand extends ServiceCommand {
      */
     final FluxkeeperClient awaitPeer(BlockingClient service) throws InterruptedException {
         FluxkeeperClient client = service.forReads();
-        service.awaitNullable(client.exists(path.value()));
+        service.awaitNullable(client.raw().exists(path.value()));
         return client;
     }
 

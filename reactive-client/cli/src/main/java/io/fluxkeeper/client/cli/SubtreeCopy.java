@@ -222,7 +222,7 @@ final class SubtreeCopy {
     private boolean isDeleted(ZnodePath path) throws InterruptedException {
         targetService.begin();
         try {
-            targetService.awaitWrite(target.delete(path.value()));
+            targetService.awaitWrite(target.raw().delete(path.value()));
             return true;
         } catch (NoNodeException leftOut) {
             ephemerals--;
@@ -256,7 +256,7 @@ final class SubtreeCopy {
         }
         targetService.begin();
         try {
-            targetService.awaitWrite(target.multi(all));
+            targetService.awaitWrite(target.raw().multi(all));
             return true;
         } catch (NotEmptyException tooMany) {
             return false;
@@ -279,7 +279,7 @@ final class SubtreeCopy {
         if (!batch.isEmpty()) {
             List<Operation> all = withAcls();
             targetService.begin();
-            targetService.awaitWrite(target.multi(all));
+            targetService.awaitWrite(target.raw().multi(all));
             batch.clear();
             sources.clear();
             batchBytes = 0;
@@ -305,7 +305,8 @@ final class SubtreeCopy {
         }
         List<AclText> acls = sourceService.awaitEnd(Flux.fromIterable(sources)
                 .flatMapSequential(
-                        znode -> source.acl(znode.value())
+                        znode -> source.raw()
+                                .acl(znode.value())
                                 .map(found -> requireUnmaskedAcl(znode, found.acl()))
                                 .onErrorReturn(
                                         NoNodeException.class, new AclText(List.of(Acl.OPEN))), // deleted meanwhile
@@ -343,7 +344,7 @@ final class SubtreeCopy {
         ZnodePath marker = target.root().resolve(plan.marker());
         sourceService.begin();
         ServerReply.Existence found =
-                sourceService.await(source.withoutRoot().existence(marker.value(), Freshness.linearizable()));
+                sourceService.await(source.withoutRoot().raw().existence(marker.value(), Freshness.linearizable()));
         deleteMarker();
         return found.stat() != null
                 && found.stat().czxid().equals(made.stat().czxid())
@@ -356,7 +357,8 @@ final class SubtreeCopy {
         while (true) {
             targetService.begin();
             try {
-                return targetService.awaitWrite(target.create(plan.marker().value(), why));
+                return targetService.awaitWrite(
+                        target.raw().create(plan.marker().value(), why));
             } catch (NodeExistsException left) {
                 if (!plan.replace) {
                     throw refused(
@@ -381,7 +383,7 @@ final class SubtreeCopy {
     private void deleteMarker() throws InterruptedException {
         targetService.begin();
         try {
-            targetService.awaitWrite(target.delete(plan.marker().value()));
+            targetService.awaitWrite(target.raw().delete(plan.marker().value()));
         } catch (NoNodeException none) {
             // already deleted
         }

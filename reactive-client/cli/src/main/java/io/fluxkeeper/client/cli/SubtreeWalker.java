@@ -108,7 +108,8 @@ final class SubtreeWalker {
     private void requestPage(Section section) {
         inFlight++;
         ChildrenSpec spec = new ChildrenSpec(section.parent, section.after, PAGE, false, Freshness.local());
-        client.listPage(spec, false)
+        client.raw()
+                .listPage(spec, false)
                 .subscribe(
                         page -> answers.add(new PageResponse(section, page, null)),
                         failure -> answers.add(new PageResponse(section, null, failure)));

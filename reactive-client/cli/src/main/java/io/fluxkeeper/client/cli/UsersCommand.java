@@ -84,7 +84,7 @@ final class UsersCommand extends ServiceCommand {
 
     private void list(BlockingClient service) throws InterruptedException {
         List<UserAccounts.User> users =
-                service.await(service.forReads().users().list().collectList());
+                service.await(service.forReads().admin().users().list().collectList());
         if (environment().json()) {
             users.forEach(user -> print(
                     () -> "",
@@ -103,7 +103,7 @@ final class UsersCommand extends ServiceCommand {
     private void change(String action, String name, BlockingClient service) throws InterruptedException {
         String password = action.equals("passwd") || action.equals("add") && !noPassword ? password(name) : null;
         service.begin(); // restart the timeout: typing the password must not count against it
-        UserAccounts users = service.forWrites().users();
+        UserAccounts users = service.forWrites().admin().users();
         String token = null;
         if (action.equals("add")) {
             service.awaitDone(users.add(name, password));

@@ -39,13 +39,13 @@ final class WhoAmICommand extends ServiceCommand {
     /** Returns a warning if ACLs are not enforced or the root is open to everyone; otherwise null. */
     private static @Nullable String openAccessWarning(FluxkeeperClient client, BlockingClient service)
             throws InterruptedException {
-        boolean enforced = service.await(client.settings()).settings().stream()
+        boolean enforced = service.await(client.admin().settings()).settings().stream()
                 .anyMatch(setting -> setting.name().equals(ENFORCE_ACLS) && setting.value() == 1);
         if (!enforced) {
             return "access is unrestricted: this ensemble does not enforce ACLs (setting " + ENFORCE_ACLS + ")";
         }
         try {
-            List<Acl> root = service.await(client.acl("/")).acl();
+            List<Acl> root = service.await(client.raw().acl("/")).acl();
             return root == null || root.contains(Acl.OPEN)
                     ? "anyone can create znodes under / and has full access to znodes without an ACL"
                     : null;

@@ -3,7 +3,7 @@ package io.fluxkeeper.spring.discovery;
 import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
-import io.fluxkeeper.client.recipe.member.Services;
+import io.fluxkeeper.client.recipe.member.ServiceDirectory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -57,8 +57,8 @@ public final class FluxkeeperReactiveDiscoveryClient implements ReactiveDiscover
     }
 
     private Flux<List<ServiceInstance>> observe(String service) {
-        return Services.of(client, properties.path())
-                .instances(service)
+        return ServiceDirectory.of(properties.path())
+                .instances(client, service)
                 .map(all -> all.stream()
                         .map(InstanceLayout::read)
                         .filter(Objects::nonNull)
@@ -68,7 +68,7 @@ public final class FluxkeeperReactiveDiscoveryClient implements ReactiveDiscover
     @Override
     public Flux<String> getServices() {
         Flux<String> names =
-                client.childNames(ChildrenSpec.of(properties.path())).onErrorComplete(NoNodeException.class);
+                client.raw().childNames(ChildrenSpec.of(properties.path())).onErrorComplete(NoNodeException.class);
         return properties.inTime(names.collectList()).flatMapIterable(all -> all);
     }
 }

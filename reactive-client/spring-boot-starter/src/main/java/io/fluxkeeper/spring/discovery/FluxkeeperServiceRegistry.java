@@ -1,7 +1,7 @@
 package io.fluxkeeper.spring.discovery;
 
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.recipe.member.Groups;
+import io.fluxkeeper.client.recipe.member.Group;
 import io.fluxkeeper.client.recipe.member.Membership;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
@@ -25,13 +25,13 @@ import reactor.core.publisher.Sinks;
 public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registration> {
     private static final Logger LOG = LoggerFactory.getLogger(FluxkeeperServiceRegistry.class);
 
-    private final Groups groups;
+    private final FluxkeeperClient client;
     private final DiscoveryProperties properties;
     private final Duration shutdownTimeout;
     private final Map<ZnodePath, Entry> entries = new ConcurrentHashMap<>();
 
     FluxkeeperServiceRegistry(FluxkeeperClient client, DiscoveryProperties properties, Duration shutdownTimeout) {
-        this.groups = Groups.of(client);
+        this.client = client;
         this.properties = properties;
         this.shutdownTimeout = shutdownTimeout;
     }
@@ -105,7 +105,8 @@ public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registra
             this.registration = registration;
             this.path = path;
             status = registration.getMetadata().getOrDefault(InstanceLayout.STATUS, InstanceLayout.UP);
-            joining = groups.join(Objects.requireNonNull(path.parent()).value(), path.name(), json())
+            joining = Group.of(Objects.requireNonNull(path.parent()).value())
+                    .join(client, path.name(), json())
                     .subscribe(
                             this::onJoined,
                             failed -> LOG.error(

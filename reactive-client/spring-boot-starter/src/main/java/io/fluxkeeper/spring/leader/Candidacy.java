@@ -1,7 +1,7 @@
 package io.fluxkeeper.spring.leader;
 
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.recipe.leader.Elections;
+import io.fluxkeeper.client.recipe.leader.Election;
 import io.fluxkeeper.client.recipe.leader.Term;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
@@ -36,8 +36,8 @@ final class Candidacy {
 
     void join() {
         joined = true;
-        candidacy = Elections.of(client)
-                .lead(path.value(), term -> Mono.using(() -> begin(term), leaderTask -> Mono.never(), this::end))
+        candidacy = Election.of(path.value())
+                .lead(client, term -> Mono.using(() -> begin(term), leaderTask -> Mono.never(), this::end))
                 .subscribe(
                         null,
                         failed -> LOG.error(

@@ -37,7 +37,8 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
     @Override
     public Optional<SimpleLock> lock(LockConfiguration wanted) {
         String znode = prefix + wanted.getName();
-        return client.get(znode, Freshness.linearizable())
+        return client.raw()
+                .get(znode, Freshness.linearizable())
                 .filter(read -> hasPassed(heldUntil(znode, read.text())))
                 .flatMap(free -> replace(znode, free.stat().version(), wanted.getLockAtMostUntil()))
                 .onErrorResume(NoNodeException.class, firstUse -> create(znode, wanted.getLockAtMostUntil()))
@@ -49,7 +50,7 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
     private Mono<Integer> create(String znode, Instant until) {
         return Directories.ensure(
                         client, Objects.requireNonNull(ZnodePath.of(znode).parent()))
-                .then(client.create(znode, bytesOf(until)))
+                .then(client.raw().create(znode, bytesOf(until)))
                 .thenReturn(0)
                 .onErrorComplete(NodeExistsException.class);
     }
@@ -59,7 +60,8 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
      * was deleted.
      */
     private Mono<Integer> replace(String znode, int version, Instant until) {
-        return client.set(znode, bytesOf(until), version)
+        return client.raw()
+                .set(znode, bytesOf(until), version)
                 .map(set -> set.stat().version())
                 .onErrorComplete(BadVersionException.class)
                 .onErrorComplete(NoNodeException.class);

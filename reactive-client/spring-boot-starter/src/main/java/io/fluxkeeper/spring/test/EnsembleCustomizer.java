@@ -89,7 +89,8 @@ record EnsembleCustomizer(int peers, List<String> znodes, boolean slice) impleme
      * shortly before that happens, and until then it rejects requests that need newer features.
      */
     private static Mono<?> upgraded(FluxkeeperClient client) {
-        return client.settings()
+        return client.admin()
+                .settings()
                 .flatMapIterable(all -> all.settings())
                 .filter(setting ->
                         setting.name().equals(SemanticsVersion.SETTING) && setting.value() == SemanticsVersion.known())
@@ -100,9 +101,9 @@ record EnsembleCustomizer(int peers, List<String> znodes, boolean slice) impleme
     private Mono<Void> createZnodes(FluxkeeperClient client) {
         return Flux.fromIterable(znodes)
                 .map(znode -> znode.split("=", 2))
-                .concatMap(parts -> client.create(
-                                CreateSpec.of(parts[0]).withParents().orGet())
-                        .then(client.set(parts[0], parts[1].getBytes(StandardCharsets.UTF_8))))
+                .concatMap(parts -> client.raw()
+                        .create(CreateSpec.of(parts[0]).withParents().orGet())
+                        .then(client.raw().set(parts[0], parts[1].getBytes(StandardCharsets.UTF_8))))
                 .then();
     }
 

@@ -25,7 +25,10 @@ class SliceTest {
     void hasAnEnsembleAndItsConfigurationButNoOtherComponents(ApplicationContext slice) {
         assertThat(slice.getBean(Greeting.class).text()).isEqualTo("1+1=2");
         assertThat(slice.getBean(EmbeddedEnsemble.class).peers()).hasSize(3);
-        assertThat(slice.getBean(FluxkeeperClient.class).exists("/config/shop").block())
+        assertThat(slice.getBean(FluxkeeperClient.class)
+                        .raw()
+                        .exists("/config/shop")
+                        .block())
                 .isNotNull();
         assertThat(slice.getBeanNamesForType(ShopController.class)).isEmpty();
         assertThat(slice.getBeanNamesForType(MeterRegistry.class)).isEmpty();

@@ -3,7 +3,7 @@ package io.fluxkeeper.client.recipe.barrier;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.TreeEvent;
-import io.fluxkeeper.client.recipe.member.Groups;
+import io.fluxkeeper.client.recipe.member.Group;
 import io.fluxkeeper.client.recipe.member.Membership;
 import io.fluxkeeper.client.recipe.support.Directories;
 import io.fluxkeeper.client.recipe.support.RandomSource;
@@ -45,7 +45,7 @@ public final class Barrier {
             String waiting = path.child("waiting").value();
             String name = Long.toHexString(RandomSource.current().nextLong());
             return Flux.usingWhen(
-                            Groups.of(client).join(waiting, name, null),
+                            Group.of(waiting).join(client, name, null),
                             here -> Mono.firstWithSignal(isOpen(client), open(client, waiting)),
                             Membership::leave)
                     .then();
@@ -67,8 +67,8 @@ public final class Barrier {
         return RetryPolicy.acrossSessions(
                 client,
                 "opening the barrier " + path,
-                session -> Groups.of(session)
-                        .members(waiting)
+                (session, id) -> Group.of(waiting)
+                        .members(session)
                         .filter(members -> members.size() >= parties)
                         .next()
                         .then(Mono.defer(() -> Directories.ensure(session, path.child("open"))))

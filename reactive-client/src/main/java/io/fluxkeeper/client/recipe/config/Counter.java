@@ -1,10 +1,11 @@
 package io.fluxkeeper.client.recipe.config;
 
+import io.fluxkeeper.client.Codec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** A distributed counter that starts at 0, built on {@link Setting}. */
+/** A distributed counter that starts at 0, built on {@link Setting}. It is JSON with any client's codec. */
 public final class Counter {
     private final Setting<Long> number;
 
@@ -24,11 +25,11 @@ public final class Counter {
      * @param difference may be negative; an overflow fails with {@link ArithmeticException}
      */
     public Mono<Long> add(FluxkeeperClient client, long difference) {
-        return number.update(client, 0L, now -> Math.addExact(now, difference));
+        return number.update(client.withCodec(Codec.json()), 0L, now -> Math.addExact(now, difference));
     }
 
     public Mono<Long> get(FluxkeeperClient client) {
-        return number.get(client).defaultIfEmpty(0L);
+        return number.get(client.withCodec(Codec.json())).defaultIfEmpty(0L);
     }
 
     /**
@@ -36,6 +37,6 @@ public final class Counter {
      * subscriber skips to the latest value.
      */
     public Flux<Long> values(FluxkeeperClient client) {
-        return number.values(client);
+        return number.values(client.withCodec(Codec.json()));
     }
 }

@@ -1,10 +1,10 @@
 package io.fluxkeeper.client.recipe.config;
 
-import io.fluxkeeper.client.UntracedException;
+import io.fluxkeeper.client.RecipeException;
 import org.jspecify.annotations.Nullable;
 
 /** The stored data cannot be converted to the requested type. */
-public final class InvalidSettingException extends UntracedException {
+public final class InvalidSettingException extends RecipeException {
     private static final long serialVersionUID = 1L;
 
     private final String path;

@@ -1,22 +1,43 @@
 package io.fluxkeeper.client.recipe.config;
 
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /** Holds the latest value of a setting for synchronous access. Thread-safe. */
 public final class LiveValue<T> implements Supplier<T>, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LiveValue.class);
 
+    private final Sinks.One<LiveValue<T>> ready = Sinks.one();
     private final Disposable following;
     private volatile T value;
 
-    LiveValue(T initial, Flux<T> values) {
+    /** @param values empty where the last value stays in effect */
+    LiveValue(T initial, Flux<Optional<T>> values) {
         this.value = initial;
         this.following = values.subscribe(
-                next -> value = next, failed -> LOG.warn("stopped watching a setting; keeping its last value", failed));
+                next -> {
+                    value = next.orElse(value);
+                    ready.tryEmitValue(this);
+                },
+                failed -> {
+                    LOG.warn("stopped watching a setting; keeping its last value", failed);
+                    ready.tryEmitError(failed);
+                },
+                ready::tryEmitEmpty);
+    }
+
+    /**
+     * Emits this holder once the stored value has been read. If there is none, or it is invalid, {@link #get} still
+     * returns the initial value. Fails if the setting cannot be watched; empty if this holder is closed first.
+     */
+    public Mono<LiveValue<T>> ready() {
+        return ready.asMono();
     }
 
     /** Returns the latest value without blocking. */
@@ -29,5 +50,6 @@ public final class LiveValue<T> implements Supplier<T>, AutoCloseable {
     @Override
     public void close() {
         following.dispose();
+        ready.tryEmitEmpty();
     }
 }

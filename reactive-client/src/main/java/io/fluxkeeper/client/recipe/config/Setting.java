@@ -6,11 +6,15 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.NodeExistsException;
 import io.fluxkeeper.client.ObserveSpec;
+import io.fluxkeeper.client.ZnodeHandle;
 import io.fluxkeeper.client.recipe.support.Directories;
 import io.fluxkeeper.client.recipe.support.RandomSource;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.lang.reflect.Type;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -23,7 +27,7 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * A shared, typed configuration value, stored as JSON in a znode. Immutable.
+ * A shared, typed configuration value, stored in a znode with the client's codec. Immutable.
  *
  * <pre>{@code
  * Setting<Limits> limits = Setting.of("/config/limits", Limits.class);
@@ -36,22 +40,24 @@ public final class Setting<T> {
     private static final Duration RETRY_MIN = Duration.ofMillis(5);
     private static final Duration RETRY_MAX = Duration.ofMillis(500);
 
-    private final SettingCodec<T> document;
+    private final ZnodePath path;
+    private final Type type;
     private final Consumer<InvalidSettingException> onInvalid;
 
-    private Setting(SettingCodec<T> document, Consumer<InvalidSettingException> onInvalid) {
-        this.document = document;
+    private Setting(ZnodePath path, Type type, Consumer<InvalidSettingException> onInvalid) {
+        this.path = path;
+        this.type = type;
         this.onInvalid = onInvalid;
     }
 
     /** @throws IllegalArgumentException if the path is invalid */
     public static <T> Setting<T> of(String path, Class<T> type) {
-        return new Setting<>(SettingCodec.of(path, type), Setting::log);
+        return new Setting<>(ZnodePath.of(path), type, Setting::log);
     }
 
     /** As {@link #of(String, Class)}, for types such as {@code List<String>}. */
     public static <T> Setting<T> of(String path, TypeReference<T> type) {
-        return new Setting<>(SettingCodec.of(path, type.getType()), Setting::log);
+        return new Setting<>(ZnodePath.of(path), type.getType(), Setting::log);
     }
 
     private static void log(InvalidSettingException invalid) {
@@ -62,7 +68,7 @@ public final class Setting<T> {
      * Sets the callback for invalid data found by {@link #values} or {@link #treeValues}. The default logs a warning.
      */
     public Setting<T> whenInvalid(Consumer<InvalidSettingException> callback) {
-        return new Setting<>(document, callback);
+        return new Setting<>(path, type, callback);
     }
 
     /**
@@ -72,26 +78,32 @@ public final class Setting<T> {
      * reported to {@link #whenInvalid} is resolved.
      */
     public Flux<T> values(FluxkeeperClient client) {
-        return values(client, ObserveSpec.znode(document.path().value()), false);
+        return updates(client, false).mapNotNull(update -> update.orElse(null));
     }
 
     /**
      * Like {@link #values}, but maps a subtree to an object whose fields are the child znodes. A znode with children
-     * becomes a nested object. A leaf's data is parsed as JSON if possible, and otherwise used as text. The changes of
-     * one transaction are emitted together.
+     * becomes a nested object. A leaf's data is parsed as JSON, unless it is not JSON or its field is a
+     * {@code String}. The changes of one transaction are emitted together. The codec must read JSON.
      */
     public Flux<T> treeValues(FluxkeeperClient client) {
-        return values(client, ObserveSpec.subtree(document.path().value()), true);
+        return updates(client, true).mapNotNull(update -> update.orElse(null));
     }
 
-    private Flux<T> values(FluxkeeperClient client, ObserveSpec spec, boolean tree) {
+    private SettingCodec<T> codec(FluxkeeperClient client) {
+        return new SettingCodec<>(path, new TypedCodec<>(client.codec(), type));
+    }
+
+    /** Emits for each consistent state of the stored data: the new value, or empty if the last one stays. */
+    private Flux<Optional<T>> updates(FluxkeeperClient client, boolean tree) {
+        ObserveSpec spec = tree ? ObserveSpec.subtree(path.value()) : ObserveSpec.znode(path.value());
         return Flux.defer(() -> {
             ObservedData stored = new ObservedData();
             AtomicReference<@Nullable T> last = new AtomicReference<>();
             return RetryPolicy.observe(client, spec.includingData())
                     .filter(stored::apply)
                     .onBackpressureLatest()
-                    .mapNotNull(event -> readIfChanged(stored.znodes(), tree, last));
+                    .map(event -> Optional.ofNullable(readIfChanged(codec(client), stored.znodes(), tree, last)));
         });
     }
 
@@ -101,12 +113,15 @@ public final class Setting<T> {
      * @param last the last value emitted; reset to null by invalid data
      */
     private @Nullable T readIfChanged(
-            SortedMap<ZnodePath, byte[]> znodes, boolean tree, AtomicReference<@Nullable T> last) {
+            SettingCodec<T> document,
+            SortedMap<ZnodePath, byte[]> znodes,
+            boolean tree,
+            AtomicReference<@Nullable T> last) {
         if (znodes.isEmpty()) {
             return null;
         }
         try {
-            T value = tree ? document.readTree(znodes) : document.read(znodes.get(document.path()));
+            T value = tree ? document.readTree(znodes) : document.read(znodes.get(path));
             return value.equals(last.getAndSet(value)) ? null : value;
         } catch (InvalidSettingException invalid) {
             last.set(null);
@@ -122,7 +137,7 @@ public final class Setting<T> {
      * @param initial the value to use until the first one has been read
      */
     public LiveValue<T> live(FluxkeeperClient client, T initial) {
-        return new LiveValue<>(initial, values(client));
+        return new LiveValue<>(initial, updates(client, false));
     }
 
     /**
@@ -130,16 +145,18 @@ public final class Setting<T> {
      * match the type.
      */
     public Mono<T> get(FluxkeeperClient client) {
-        return client.get(document.path().value())
-                .map(read -> document.read(read.data()))
+        return client.raw()
+                .get(path.value())
+                .map(read -> codec(client).read(read.data()))
                 .onErrorComplete(NoNodeException.class);
     }
 
     /** Replaces the value unconditionally, creating the znode and its parents if needed. */
     public Mono<Void> set(FluxkeeperClient client, T value) {
         return Mono.defer(() -> {
-                    byte[] data = document.write(value);
-                    return client.set(document.path().value(), data)
+                    byte[] data = codec(client).write(value);
+                    return client.raw()
+                            .set(path.value(), data)
                             .then()
                             .onErrorResume(NoNodeException.class, missing -> create(client, data));
                 })
@@ -149,31 +166,30 @@ public final class Setting<T> {
     /**
      * Updates the value atomically and emits the result. The function is called again after a concurrent change, so no
      * update is lost. After an {@link io.fluxkeeper.client.OutcomeUnknownException}, the update may have been applied.
+     * JSON fields that the type does not know are kept.
      *
      * @param initial the function's input if there is no value yet
      */
     public Mono<T> update(FluxkeeperClient client, T initial, UnaryOperator<T> change) {
-        String path = document.path().value();
-        return Mono.defer(() -> client.get(path)
-                        .flatMap(read -> {
-                            T changed = change.apply(document.read(read.data()));
-                            return client.set(
-                                            path,
-                                            document.write(changed),
-                                            read.stat().version())
-                                    .thenReturn(changed);
-                        })
-                        .onErrorResume(NoNodeException.class, missing -> {
-                            T changed = change.apply(initial);
-                            return create(client, document.write(changed)).thenReturn(changed);
-                        }))
+        SettingCodec<T> document = codec(client);
+        ZnodeHandle znode = client.at(path.value());
+        return znode.get()
+                .flatMap(stored -> {
+                    T changed = change.apply(document.read(stored.data()));
+                    return znode.set(document.rewrite(stored.data(), changed), stored.version())
+                            .thenReturn(changed);
+                })
+                .switchIfEmpty(Mono.defer(() -> {
+                    T changed = change.apply(initial);
+                    return create(client, document.write(changed)).thenReturn(changed);
+                }))
                 .retryWhen(retryOnConflict());
     }
 
     private Mono<Void> create(FluxkeeperClient client, byte[] data) {
-        ZnodePath parent = document.path().parent();
+        ZnodePath parent = path.parent();
         Mono<?> above = parent == null ? Mono.empty() : Directories.ensure(client, parent);
-        return above.then(client.create(document.path().value(), data)).then();
+        return above.then(client.raw().create(path.value(), data)).then();
     }
 
     /**

@@ -1,18 +1,25 @@
 package io.fluxkeeper.client.recipe.leader;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.lock.Contender;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
+import io.fluxkeeper.client.recipe.lock.Fence;
+import io.fluxkeeper.client.recipe.lock.LeaseLostException;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /**
- * Leader election among the candidates at one path, with the guarantees of {@link Elections}. Immutable.
+ * Leader election among the candidates at one path, who become leader in the order they joined. An election is an
+ * exclusive lock, with the guarantees of {@link DistributedLock}. Immutable.
  *
  * <pre>{@code
  * Election.of("/elections/scheduler").lead(client, term -> schedule(term.fence())).subscribe();
@@ -21,7 +28,7 @@ import reactor.core.publisher.Flux;
 public final class Election {
     private final LockSpec lockSpec;
 
-    private Election(LockSpec lockSpec) {
+    Election(LockSpec lockSpec) {
         this.lockSpec = lockSpec;
     }
 
@@ -44,11 +51,40 @@ public final class Election {
     }
 
     /**
-     * Joins the election while subscribed, and runs the work whenever this candidate is the leader; see
-     * {@link Elections#lead(LockSpec, Function)}.
+     * Joins the election while subscribed. Subscribes to the work whenever this candidate becomes leader, and cancels
+     * the work before another candidate can take over. The candidate then rejoins the election, in a new session if the
+     * client is {@linkplain io.fluxkeeper.client.FluxkeeperClientBuilder#lasting lasting}. When the work completes or
+     * fails, so does the returned stream, and leadership is released. An outage of any length does not end the stream.
+     *
+     * @param work runs on the client's event loop and must not block there; see {@link Work}
      */
     public <T> Flux<T> lead(FluxkeeperClient client, Function<Term, ? extends Publisher<? extends T>> work) {
-        return Flux.defer(() -> Elections.of(client).lead(lockSpec, work));
+        return Flux.defer(() -> {
+            AtomicBoolean again = new AtomicBoolean();
+            return Flux.defer(() -> term(client, work, again)).repeat(again::get);
+        });
+    }
+
+    /**
+     * Waits for leadership and runs the work for one term.
+     *
+     * @param again set to true if the candidate should rejoin after this term
+     */
+    private <T> Flux<T> term(
+            FluxkeeperClient client, Function<Term, ? extends Publisher<? extends T>> work, AtomicBoolean again) {
+        again.set(false);
+        Sinks.Empty<Void> resigned = Sinks.empty();
+        Sinks.Empty<Void> over = Sinks.empty();
+        Mono<Void> stop = resigned.asMono().doOnSuccess(nothing -> again.set(true));
+        Function<Fence, Flux<T>> led = fence -> Flux.<T>from(work.apply(new Term(fence, resigned, over.asMono())))
+                .takeUntilOther(stop);
+        return DistributedLock.of(lockSpec)
+                .<T>using(client, led)
+                .onErrorResume(LeaseLostException.class, lost -> {
+                    again.set(true);
+                    return Flux.empty();
+                })
+                .doFinally(end -> over.tryEmitEmpty());
     }
 
     /** Streams the list of candidates, leader first: the current list, then every change. */

@@ -1,4 +1,4 @@
-/** Leader election for applications. Start with {@link io.fluxkeeper.client.recipe.leader.Elections}. */
+/** Leader election for applications. Start with {@link io.fluxkeeper.client.recipe.leader.Election}. */
 @NullMarked
 package io.fluxkeeper.client.recipe.leader;
 

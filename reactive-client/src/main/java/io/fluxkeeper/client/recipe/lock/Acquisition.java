@@ -105,7 +105,7 @@ final class Acquisition implements Subscription {
      * the termination, so a dummy call obtains that error.
      */
     private void failWithClientError() {
-        client.exists("/").subscribe(there -> {}, this::fail);
+        client.raw().exists("/").subscribe(there -> {}, this::fail);
     }
 
     /**

@@ -1,14 +1,21 @@
 package io.fluxkeeper.client.recipe.lock;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.Work;
+import io.fluxkeeper.client.recipe.support.Children;
 import java.util.List;
 import java.util.function.Function;
 import org.reactivestreams.Publisher;
+import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * A distributed lock, with the guarantees of {@link Locks}. Immutable.
+ * A distributed lock: exclusive, shared, semaphore permits, or several at once. Locks are fair (granted in request
+ * order). A lock belongs to a subscription rather than a thread, and is not reentrant. Immutable.
+ *
+ * <p>Every call can be cancelled at any time without leaking znodes. With a lasting client, a waiter survives session
+ * expiry and rejoins at the back of the queue.
  *
  * <pre>{@code
  * DistributedLock.of("/locks/account-7").using(client, fence -> book(fence)).subscribe();
@@ -35,14 +42,51 @@ public final class DistributedLock {
         return new DistributedLock(spec);
     }
 
-    /** Holds the lock while the work runs, and cancels the work before the lock is lost; see {@link Locks#using}. */
+    /**
+     * Subscribes to the work once the lock is acquired, and releases the lock when the work ends or is cancelled. If
+     * the service has been unreachable for almost the session timeout, the work is cancelled before another client can
+     * acquire the lock, and the stream fails with {@link LeaseLostException}.
+     *
+     * @param work runs on the client's event loop and must not block there; see {@link Work}
+     */
     public <T> Flux<T> using(FluxkeeperClient client, Function<Fence, ? extends Publisher<? extends T>> work) {
-        return Flux.defer(() -> Locks.of(client).using(spec, work));
+        return Flux.usingWhen(
+                acquire(client),
+                lease -> lease.run(work),
+                Lease::release,
+                (lease, failure) -> {
+                    // The client may be disconnected, so report the failure without waiting for the release.
+                    if (failure instanceof LeaseLostException) {
+                        lease.release().subscribe();
+                        return Mono.empty();
+                    }
+                    return lease.release();
+                },
+                Lease::release);
     }
 
-    /** Acquires the lock, which the caller must release; see {@link Locks#acquire}. */
+    /**
+     * Acquires the lock, which the caller must release. Set a timeout in the {@link LockSpec}, not with Reactor's
+     * {@code timeout} operator. The operator leaks the lock if it fires just as the lock is granted.
+     */
     public Mono<Lease> acquire(FluxkeeperClient client) {
-        return Mono.defer(() -> Locks.of(client).acquire(spec));
+        return Mono.defer(() -> {
+            requireSession(client);
+            return new Mono<>() {
+                @Override
+                public void subscribe(CoreSubscriber<? super Lease> actual) {
+                    Acquisition acquisition = new Acquisition(client, spec, actual);
+                    actual.onSubscribe(acquisition);
+                    acquisition.start();
+                }
+            };
+        });
+    }
+
+    static void requireSession(FluxkeeperClient client) {
+        if (client.sessionTimeout().isZero()) {
+            throw new IllegalArgumentException("a lock needs a session; this client has none");
+        }
     }
 
     /**
@@ -50,7 +94,9 @@ public final class DistributedLock {
      * lock.
      */
     public Flux<List<Contender>> line(FluxkeeperClient client) {
-        return Locks.line(client, spec.parts().get(0).path());
+        return Children.of(client, spec.parts().get(0).path())
+                .map(Contender::inOrder)
+                .distinctUntilChanged();
     }
 
     @Override

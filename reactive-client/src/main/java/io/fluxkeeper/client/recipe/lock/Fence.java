@@ -2,6 +2,7 @@ package io.fluxkeeper.client.recipe.lock;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.MultiBuilder;
+import io.fluxkeeper.client.Outcome;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.core.Zxid;
@@ -9,12 +10,13 @@ import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import reactor.core.publisher.Mono;
 
 /**
  * A fencing token for a lock. A process can pause for any length of time between checking its lock and writing, so the
- * receiver of the write must do the check. The service checks writes that use {@link #write} or include the
+ * receiver of the write must do the check. The service checks writes that use {@link #run} or include the
  * {@link #checks}. For another system, send the {@link #number} with each request, and have that system reject any
  * number lower than the highest it has seen.
  */
@@ -61,17 +63,27 @@ public final class Fence {
      * {@link LeaseLostException}. The results cover only the caller's operations, but
      * {@link RefusedException#failedOperation} also counts the {@link #checks}, which come first.
      *
-     * <pre>{@code fence.write(multi -> multi.set("/balance", data, version))}</pre>
+     * <pre>{@code fence.run(multi -> multi.set("/balance", data, version))}</pre>
      */
+    public Mono<Outcome> run(UnaryOperator<MultiBuilder> operations) {
+        return fenced(multi -> operations.apply(multi).run()).map(done -> done.skip(checks.size()));
+    }
+
+    /** @deprecated Use {@link #run}. */
+    @Deprecated
     public Mono<ServerReply.MultiDone> write(UnaryOperator<MultiBuilder> operations) {
+        return fenced(multi -> operations.apply(multi).commit())
+                .map(done -> new ServerReply.MultiDone(
+                        done.zxid(),
+                        done.results().subList(checks.size(), done.results().size())));
+    }
+
+    private <T> Mono<T> fenced(Function<MultiBuilder, Mono<T>> transaction) {
         return Mono.defer(() -> {
                     MultiBuilder multi = session.multi();
                     checks.forEach(check -> multi.check(check.target(), Operation.ANY_VERSION));
-                    return operations.apply(multi).commit();
+                    return transaction.apply(multi);
                 })
-                .map(done -> new ServerReply.MultiDone(
-                        done.zxid(),
-                        done.results().subList(checks.size(), done.results().size())))
                 .onErrorMap(this::isFenceFailure, lost -> new LeaseLostException(description, lost));
     }
 
@@ -84,7 +96,7 @@ public final class Fence {
     }
 
     /**
-     * The check operations to include in a {@link FluxkeeperClient#multi(List)} that you build yourself. Another
+     * The check operations to include in a {@link io.fluxkeeper.client.RawClient#multi} that you build yourself. Another
      * process can use them too if its client has the same root. The checks fail with
      * {@link io.fluxkeeper.client.NoNodeException} once the lock is no longer held.
      */

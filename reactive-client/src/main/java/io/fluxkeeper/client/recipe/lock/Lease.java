@@ -1,21 +1,28 @@
 package io.fluxkeeper.client.recipe.lock;
 
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
+import io.fluxkeeper.client.recipe.support.WorkScope;
+import io.fluxkeeper.client.support.Closing;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.reactivestreams.Publisher;
 import reactor.core.Disposable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
  * An acquired lock. It belongs to this object rather than to a thread, and is held until it is released or its session
- * ends. {@link Locks#using} manages the lease automatically.
+ * ends. {@link DistributedLock#using} manages the lease automatically.
  */
-public final class Lease {
+public final class Lease implements AutoCloseable {
     private final LockNodes nodes;
     private final LeaseTimer leaseTimer;
     private final Fence fence;
+    private final String description;
+    private final WorkScope scope;
     private final AtomicBoolean releasing = new AtomicBoolean();
     private final Sinks.Empty<Void> released = Sinks.empty();
 
@@ -29,7 +36,9 @@ public final class Lease {
     Lease(LockNodes nodes, List<WaitQueue> queues, LeaseTimer leaseTimer, LockSpec spec) {
         this.nodes = nodes;
         this.leaseTimer = leaseTimer;
-        this.fence = Fence.of(nodes.session(), "the lock on " + spec, nodes.taken(), nodes.paths());
+        this.description = "the lock on " + spec;
+        this.scope = new WorkScope(description, leaseTimer);
+        this.fence = Fence.of(nodes.session(), description, nodes.taken(), nodes.paths());
         this.presence = LockNodeMonitor.awaitDeletion(nodes.session(), queues)
                 .takeUntilOther(leaseTimer.sessionOver())
                 .subscribe(null, ended -> lose(), this::lose);
@@ -68,11 +77,25 @@ public final class Lease {
     public Mono<Void> release() {
         return Mono.defer(() -> {
             if (releasing.compareAndSet(false, true)) {
-                presence.dispose(); // stop watching before deleting the lock nodes
-                nodes.delete().subscribe(null, released::tryEmitError, released::tryEmitEmpty);
+                scope.stopped()
+                        .doOnSuccess(stopped -> presence.dispose()) // stop watching before deleting the lock nodes
+                        .then(Mono.defer(nodes::delete))
+                        .subscribe(null, released::tryEmitError, released::tryEmitEmpty);
             }
             return released.asMono();
         });
+    }
+
+    /** Runs the work until the lease is over. {@link #release} then waits until the work has stopped. */
+    <T> Flux<T> run(Function<Fence, ? extends Publisher<? extends T>> work) {
+        return scope.run(
+                () -> work.apply(fence), over().then(Mono.error(() -> new LeaseLostException(description, null))));
+    }
+
+    /** Releases the lock. Waits for that, except on an event loop, for at most the session timeout. */
+    @Override
+    public void close() {
+        Closing.run(release().timeout(nodes.session().sessionTimeout(), Mono.empty()));
     }
 
     @Override

@@ -66,7 +66,8 @@ final class LockNodeCreator {
                 creations.add(new Operation.Create(path, data, CreateMode.EPHEMERAL_SEQUENTIAL, null));
             }
         }
-        return session.multi(creations)
+        return session.raw()
+                .multi(creations)
                 .map(this::taken)
                 // The lock directory may be gone: Curator creates it as a container, which the service deletes when it
                 // is empty.
@@ -127,7 +128,8 @@ final class LockNodeCreator {
      * whose response was lost has either been applied or never will be.
      */
     private Mono<Void> writeBarrier() {
-        return session.multi(List.of(new Operation.Check(ZnodePath.ROOT, Operation.ANY_VERSION)))
+        return session.raw()
+                .multi(List.of(new Operation.Check(ZnodePath.ROOT, Operation.ANY_VERSION)))
                 .onErrorComplete(NoNodeException.class) // the client's root may have been deleted
                 .then()
                 .retryWhen(RetryPolicy.of("recovering the lock request for " + spec));

@@ -76,7 +76,7 @@ final class LockNodeMonitor {
 
     private Mono<Boolean> allExist() {
         return Flux.fromIterable(znodes)
-                .flatMap(znode -> session.exists(znode.value()))
+                .flatMap(znode -> session.raw().exists(znode.value()))
                 .count()
                 .map(there -> there == znodes.size());
     }

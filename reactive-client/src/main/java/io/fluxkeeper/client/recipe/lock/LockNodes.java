@@ -41,7 +41,8 @@ record LockNodes(FluxkeeperClient session, List<LockNode> all, byte[] data, Zxid
     void notifyNextWaiter() {
         for (LockNode node : all) {
             if (node.part().kind() == LockNodeName.Kind.PERMIT) {
-                session.set(node.pathOf(node.last()).value(), data)
+                session.raw()
+                        .set(node.pathOf(node.last()).value(), data)
                         .retryWhen(retryUntilAccepted())
                         .subscribe(updated -> {}, gone -> {}); // if the node is gone, the waiter sees its deletion
             }
@@ -57,7 +58,8 @@ record LockNodes(FluxkeeperClient session, List<LockNode> all, byte[] data, Zxid
         List<Operation> deletions = Stream.concat(paths().stream(), all.stream().flatMap(node -> node.twins().stream()))
                 .map(LockNodes::deletion)
                 .toList();
-        return session.multi(deletions)
+        return session.raw()
+                .multi(deletions)
                 .then()
                 .onErrorResume(RefusedException.class, oneIsGone -> deleteOneByOne(deletions))
                 .retryWhen(retryUntilAccepted())
@@ -72,7 +74,7 @@ record LockNodes(FluxkeeperClient session, List<LockNode> all, byte[] data, Zxid
 
     private Mono<Void> deleteOneByOne(List<Operation> deletions) {
         return Flux.fromIterable(deletions)
-                .concatMap(each -> session.multi(List.of(each)).onErrorComplete(RefusedException.class))
+                .concatMap(each -> session.raw().multi(List.of(each)).onErrorComplete(RefusedException.class))
                 .then();
     }
 

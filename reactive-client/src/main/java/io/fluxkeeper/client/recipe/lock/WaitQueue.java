@@ -114,7 +114,7 @@ final class WaitQueue {
 
     /** Fast path for a free or just released lock: reads only the first child, regardless of the queue's length. */
     private Mono<Boolean> isFirstOfAll() {
-        return client.children(path, null, 1).map(page -> {
+        return client.raw().children(path, null, 1).map(page -> {
             requireSameDirectory(page);
             seen = page.zxid();
             return page.names().contains(node.first().name()) && (namesInOrder || !page.more());
@@ -122,7 +122,8 @@ final class WaitQueue {
     }
 
     private Mono<WatchSpec> scanQueue() {
-        return client.childPages(ChildrenSpec.of(path))
+        return client.raw()
+                .childPages(ChildrenSpec.of(path))
                 .doOnNext(this::requireSameDirectory)
                 .takeUntil(page -> node.part().kind() == Kind.PERMIT
                         && page.names().contains(node.last().name())) // successors are irrelevant
@@ -162,7 +163,7 @@ final class WaitQueue {
      * predecessor, which is updated when it obtains permits or deleted when it gives up.
      */
     private Mono<WatchSpec> permitWatch(String before, Zxid scanZxid) {
-        return client.existence(before, Freshness.local()).map(there -> {
+        return client.raw().existence(before, Freshness.local()).map(there -> {
             Stat stat = there.stat();
             if (stat == null) {
                 return WatchSpec.znode(before)

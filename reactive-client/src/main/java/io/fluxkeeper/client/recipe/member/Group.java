@@ -1,13 +1,15 @@
 package io.fluxkeeper.client.recipe.member;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.support.Arguments;
+import io.fluxkeeper.client.recipe.support.Children;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Group membership at one path, with the guarantees of {@link Groups}. Immutable. */
+/** Group membership. Each member is an ephemeral child of the path, named after the member. Immutable. */
 public final class Group {
     private final ZnodePath path;
 
@@ -20,14 +22,48 @@ public final class Group {
         return new Group(ZnodePath.of(path));
     }
 
-    /** Joins the group until {@link Membership#leave} is called or the client is closed; see {@link Groups#join}. */
+    /**
+     * Joins a group until {@link Membership#leave} is called or the client is closed. A lasting client rejoins in each
+     * new session. Emits once the member is visible. If the name is taken, for example by a killed earlier run of this
+     * program, waits until that member is gone. Cancelling before then leaves no znode behind.
+     *
+     * @param name the member's name, a single path segment
+     * @param data the data that other clients see; must not be modified afterwards
+     */
     public Mono<Membership> join(FluxkeeperClient client, String name, byte @Nullable [] data) {
-        return Groups.of(client).join(path.value(), name, data);
+        return Mono.from(Arguments.checked(() -> {
+            if (client.sessionTimeout().isZero()) {
+                throw new IllegalArgumentException("a group member needs a session; this client has none");
+            }
+            ZnodePath member = path.child(name);
+            if (name.isEmpty() || name.indexOf('/') >= 0) {
+                throw new IllegalArgumentException("a member name must be a single path segment, not \"" + name + "\"");
+            }
+            return Membership.join(client, member, data);
+        }));
     }
 
-    /** Streams the members, sorted by name: the current list, then every change. */
+    /** Like {@link #join(FluxkeeperClient, String, byte[])}, with text or a typed value. */
+    public Mono<Membership> join(FluxkeeperClient client, String name, Object value) {
+        return Mono.from(Arguments.checked(() -> join(client, name, client.encode(value))));
+    }
+
+    /**
+     * Streams the members, sorted by name: the current list, then every change. A slow subscriber gets the latest. The
+     * list is empty while the group does not exist.
+     */
     public Flux<List<Member>> members(FluxkeeperClient client) {
-        return Groups.of(client).members(path.value());
+        return Children.of(client, path).map(Group::toMembers);
+    }
+
+    private static List<Member> toMembers(List<Children.Child> children) {
+        return children.stream()
+                .map(child -> new Member(
+                        child.name(),
+                        child.data(),
+                        child.stat().ephemeralOwner(),
+                        child.stat().czxid().value()))
+                .toList();
     }
 
     @Override

@@ -9,8 +9,10 @@ import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.WatchSpec;
+import io.fluxkeeper.client.recipe.support.Arguments;
 import io.fluxkeeper.client.recipe.support.Directories;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.support.Closing;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.EventType;
@@ -33,7 +35,7 @@ import reactor.core.publisher.Sinks;
  * This client's membership in a group. It is an ephemeral znode that is recreated in each new session, and whenever the
  * znode or its group is deleted, until {@link #leave} is called.
  */
-public final class Membership {
+public final class Membership implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
     private final FluxkeeperClient client;
@@ -95,6 +97,11 @@ public final class Membership {
         });
     }
 
+    /** Like {@link #update(byte[])}, with text or a typed value. */
+    public Mono<Void> update(Object value) {
+        return Mono.from(Arguments.checked(() -> update(client.encode(value))));
+    }
+
     /**
      * Completes when the member leaves the group. Fails if the client terminates, as a non-lasting client does on
      * session expiry.
@@ -115,6 +122,12 @@ public final class Membership {
             }
             return left.asMono();
         });
+    }
+
+    /** Leaves the group. Waits for that, except on an event loop, for at most the session timeout. */
+    @Override
+    public void close() {
+        Closing.run(leave().timeout(client.sessionTimeout(), Mono.empty()));
     }
 
     private void start() {
@@ -154,6 +167,7 @@ public final class Membership {
         return Mono.defer(() -> {
                     byte[] sentData = data;
                     return sessionClient
+                            .raw()
                             .create(path.value(), sentData, CreateMode.EPHEMERAL)
                             .map(ServerReply.Created::zxid)
                             .flatMap(created -> {
@@ -195,6 +209,7 @@ public final class Membership {
      */
     private Mono<Zxid> replace(FluxkeeperClient sessionClient, SessionId id) {
         return sessionClient
+                .raw()
                 .existence(path.value(), Freshness.local())
                 .flatMap(there -> {
                     Stat stat = there.stat();
@@ -203,6 +218,7 @@ public final class Membership {
                     }
                     return stat.ephemeralOwner().equals(id)
                             ? sessionClient
+                                    .raw()
                                     .delete(path.value())
                                     .onErrorComplete(NoNodeException.class)
                                     .then()
@@ -222,6 +238,7 @@ public final class Membership {
 
     private Mono<Void> publish(FluxkeeperClient sessionClient, byte @Nullable [] newData) {
         return sessionClient
+                .raw()
                 .set(path.value(), newData)
                 .doOnNext(set -> lastAccepted = new AcceptedData(newData))
                 .doOnError(BadRequestException.class, this::revertData)
@@ -240,11 +257,12 @@ public final class Membership {
         }
         FluxkeeperClient sessionClient = client.inSession(last);
         return sessionClient
+                .raw()
                 .multi(List.of(new Operation.Check(ZnodePath.ROOT, Operation.ANY_VERSION)))
                 .onErrorComplete(NoNodeException.class) // the client's root may have been deleted
-                .then(sessionClient.exists(path.value()))
+                .then(sessionClient.raw().exists(path.value()))
                 .filter(stat -> stat.ephemeralOwner().equals(last))
-                .flatMap(ours -> sessionClient.delete(path.value()))
+                .flatMap(ours -> sessionClient.raw().delete(path.value()))
                 .then()
                 .onErrorComplete(NoNodeException.class)
                 .retryWhen(RetryPolicy.of("removing the member " + path))

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param id the instance's id, unique within the service
  * @param port null for none
  * @param sslPort null for none
- * @param payload additional metadata for callers, or null. If Curator reads it too, see {@link Services#payloadsOf}
+ * @param payload additional metadata for callers, or null. If Curator reads it too, see
+ *     {@link ServiceDirectory#payloadsOf}
  * @param enabled whether the instance should receive calls
  */
 @JsonIgnoreProperties(ignoreUnknown = true)

@@ -1,122 +1,38 @@
 package io.fluxkeeper.client.recipe.member;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.core.znode.ZnodePath;
-import java.io.IOException;
 import java.util.List;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/**
- * Service discovery, compatible with Curator's {@code ServiceDiscovery}: the base path has one znode per service, which
- * has one JSON znode per instance.
- */
+/** @deprecated Use {@link ServiceDirectory}, to which this class delegates. */
+@Deprecated
 public final class Services {
-    private static final Logger LOG = LoggerFactory.getLogger(Services.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private final FluxkeeperClient client;
+    private final ServiceDirectory directory;
 
-    /** The JSON field from which Curator reads a payload's class. */
-    private static final String CLASS = "@class";
-
-    private final ZnodePath base;
-    private final Groups groups;
-
-    /** The payload class that Curator clients expect; null if no Curator client reads these services. */
-    private final @Nullable String payloadClass;
-
-    private Services(Groups groups, ZnodePath base, @Nullable String payloadClass) {
-        this.groups = groups;
-        this.base = base;
-        this.payloadClass = payloadClass;
+    private Services(FluxkeeperClient client, ServiceDirectory directory) {
+        this.client = client;
+        this.directory = directory;
     }
 
-    /** @throws IllegalArgumentException if the path is invalid */
     public static Services of(FluxkeeperClient client, String base) {
-        return new Services(Groups.of(client), ZnodePath.of(base), null);
+        return new Services(client, ServiceDirectory.of(base));
     }
 
-    /**
-     * Sets the payload class for services that other programs read with Curator. Curator expects one payload class, and
-     * a single instance with a different payload makes {@code queryForInstances} fail for the whole service. The
-     * returned object therefore registers only instances that have that class or no payload.
-     *
-     * @param name the class passed to {@code ServiceDiscoveryBuilder.builder(…)}, such as {@code com.example.Details}
-     */
     public Services payloadsOf(String name) {
-        return new Services(groups, base, name);
+        return new Services(client, directory.payloadsOf(name));
     }
 
-    /**
-     * Registers an instance until {@link Membership#leave} is called or the client is closed, like {@link Groups#join}.
-     */
     public Mono<Membership> register(ServiceInstance instance) {
-        return Mono.from(Groups.checked(
-                () -> groups.join(pathOf(instance.name()), instance.id(), toJson(forCurator(instance)))));
+        return directory.register(client, instance);
     }
 
-    /** Streams the instances of a service: the current list, then every change. Unparsable znodes are skipped. */
     public Flux<List<ServiceInstance>> instances(String service) {
-        return Flux.defer(() -> groups.members(pathOf(service)))
-                .map(members -> members.stream()
-                        .map(member -> instanceOf(service, member))
-                        .filter(Objects::nonNull)
-                        .toList());
+        return directory.instances(client, service);
     }
 
-    /** Returns a load balancer over the instances of a service. Dispose of it when done. */
     public ServicePicker picker(String service, Choice choice) {
-        return new ServicePicker(choice, instances(service));
-    }
-
-    private String pathOf(String service) {
-        return base.child(service).value();
-    }
-
-    private ServiceInstance forCurator(ServiceInstance instance) {
-        JsonNode payload = instance.payload();
-        if (payloadClass == null || payload == null || payload.isNull()) {
-            return instance;
-        }
-        JsonNode written = payload.path(CLASS);
-        if (!payload.isObject() || !written.isMissingNode() && !written.asText().equals(payloadClass)) {
-            throw new IllegalArgumentException("the payload of " + instance.id() + " must be an object of "
-                    + payloadClass + ", or null, not " + payload);
-        }
-        ObjectNode ofClass = JSON.createObjectNode().put(CLASS, payloadClass);
-        ofClass.setAll((ObjectNode) payload);
-        return new ServiceInstance(
-                instance.name(),
-                instance.id(),
-                instance.address(),
-                instance.port(),
-                instance.sslPort(),
-                ofClass,
-                instance.enabled());
-    }
-
-    private static byte[] toJson(ServiceInstance instance) {
-        try {
-            return JSON.writeValueAsBytes(instance);
-        } catch (JsonProcessingException unexpected) {
-            throw new IllegalArgumentException("the service instance cannot be serialized as JSON", unexpected);
-        }
-    }
-
-    private @Nullable ServiceInstance instanceOf(String service, Member member) {
-        byte[] data = member.data();
-        try {
-            return data == null ? null : JSON.readValue(data, ServiceInstance.class);
-        } catch (IOException unreadable) {
-            LOG.debug("{}/{} is not a valid service instance", pathOf(service), member.name(), unreadable);
-            return null;
-        }
+        return directory.picker(client, service, choice);
     }
 }

@@ -1,6 +1,6 @@
 /**
- * Group membership and service discovery. Start with {@link io.fluxkeeper.client.recipe.member.Groups} or
- * {@link io.fluxkeeper.client.recipe.member.Services}.
+ * Group membership and service discovery. Start with {@link io.fluxkeeper.client.recipe.member.Group} or
+ * {@link io.fluxkeeper.client.recipe.member.ServiceDirectory}.
  */
 @NullMarked
 package io.fluxkeeper.client.recipe.member;

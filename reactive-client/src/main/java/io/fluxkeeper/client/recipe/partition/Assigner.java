@@ -4,12 +4,10 @@ import io.fluxkeeper.client.BadVersionException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.ObserveSpec;
+import io.fluxkeeper.client.Outcome;
 import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.recipe.lock.Fence;
-import io.fluxkeeper.core.protocol.OperationResult;
-import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -56,7 +54,7 @@ final class Assigner {
         if (changes.isEmpty()) {
             return Mono.empty();
         }
-        return fence.write(multi -> {
+        return fence.run(multi -> {
                     changes.forEach(change -> multi.set(
                             directory.child(change.getKey()).value(),
                             change.getValue().data(),
@@ -73,12 +71,12 @@ final class Assigner {
         return changes.entrySet().stream().limit(CHANGES_MAX).toList();
     }
 
-    private void written(List<Map.Entry<String, WorkerAssignment>> changes, ServerReply.MultiDone done) {
-        Iterator<OperationResult> results = done.results().iterator();
-        for (Map.Entry<String, WorkerAssignment> change : changes) {
-            if (results.next() instanceof OperationResult.DataSet set) {
-                roster.written(change.getKey(), change.getValue(), set.stat().version());
-            }
+    private void written(List<Map.Entry<String, WorkerAssignment>> changes, Outcome done) {
+        for (int i = 0; i < changes.size(); i++) {
+            roster.written(
+                    changes.get(i).getKey(),
+                    changes.get(i).getValue(),
+                    done.stat(i).version());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.recipe.partition;
 
 import io.fluxkeeper.client.recipe.lock.Fence;
+import io.fluxkeeper.client.recipe.support.WorkScope;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import reactor.core.publisher.Mono;
@@ -10,6 +11,7 @@ import reactor.core.publisher.Sinks;
 public final class Holding {
     private final int partition;
     private final Fence fence;
+    private final WorkScope scope;
     private final Consumer<Holding> onRelease;
     private final AtomicBoolean begun = new AtomicBoolean();
     private final AtomicBoolean released = new AtomicBoolean();
@@ -19,9 +21,10 @@ public final class Holding {
     /** Whether the {@code Lost} event was emitted. Accessed only by {@link PartitionWorkerRunner}. */
     private boolean lost;
 
-    Holding(int partition, Fence fence, Consumer<Holding> onRelease) {
+    Holding(int partition, Fence fence, WorkScope scope, Consumer<Holding> onRelease) {
         this.partition = partition;
         this.fence = fence;
+        this.scope = scope;
         this.onRelease = onRelease;
     }
 
@@ -70,6 +73,10 @@ public final class Holding {
      */
     boolean begin() {
         return begun.compareAndSet(false, true);
+    }
+
+    WorkScope scope() {
+        return scope;
     }
 
     boolean isReleased() {

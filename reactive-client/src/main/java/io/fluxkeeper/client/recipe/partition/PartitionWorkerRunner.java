@@ -7,11 +7,14 @@ import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.recipe.lock.Fence;
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
 import io.fluxkeeper.client.recipe.support.SerialExecutor;
+import io.fluxkeeper.client.recipe.support.WorkScope;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
@@ -31,7 +34,7 @@ final class PartitionWorkerRunner {
     private final ZnodePath directory;
 
     /** Recreates the directory if it has been deleted. */
-    private final Mono<Void> createDirectory;
+    private final Function<FluxkeeperClient, Mono<Void>> createDirectory;
 
     private final int partitions;
     private final Worker worker;
@@ -63,7 +66,7 @@ final class PartitionWorkerRunner {
     PartitionWorkerRunner(
             FluxkeeperClient client,
             ZnodePath directory,
-            Mono<Void> createDirectory,
+            Function<FluxkeeperClient, Mono<Void>> createDirectory,
             int partitions,
             Worker worker,
             FluxSink<PartitionEvent> sink) {
@@ -123,7 +126,7 @@ final class PartitionWorkerRunner {
         Registration next = new Registration(
                 session,
                 directory,
-                createDirectory,
+                createDirectory.apply(session),
                 partitions,
                 worker,
                 executor,
@@ -198,16 +201,20 @@ final class PartitionWorkerRunner {
     }
 
     private void gain(int partition, Registration mine) {
-        LeaseTimer leaseTimer = currentLeaseTimer;
+        LeaseTimer leaseTimer = Objects.requireNonNull(currentLeaseTimer, "a registration has a lease");
         // After a process pause, the lease may have run out although its timer has not fired yet.
-        if (leaseTimer != null && leaseTimer.left().isZero()) {
+        if (leaseTimer.left().isZero()) {
             laterGain.dispose();
             laterGain = leaseTimer.awaitValid().subscribe(null, null, () -> executor.execute(this::reconcile));
             return;
         }
         String description = "partition " + partition + " of " + directory.parent();
         Fence fence = Fence.of(mine.session(), description, mine.since(), List.of(mine.path()));
-        Holding holding = new Holding(partition, fence, released -> executor.execute(() -> released(released)));
+        Holding holding = new Holding(
+                partition,
+                fence,
+                new WorkScope(fence.toString(), leaseTimer),
+                released -> executor.execute(() -> released(released)));
         holdings.put(partition, holding);
         inUse.set(partition);
         sink.next(new PartitionEvent.Gained(holding));
@@ -274,7 +281,9 @@ final class PartitionWorkerRunner {
         laterGain.dispose();
         holdings.values().forEach(Holding::end);
         if (registration != null) {
-            registration.leave();
+            Flux.fromIterable(List.copyOf(holdings.values()))
+                    .concatMap(holding -> holding.scope().stopped())
+                    .subscribe(null, null, registration::leave);
         }
     }
 }

@@ -5,11 +5,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NodeExistsException;
-import io.fluxkeeper.client.recipe.leader.Elections;
-import io.fluxkeeper.client.recipe.lock.LockSpec;
+import io.fluxkeeper.client.recipe.Work;
+import io.fluxkeeper.client.recipe.leader.Election;
 import io.fluxkeeper.client.recipe.support.Children;
 import io.fluxkeeper.client.recipe.support.Directories;
-import io.fluxkeeper.client.recipe.support.OverrunDetector;
 import io.fluxkeeper.client.recipe.support.RandomSource;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -87,7 +86,7 @@ public final class Partitions {
      * <p>A lasting client continues in its next session. If the path is deleted, it is recreated with its contents.
      * Cancelling releases all partitions.
      *
-     * @param work runs on the client's event loop and must not block there
+     * @param work runs on the client's event loop and must not block there; see {@link Work}
      */
     public <T> Flux<T> work(
             FluxkeeperClient client, Worker worker, Function<Holding, ? extends Publisher<? extends T>> work) {
@@ -112,9 +111,9 @@ public final class Partitions {
         Mono<Void> leave = worker.grace().isZero()
                 ? holding.leaving()
                 : holding.leaving().then(Mono.delay(worker.grace())).then();
-        return OverrunDetector.<T>monitor(holding.toString(), () -> work.apply(holding))
-                .takeUntilOther(Mono.firstWithSignal(holding.over(), leave))
-                .doFinally(end -> holding.release());
+        return holding.scope()
+                .<T>run(() -> work.apply(holding), Mono.firstWithSignal(holding.over(), leave))
+                .doFinally(end -> holding.scope().stopped().subscribe(null, null, holding::release));
     }
 
     /**
@@ -126,14 +125,16 @@ public final class Partitions {
         if (client.sessionTimeout().isZero()) {
             return Flux.error(new IllegalArgumentException("a partition worker needs a session; this client has none"));
         }
-        Mono<Void> directory = prepare(client);
-        return RetryPolicy.acrossSessions(client, this, this::prepare).thenMany(Flux.create(sink -> {
-            PartitionWorkerRunner runner = new PartitionWorkerRunner(client, workers, directory, count, worker, sink);
-            Disposable candidacy = candidacy(client, worker).subscribe();
-            sink.onDispose(candidacy);
-            sink.onCancel(runner::cancel);
-            runner.start();
-        }));
+
+        return RetryPolicy.acrossSessions(client, this, (session, id) -> prepare(session))
+                .thenMany(Flux.create(sink -> {
+                    PartitionWorkerRunner runner =
+                            new PartitionWorkerRunner(client, workers, this::prepare, count, worker, sink);
+                    Disposable candidacy = candidacy(client, worker).subscribe();
+                    sink.onDispose(candidacy);
+                    sink.onCancel(runner::cancel);
+                    runner.start();
+                }));
     }
 
     /**
@@ -141,9 +142,9 @@ public final class Partitions {
      * worker rejoins the election, for as long as the worker runs.
      */
     private Flux<Void> candidacy(FluxkeeperClient client, Worker worker) {
-        LockSpec leaderLock = LockSpec.exclusive(path.child("leader").value()).heldBy(worker.name());
-        return Flux.defer(() -> Elections.of(client)
-                        .lead(leaderLock, term -> new Assigner(client, workers, count, term.fence()).lead()))
+        return Election.of(path.child("leader").value())
+                .candidate(worker.name())
+                .lead(client, term -> new Assigner(client, workers, count, term.fence()).lead())
                 .retryWhen(RandomSource.backoff(Long.MAX_VALUE, CANDIDACY_RETRY_MIN)
                         .maxBackoff(CANDIDACY_RETRY_MAX)
                         .transientErrors(true)
@@ -184,11 +185,11 @@ public final class Partitions {
     private Mono<Void> prepare(FluxkeeperClient client) {
         byte[] data = ("{\"partitions\":" + count + "}").getBytes(StandardCharsets.UTF_8);
         return Mono.defer(() -> Directories.ensure(client, path))
-                .then(Mono.defer(() -> client.create(workers.value(), data)))
+                .then(Mono.defer(() -> client.raw().create(workers.value(), data)))
                 .then()
                 .onErrorResume(
                         NodeExistsException.class,
-                        there -> client.get(workers.value()).flatMap(read -> checkCount(read.data())));
+                        there -> client.raw().get(workers.value()).flatMap(read -> checkCount(read.data())));
     }
 
     private Mono<Void> checkCount(byte @Nullable [] data) {

@@ -92,7 +92,8 @@ final class Registration {
     /** Creates the znode and observes it. */
     void start() {
         byte[] data = new WorkerAssignment(worker.name(), weight, NONE, NONE).data();
-        following.add(session.create(path.value(), data, CreateMode.EPHEMERAL)
+        following.add(session.raw()
+                .create(path.value(), data, CreateMode.EPHEMERAL)
                 .then()
                 .onErrorComplete(NodeExistsException.class) // created by an attempt whose response was lost
                 .onErrorResume(NoNodeException.class, deleted -> createDirectory.then(Mono.error(deleted)))
@@ -190,7 +191,8 @@ final class Registration {
             return;
         }
         writing = true;
-        following.add(session.set(path.value(), wanted.data(), version)
+        following.add(session.raw()
+                .set(path.value(), wanted.data(), version)
                 .subscribe(
                         done -> executor.execute(() -> written(wanted, done.stat())),
                         failure -> following.add(Mono.delay(RETRY)
@@ -216,7 +218,8 @@ final class Registration {
     /** Deletes the znode after all earlier writes. If that fails, the znode is deleted when the session ends. */
     void leave() {
         stop();
-        session.delete(path.value())
+        session.raw()
+                .delete(path.value())
                 .then()
                 .onErrorComplete(NoNodeException.class)
                 .retryWhen(RetryPolicy.of("removing the worker " + path))

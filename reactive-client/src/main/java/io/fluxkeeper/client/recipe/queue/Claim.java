@@ -8,6 +8,7 @@ import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.NotEmptyException;
 import io.fluxkeeper.client.recipe.support.Directories;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.recipe.support.WorkScope;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -23,7 +24,13 @@ import reactor.core.publisher.Mono;
  * @param created the czxid of the element's znode
  */
 record Claim(
-        QueueLayout layout, String name, FluxkeeperClient session, SessionId id, Zxid created, byte @Nullable [] data) {
+        QueueLayout layout,
+        String name,
+        FluxkeeperClient session,
+        SessionId id,
+        WorkScope scope,
+        Zxid created,
+        byte @Nullable [] data) {
     private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
     private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
     private static final int REASON_CHARACTERS_MAX = 1_000;
@@ -41,7 +48,7 @@ record Claim(
     /** Removes the element together with the claim. */
     Mono<Void> done() {
         return deleteClaimAndElement()
-                .commit()
+                .run()
                 .then()
                 .onErrorResume(NoNodeException.class, gone -> removeUnclaimed())
                 .retryWhen(RetryPolicy.of(this)
@@ -53,9 +60,10 @@ record Claim(
      * and its response was lost, or someone deleted the claim manually.
      */
     private Mono<Void> removeUnclaimed() {
-        return session.exists(element().value())
+        return session.raw()
+                .exists(element().value())
                 .filter(stat -> stat.czxid().equals(created))
-                .flatMap(ours -> session.delete(element().value()))
+                .flatMap(ours -> session.raw().delete(element().value()))
                 .then()
                 .onErrorComplete(NoNodeException.class);
     }
@@ -77,7 +85,7 @@ record Claim(
                 .value();
         return deleteClaimAndElement()
                 .create(targetPath, data, CreateMode.PERSISTENT)
-                .commit()
+                .run()
                 .then();
     }
 
@@ -98,7 +106,7 @@ record Claim(
                                 QueueLayout.reason(targetPath).value(),
                                 truncatedReason.getBytes(UTF_8),
                                 CreateMode.PERSISTENT)
-                        .commit()))
+                        .run()))
                 .then();
     }
 

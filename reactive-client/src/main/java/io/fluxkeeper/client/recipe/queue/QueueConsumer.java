@@ -4,12 +4,11 @@ import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.NodeExistsException;
-import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.client.recipe.support.LeaseTimer;
-import io.fluxkeeper.client.recipe.support.OverrunDetector;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.recipe.support.WorkScope;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.CreateMode;
@@ -39,15 +38,22 @@ final class QueueConsumer {
     private final QueueLayout layout;
 
     /** Recreates the queue if it has been deleted. */
-    private final Mono<Void> preparing;
+    private final Function<FluxkeeperClient, Mono<Void>> preparing;
 
     /** Maximum number of attempts per element. */
     private final int attempts;
 
-    /** The elements that this consumer has claimed or is trying to claim, each with the session of its claim. */
-    private final Map<String, FluxkeeperClient> claimed = new ConcurrentHashMap<>();
+    /** The elements that this consumer has claimed or is trying to claim. */
+    private final Map<String, Owner> claimed = new ConcurrentHashMap<>();
 
-    QueueConsumer(FluxkeeperClient client, QueueLayout layout, Mono<Void> preparing, int attempts) {
+    /** The session of a claim, and the work under it. */
+    private record Owner(FluxkeeperClient session, WorkScope scope) {}
+
+    QueueConsumer(
+            FluxkeeperClient client,
+            QueueLayout layout,
+            Function<FluxkeeperClient, Mono<Void>> preparing,
+            int attempts) {
         this.client = client;
         this.layout = layout;
         this.preparing = preparing;
@@ -78,8 +84,8 @@ final class QueueConsumer {
 
     private <R> Flux<R> runWhileClaimed(Claim claim, Supplier<? extends Publisher<? extends R>> work) {
         Mono<Void> over = LeaseTimer.of(claim.session(), claim.id(), null).awaitExpiry();
-        return OverrunDetector.<R>monitor(claim.toString(), work)
-                .takeUntilOther(over.then(Mono.error(() -> new SessionExpiredException(claim.id()))))
+        return claim.scope()
+                .<R>run(work, over.then(Mono.error(() -> new SessionExpiredException(claim.id()))))
                 .collectList()
                 .delayUntil(results -> claim.done().doOnSuccess(removed -> claimed.remove(claim.name())))
                 .flatMapIterable(results -> results)
@@ -100,16 +106,14 @@ final class QueueConsumer {
     }
 
     private Mono<Claim> next() {
-        return client.sessionEvents()
-                .ofType(SessionEvent.Opened.class)
-                .next()
-                .switchIfEmpty(Mono.error(() -> new SessionExpiredException(null)))
-                .flatMap(opened -> Mono.defer(() -> tryClaimFirst(client.inSession(opened.session()), opened.session()))
-                        .onErrorResume(NoNodeException.class, deleted -> preparing.then(Mono.error(deleted)))
-                        .retryWhen(RetryPolicy.of(this))
-                        .repeatWhenEmpty(again -> again))
-                .onErrorResume(
-                        SessionExpiredException.class, over -> over.session() == null ? Mono.error(over) : next());
+        return RetryPolicy.acrossSessions(
+                client,
+                this,
+                (session, id) -> Mono.defer(() -> tryClaimFirst(session, id))
+                        .onErrorResume(
+                                NoNodeException.class,
+                                deleted -> preparing.apply(session).then(Mono.error(deleted)))
+                        .repeatWhenEmpty(again -> again));
     }
 
     /** Claims the first available element. If there is none, waits for a change and completes empty. */
@@ -135,7 +139,7 @@ final class QueueConsumer {
     }
 
     private Flux<String> names(ZnodePath directory) {
-        return client.childNames(ChildrenSpec.of(directory.value()));
+        return client.raw().childNames(ChildrenSpec.of(directory.value()));
     }
 
     private Mono<Void> change(Zxid since, long waitMillis) {
@@ -158,23 +162,27 @@ final class QueueConsumer {
                 ? layout.readyPath(QueueLayout.priority(name))
                 : layout.ready().child(before).value();
         CreateMode mode = before == null ? CreateMode.PERSISTENT_SEQUENTIAL : CreateMode.PERSISTENT;
-        return client.get(delayedPath)
+        return client.raw()
+                .get(delayedPath)
                 .flatMap(read -> session.multi()
                         .delete(delayedPath, -1)
                         .create(ready, read.data(), mode)
-                        .commit())
+                        .run())
                 .then()
                 .onErrorComplete(NoNodeException.class);
     }
 
     /** Empty if the element is already claimed or gone. */
     private Mono<Claim> claim(FluxkeeperClient session, SessionId id, String name) {
-        if (claimed.putIfAbsent(name, session) != null) {
+        WorkScope scope = new WorkScope("the element " + layout.ready().child(name), LeaseTimer.of(session, id, null));
+        if (claimed.putIfAbsent(name, new Owner(session, scope)) != null) {
             return Mono.empty();
         }
-        return session.create(layout.claims().child(name).value(), null, CreateMode.EPHEMERAL)
-                .flatMap(created -> client.get(layout.ready().child(name).value()))
-                .map(read -> new Claim(layout, name, session, id, read.stat().czxid(), read.data()))
+        return session.raw()
+                .create(layout.claims().child(name).value(), null, CreateMode.EPHEMERAL)
+                .flatMap(created -> client.raw().get(layout.ready().child(name).value()))
+                .map(read ->
+                        new Claim(layout, name, session, id, scope, read.stat().czxid(), read.data()))
                 .onErrorResume(NodeExistsException.class, others -> {
                     claimed.remove(name);
                     return Mono.empty();
@@ -186,7 +194,7 @@ final class QueueConsumer {
                 .doOnError(failure -> releaseClaim(name));
     }
 
-    /** Releases all claims. Call this only after all work has stopped. */
+    /** Releases all claims, each once its work has stopped. */
     void releaseAllClaims() {
         List.copyOf(claimed.keySet()).forEach(this::releaseClaim);
     }
@@ -196,9 +204,13 @@ final class QueueConsumer {
      * session must not delete it, because the znode may belong to another consumer by then.
      */
     private void releaseClaim(String name) {
-        FluxkeeperClient session = claimed.remove(name);
-        if (session != null) {
-            session.delete(layout.claims().child(name).value())
+        Owner owner = claimed.remove(name);
+        if (owner != null) {
+            owner.scope()
+                    .stopped()
+                    .then(owner.session()
+                            .raw()
+                            .delete(layout.claims().child(name).value()))
                     .then()
                     .onErrorComplete(NoNodeException.class)
                     .retryWhen(RetryPolicy.of("releasing the claim on queue element " + name))

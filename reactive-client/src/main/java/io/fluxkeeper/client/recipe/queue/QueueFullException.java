@@ -1,9 +1,9 @@
 package io.fluxkeeper.client.recipe.queue;
 
-import io.fluxkeeper.client.UntracedException;
+import io.fluxkeeper.client.RecipeException;
 
 /** The element was not added because the queue is at capacity. */
-public final class QueueFullException extends UntracedException {
+public final class QueueFullException extends RecipeException {
     private static final long serialVersionUID = 1L;
 
     /** @param failed the number of dead-lettered elements, which count towards the capacity */

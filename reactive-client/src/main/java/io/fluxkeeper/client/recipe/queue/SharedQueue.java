@@ -6,12 +6,14 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
+import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.support.Directories;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.core.znode.CreateMode;
-import io.fluxkeeper.core.znode.Json;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -39,11 +41,11 @@ public final class SharedQueue<T> {
     private static final int READS_AT_ONCE = 16;
 
     private final QueueLayout layout;
-    private final Json<T> elements;
+    private final Type elements;
     private final int capacity;
     private final int attempts;
 
-    private SharedQueue(QueueLayout layout, Json<T> elements, int capacity, int attempts) {
+    private SharedQueue(QueueLayout layout, Type elements, int capacity, int attempts) {
         this.layout = layout;
         this.elements = elements;
         this.capacity = capacity;
@@ -52,12 +54,12 @@ public final class SharedQueue<T> {
 
     /** @throws IllegalArgumentException if the path is invalid */
     public static <T> SharedQueue<T> of(String path, Class<T> type) {
-        return new SharedQueue<>(new QueueLayout(ZnodePath.of(path)), Json.of(type), CAPACITY, ATTEMPTS);
+        return new SharedQueue<>(new QueueLayout(ZnodePath.of(path)), type, CAPACITY, ATTEMPTS);
     }
 
     /** As {@link #of(String, Class)}, for types such as {@code List<String>}. */
     public static <T> SharedQueue<T> of(String path, TypeReference<T> type) {
-        return new SharedQueue<>(new QueueLayout(ZnodePath.of(path)), Json.of(type.getType()), CAPACITY, ATTEMPTS);
+        return new SharedQueue<>(new QueueLayout(ZnodePath.of(path)), type.getType(), CAPACITY, ATTEMPTS);
     }
 
     /**
@@ -101,25 +103,33 @@ public final class SharedQueue<T> {
                     "queue element priority must be 0.." + PRIORITY_MAX + ", not " + priority));
         }
         return Mono.defer(() -> {
-            byte[] data = elements.write(value);
+            byte[] data = codec(client).write(value);
             String elementPath = delay.isZero() || delay.isNegative()
                     ? layout.readyPath(priority)
                     : layout.delayedPath(QueueLayout.nowMillis() + delay.toMillis(), priority);
             return Mono.zip(size(client), failedSize(client))
                     .flatMap(sizes -> sizes.getT1() + sizes.getT2() < capacity
-                            ? client.create(elementPath, data, CreateMode.PERSISTENT_SEQUENTIAL)
+                            ? client.raw().create(elementPath, data, CreateMode.PERSISTENT_SEQUENTIAL)
                             : Mono.error(new QueueFullException(layout.path().value(), capacity, sizes.getT2())))
                     .then();
         });
     }
 
+    private TypedCodec<T> codec(FluxkeeperClient client) {
+        return new TypedCodec<>(client.codec(), elements);
+    }
+
     private Mono<Integer> failedSize(FluxkeeperClient client) {
-        return client.exists(layout.failed().value()).map(Stat::numChildren).defaultIfEmpty(0);
+        return client.raw()
+                .exists(layout.failed().value())
+                .map(Stat::numChildren)
+                .defaultIfEmpty(0);
     }
 
     /** Lists the elements that have used up their attempts (dead letters), in queue order. */
     public Flux<FailedElement> failed(FluxkeeperClient client) {
-        return client.childNames(ChildrenSpec.of(layout.failed().value()))
+        return client.raw()
+                .childNames(ChildrenSpec.of(layout.failed().value()))
                 .flatMapSequential(name -> failed(client, name), READS_AT_ONCE)
                 .onErrorComplete(NoNodeException.class);
     }
@@ -127,8 +137,8 @@ public final class SharedQueue<T> {
     private Mono<FailedElement> failed(FluxkeeperClient client, String name) {
         ZnodePath elementPath = layout.failed().child(name);
         return Mono.zip(
-                        client.get(elementPath.value()),
-                        client.get(QueueLayout.reason(elementPath).value()))
+                        client.raw().get(elementPath.value()),
+                        client.raw().get(QueueLayout.reason(elementPath).value()))
                 .map(read -> new FailedElement(
                         name, read.getT1().data(), text(read.getT2().data())))
                 .onErrorComplete(NoNodeException.class);
@@ -150,7 +160,7 @@ public final class SharedQueue<T> {
                                     layout.readyPath(QueueLayout.readyPriority(element.name())),
                                     element.data(),
                                     CreateMode.PERSISTENT_SEQUENTIAL)
-                            .commit()
+                            .run()
                             .onErrorComplete(NoNodeException.class); // another client requeued it first
                 })
                 .count();
@@ -160,8 +170,8 @@ public final class SharedQueue<T> {
     public Mono<Integer> size(FluxkeeperClient client) {
         return prepare(client)
                 .then(Mono.zip(
-                        client.exists(layout.ready().value()),
-                        client.exists(layout.delayed().value())))
+                        client.raw().exists(layout.ready().value()),
+                        client.raw().exists(layout.delayed().value())))
                 .map(both -> both.getT1().numChildren() + both.getT2().numChildren());
     }
 
@@ -173,7 +183,7 @@ public final class SharedQueue<T> {
      * is about to run out, the element stays in the queue.
      *
      * @param concurrency the number of elements to process at a time
-     * @param work runs on the client's event loop and must not block there
+     * @param work runs on the client's event loop and must not block there; see {@link Work}
      */
     public <R> Flux<R> consume(
             FluxkeeperClient client, int concurrency, Function<? super T, ? extends Publisher<? extends R>> work) {
@@ -185,11 +195,11 @@ public final class SharedQueue<T> {
             return Flux.error(new IllegalArgumentException("a queue consumer needs a session; this client has none"));
         }
         return Flux.defer(() -> {
-            QueueConsumer consumer = new QueueConsumer(client, layout, prepare(client), attempts);
-            return RetryPolicy.acrossSessions(client, consumer, this::prepare)
+            QueueConsumer consumer = new QueueConsumer(client, layout, this::prepare, attempts);
+            return RetryPolicy.acrossSessions(client, consumer, (session, id) -> prepare(session))
                     .thenMany(Flux.range(0, concurrency))
                     .flatMap(
-                            each -> consumer.<T, R>consumeOne(elements::read, work)
+                            each -> consumer.<T, R>consumeOne(codec(client)::read, work)
                                     .repeat(),
                             concurrency)
                     .doFinally(end -> consumer.releaseAllClaims());

@@ -15,11 +15,12 @@ public final class Directories {
 
     /** Creates the znode and any missing ancestors, and emits the znode's stat. */
     public static Mono<Stat> ensure(FluxkeeperClient client, ZnodePath path) {
-        return client.exists(path.value()).switchIfEmpty(Mono.defer(() -> create(client, path)));
+        return client.raw().exists(path.value()).switchIfEmpty(Mono.defer(() -> create(client, path)));
     }
 
     private static Mono<Stat> create(FluxkeeperClient client, ZnodePath path) {
-        return client.create(path.value(), null)
+        return client.raw()
+                .create(path.value(), null)
                 .map(ServerReply.Created::stat)
                 .onErrorResume(
                         failure -> failure instanceof NodeExistsException || failure instanceof OutcomeUnknownException,

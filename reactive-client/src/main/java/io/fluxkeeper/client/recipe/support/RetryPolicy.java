@@ -8,13 +8,17 @@ import io.fluxkeeper.client.RetryableException;
 import io.fluxkeeper.client.SessionEvent;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import java.time.Duration;
-import java.util.function.Function;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.util.retry.Retry;
 import reactor.util.retry.RetryBackoffSpec;
 
 /**
@@ -29,6 +33,9 @@ public final class RetryPolicy {
 
     /** A warning is logged only after this many consecutive retries. */
     private static final int QUIET_TRIES = 3;
+
+    /** A step fails once this many sessions in a row have expired under it, since the step may be the cause. */
+    private static final int EXPIRIES_MAX = 100;
 
     private RetryPolicy() {}
 
@@ -59,22 +66,31 @@ public final class RetryPolicy {
 
     /**
      * Runs an idempotent step with the retries of {@link #of}, and runs it again in the next session after a session
-     * expiry. Fails with {@link SessionExpiredException} if the client opens no further session.
+     * expiry. Fails with {@link SessionExpiredException} if the client opens no further session, or after
+     * {@link #EXPIRIES_MAX} expiries.
      *
-     * @param step must send its writes through the client that it is given
+     * @param step must send its writes through the client that it is given, which is bound to the session
      */
     public static <T> Mono<T> acrossSessions(
-            FluxkeeperClient client, Object what, Function<FluxkeeperClient, Mono<T>> step) {
-        return step.apply(client)
-                .retryWhen(of(what))
-                .onErrorResume(
-                        SessionExpiredException.class,
-                        expired -> client.sessionEvents()
-                                .ofType(SessionEvent.Opened.class)
-                                .filter(opened -> !opened.session().equals(expired.session()))
-                                .next()
-                                .switchIfEmpty(Mono.error(expired))
-                                .flatMap(opened -> acrossSessions(client.inSession(opened.session()), what, step)));
+            FluxkeeperClient client, Object what, BiFunction<FluxkeeperClient, SessionId, Mono<T>> step) {
+        return Mono.defer(() -> {
+            AtomicReference<@Nullable SessionId> tried = new AtomicReference<>();
+            return client.sessionEvents()
+                    .ofType(SessionEvent.Opened.class)
+                    .map(SessionEvent::session)
+                    .filter(session -> !session.equals(tried.get()))
+                    .next()
+                    .doOnNext(tried::set)
+                    .flatMap(session -> Mono.defer(() -> step.apply(client.inSession(session), session))
+                            .retryWhen(of(what))
+                            .singleOptional())
+                    .retryWhen(Retry.max(EXPIRIES_MAX - 1)
+                            .filter(SessionExpiredException.class::isInstance)
+                            .onRetryExhaustedThrow((spec, last) -> last.failure()))
+                    // The client has terminated, and any call reports why.
+                    .switchIfEmpty(client.at("/").stat().then(Mono.empty()))
+                    .flatMap(Mono::justOrEmpty);
+        });
     }
 
     /** Like {@link FluxkeeperClient#observe(ObserveSpec)}, but restarts with a reset after a transient failure. */

@@ -1,9 +1,9 @@
 package io.fluxkeeper.client.recipe.task;
 
-import io.fluxkeeper.client.UntracedException;
+import io.fluxkeeper.client.RecipeException;
 
 /** A batch of {@link Tasks} has finished, but some of the tasks failed permanently. */
-public final class TaskFailedException extends UntracedException {
+public final class TaskFailedException extends RecipeException {
     private static final long serialVersionUID = 1L;
 
     private final int task;

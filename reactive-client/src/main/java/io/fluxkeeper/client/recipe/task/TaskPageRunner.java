@@ -7,8 +7,8 @@ import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.RetryableException;
 import io.fluxkeeper.client.recipe.partition.Holding;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.core.protocol.ErrorCode;
-import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Json;
@@ -37,7 +37,7 @@ final class TaskPageRunner<I, R> {
 
     private final RunLayout layout;
     private final Plan plan;
-    private final Json<R> results;
+    private final TypedCodec<R> results;
     private final Function<? super Task<I>, ? extends Publisher<? extends R>> work;
     private final Holding holding;
     private final List<I> inputs;
@@ -53,7 +53,7 @@ final class TaskPageRunner<I, R> {
     private TaskPageRunner(
             RunLayout layout,
             Plan plan,
-            Json<R> results,
+            TypedCodec<R> results,
             Function<? super Task<I>, ? extends Publisher<? extends R>> work,
             Holding holding,
             List<I> inputs,
@@ -77,14 +77,16 @@ final class TaskPageRunner<I, R> {
             FluxkeeperClient client,
             RunLayout layout,
             Plan plan,
-            Json<List<I>> inputs,
-            Json<R> results,
+            TypedCodec<List<I>> inputs,
+            TypedCodec<R> results,
             Function<? super Task<I>, ? extends Publisher<? extends R>> work,
             Holding holding) {
         int page = holding.partition();
         return Mono.zip(
-                        client.get(layout.inputs(plan.submission(), page)).mapNotNull(read -> inputs.read(read.data())),
-                        client.get(layout.state(page)))
+                        client.raw()
+                                .get(layout.inputs(plan.submission(), page))
+                                .mapNotNull(read -> inputs.read(read.data())),
+                        client.raw().get(layout.state(page)))
                 .map(read -> new TaskPageRunner<>(layout, plan, results, work, holding, read.getT1(), read.getT2()))
                 .flatMap(TaskPageRunner::runTasks);
     }
@@ -132,12 +134,11 @@ final class TaskPageRunner<I, R> {
             return Mono.empty();
         }
         return holding.fence()
-                .write(multi ->
-                        result.apply(multi).set(layout.state(holding.partition()), STATES.write(begun), version))
+                .run(multi -> result.apply(multi).set(layout.state(holding.partition()), STATES.write(begun), version))
                 .doOnNext(done -> {
                     state = begun;
                     current = next;
-                    version = versionOf(done);
+                    version++;
                 })
                 .retryWhen(RetryPolicy.of("page " + holding.partition() + " of " + layout.run())
                         .modifyErrorFilter(passes -> TaskPageRunner::isSafeToRetry))
@@ -149,11 +150,6 @@ final class TaskPageRunner<I, R> {
         return failure instanceof RetryableException
                 || failure instanceof RefusedException refused
                         && (refused.code() == ErrorCode.TREE_FULL || refused.code() == ErrorCode.QUOTA_EXCEEDED);
-    }
-
-    private static int versionOf(ServerReply.MultiDone done) {
-        OperationResult last = done.results().get(done.results().size() - 1);
-        return ((OperationResult.DataSet) last).stat().version();
     }
 
     private PageState withoutPoison(PageState after) {

@@ -17,8 +17,10 @@ import io.fluxkeeper.client.recipe.support.Children;
 import io.fluxkeeper.client.recipe.support.Directories;
 import io.fluxkeeper.client.recipe.support.RandomSource;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
+import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.core.znode.Json;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.lang.reflect.Type;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +33,8 @@ import reactor.core.publisher.Mono;
 
 /**
  * A batch of tasks (a run) distributed over workers. Each task has an input, and exactly one result is recorded for it.
- * Inputs and results are JSON. A run is identified by its path and persists until it is deleted, independently of the
- * client that submitted it.
+ * Inputs and results use the client's codec. A run is identified by its path and persists until it is deleted,
+ * independently of the client that submitted it.
  *
  * <pre>{@code
  * Tasks<String, Integer> pages = Tasks.of("/runs/pages", String.class, Integer.class);
@@ -54,11 +56,11 @@ public final class Tasks<I, R> {
     private static final Json<Plan> PLANS = Json.of(Plan.class);
 
     private final RunLayout layout;
-    private final Json<I> inputs;
-    private final Json<R> results;
+    private final Type inputs;
+    private final Type results;
     private final int attempts;
 
-    private Tasks(ZnodePath path, Json<I> inputs, Json<R> results, int attempts) {
+    private Tasks(ZnodePath path, Type inputs, Type results, int attempts) {
         this.layout = new RunLayout(path);
         this.inputs = inputs;
         this.results = results;
@@ -71,12 +73,12 @@ public final class Tasks<I, R> {
      * @throws IllegalArgumentException if the path is invalid
      */
     public static <I, R> Tasks<I, R> of(String path, Class<I> input, Class<R> result) {
-        return new Tasks<>(ZnodePath.of(path), Json.of(input), Json.of(result), ATTEMPTS);
+        return new Tasks<>(ZnodePath.of(path), input, result, ATTEMPTS);
     }
 
     /** As {@link #of(String, Class, Class)}, for types such as {@code Map<String, Long>}. */
     public static <I, R> Tasks<I, R> of(String path, TypeReference<I> input, TypeReference<R> result) {
-        return new Tasks<>(ZnodePath.of(path), Json.of(input.getType()), Json.of(result.getType()), ATTEMPTS);
+        return new Tasks<>(ZnodePath.of(path), input.getType(), result.getType(), ATTEMPTS);
     }
 
     /** Returns a copy that submits runs with this maximum number of attempts per task; 3 by default. */
@@ -104,15 +106,24 @@ public final class Tasks<I, R> {
                     .concatMap(path -> Directories.ensure(client, ZnodePath.of(path)))
                     .thenMany(Flux.range(0, plan.pages()))
                     .flatMap(page -> submitPage(client, plan, page, tasks), WRITES_AT_ONCE)
-                    .then(client.create(layout.plan(), PLANS.write(plan)))
+                    .then(client.raw().create(layout.plan(), PLANS.write(plan)))
                     .then();
         });
     }
 
+    private TypedCodec<List<I>> inputCodec(FluxkeeperClient client) {
+        return new TypedCodec<I>(client.codec(), inputs).list();
+    }
+
+    private TypedCodec<R> resultCodec(FluxkeeperClient client) {
+        return new TypedCodec<>(client.codec(), results);
+    }
+
     private Mono<Void> submitPage(FluxkeeperClient client, Plan plan, int page, List<I> tasks) {
-        byte[] data = inputs.list().write(tasks.subList(plan.firstOf(page), plan.firstOf(page + 1)));
-        return client.create(layout.inputs(plan.submission(), page), data)
-                .then(client.create(layout.state(page), TaskPageRunner.STATES.write(PageState.NEW)))
+        byte[] data = inputCodec(client).write(tasks.subList(plan.firstOf(page), plan.firstOf(page + 1)));
+        return client.raw()
+                .create(layout.inputs(plan.submission(), page), data)
+                .then(client.raw().create(layout.state(page), TaskPageRunner.STATES.write(PageState.NEW)))
                 .then()
                 .onErrorComplete(NodeExistsException.class); // another submission created the same initial state
     }
@@ -144,7 +155,8 @@ public final class Tasks<I, R> {
             Plan plan,
             Function<? super Task<I>, ? extends Publisher<? extends R>> work,
             Holding holding) {
-        return Mono.defer(() -> TaskPageRunner.run(client, layout, plan, inputs.list(), results, work, holding))
+        return Mono.defer(() -> TaskPageRunner.run(
+                        client, layout, plan, inputCodec(client), resultCodec(client), work, holding))
                 .retryWhen(RetryPolicy.of("page " + holding.partition() + " of " + layout.run())) // rereads the page
                 .onErrorComplete(LeaseLostException.class); // another worker takes over
     }
@@ -193,8 +205,10 @@ public final class Tasks<I, R> {
                         .flatMapMany(states -> failureOf(states)
                                 .switchIfEmpty(Flux.range(0, plan.tasks())
                                         .flatMapSequential(
-                                                task -> client.get(layout.result(task))
-                                                        .mapNotNull(read -> results.read(read.data())),
+                                                task -> client.raw()
+                                                        .get(layout.result(task))
+                                                        .mapNotNull(read -> resultCodec(client)
+                                                                .read(read.data())),
                                                 READS_AT_ONCE))));
     }
 
@@ -223,7 +237,8 @@ public final class Tasks<I, R> {
 
     /** Deletes the run and all its znodes. Workers that are still running wait for the next run at this path. */
     public Mono<Void> delete(FluxkeeperClient client) {
-        return client.delete(layout.plan())
+        return client.raw()
+                .delete(layout.plan())
                 .then()
                 .onErrorComplete(NoNodeException.class)
                 .then(Mono.defer(() -> deleteRest(client)))
@@ -248,7 +263,7 @@ public final class Tasks<I, R> {
                 .concatMap(paths -> {
                     MultiBuilder multi = client.multi();
                     paths.forEach(path -> multi.delete(path.value(), -1));
-                    return multi.commit();
+                    return multi.run();
                 })
                 .then();
     }

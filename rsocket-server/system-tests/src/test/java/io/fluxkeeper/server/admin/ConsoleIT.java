@@ -135,12 +135,15 @@ class ConsoleIT {
     }
 
     private static void set(String path, String value) {
-        client.create(path, null).onErrorComplete(NodeExistsException.class).block(SOON);
-        client.set(path, value.getBytes(StandardCharsets.UTF_8)).block(SOON);
+        client.raw()
+                .create(path, null)
+                .onErrorComplete(NodeExistsException.class)
+                .block(SOON);
+        client.raw().set(path, value.getBytes(StandardCharsets.UTF_8)).block(SOON);
     }
 
     private static String value(String path) {
-        return new String(client.get(path).block(SOON).data(), StandardCharsets.UTF_8);
+        return new String(client.raw().get(path).block(SOON).data(), StandardCharsets.UTF_8);
     }
 
     /** Selects the znode by searching for it, which works however the tree is expanded. */
@@ -211,7 +214,7 @@ class ConsoleIT {
         choose("/reborn");
         awaitTyped("old");
         browser.type("#value", "mine");
-        client.delete("/reborn").block(SOON);
+        client.raw().delete("/reborn").block(SOON);
         set("/reborn", "theirs");
 
         browser.click("#save");
@@ -252,7 +255,10 @@ class ConsoleIT {
         browser.awaitText("#asked", "Permanently delete /parent/offspring");
         browser.click("#agree");
         await().atMost(SOON).until(() -> browser.text("#path").equals("/parent"));
-        assertThat(client.sync().then(client.exists("/parent/offspring")).blockOptional(SOON))
+        assertThat(client.raw()
+                        .sync()
+                        .then(client.raw().exists("/parent/offspring"))
+                        .blockOptional(SOON))
                 .isEmpty();
 
         browser.click("#found button");
@@ -273,7 +279,7 @@ class ConsoleIT {
     void onlyADisplayedZnodeIsReportedAsDeleted() throws Exception {
         set("/doomed", "");
         choose("/doomed");
-        client.delete("/doomed").block(SOON);
+        client.raw().delete("/doomed").block(SOON);
         browser.awaitText("#news", "has been deleted");
 
         browser.run("""
@@ -290,7 +296,7 @@ class ConsoleIT {
 
     @Test
     void treeSupportsKeyboardNavigation() throws Exception {
-        client.createWithParents("/!keys/below", null).block(SOON);
+        client.raw().createWithParents("/!keys/below", null).block(SOON);
         browser.awaitText("#tree", "!keys");
         browser.click("#tree > li > button:not([aria-expanded])");
         browser.press(DOWN + RIGHT);
@@ -351,7 +357,8 @@ class ConsoleIT {
     @Test
     void userContentIsEscaped() throws Exception {
         String written = "<img src=x onerror=\"document.title='run'\">\u202egnp.exe";
-        client.create("/" + "<b>bold<b>", written.getBytes(StandardCharsets.UTF_8))
+        client.raw()
+                .create("/" + "<b>bold<b>", written.getBytes(StandardCharsets.UTF_8))
                 .block(SOON);
         choose("/<b>bold<b>");
 
@@ -368,7 +375,9 @@ class ConsoleIT {
     @Test
     void lineBreakInAnAclDoesNotStartANewEntry() throws Exception {
         Acl forged = new Acl(Acl.READ, new Identity("sasl", "x\nworld:anyone"));
-        client.create("/forged", null, CreateMode.PERSISTENT, List.of(forged)).block(SOON);
+        client.raw()
+                .create("/forged", null, CreateMode.PERSISTENT, List.of(forged))
+                .block(SOON);
         choose("/forged");
         unfold("#about");
 
@@ -377,14 +386,15 @@ class ConsoleIT {
 
     @Test
     void treeUpdatesLiveAndShowsLockHolders() throws Exception {
-        client.create("/lock", null).block(SOON);
+        client.raw().create("/lock", null).block(SOON);
         choose("/lock");
         for (String reader : List.of("ada", "bob")) {
             DistributedLock.of(LockSpec.shared("/lock").heldBy(reader))
                     .acquire(client)
                     .block(SOON);
         }
-        client.create("/lock/a-", "eve".getBytes(StandardCharsets.UTF_8), CreateMode.EPHEMERAL_SEQUENTIAL)
+        client.raw()
+                .create("/lock/a-", "eve".getBytes(StandardCharsets.UTF_8), CreateMode.EPHEMERAL_SEQUENTIAL)
                 .block(SOON);
 
         browser.awaitText("#waiting li:nth-child(1)", "ada holds");

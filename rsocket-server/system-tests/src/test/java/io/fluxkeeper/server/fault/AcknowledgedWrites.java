@@ -65,7 +65,7 @@ final class AcknowledgedWrites {
             try {
                 for (int i = 0; i < count; i++) {
                     String name = "owed-%s-%04d".formatted(batch, written++);
-                    client.create("/" + name, null).block(PATIENCE);
+                    client.raw().create("/" + name, null).block(PATIENCE);
                     acknowledged.add(name);
                 }
             } finally {

@@ -44,8 +44,9 @@ final class ArchivedClasses {
                         peer.classesBy(peer.id == 3 ? quietly("-XX:ArchiveClassesAtExit=" + written) : List.of()))) {
             ensemble.awaitServing();
             FluxkeeperClient client = ensemble.connectTo(ensemble.peer(3));
-            client.create("/written", new byte[1_000])
-                    .then(client.get("/written"))
+            client.raw()
+                    .create("/written", new byte[1_000])
+                    .then(client.raw().get("/written"))
                     .block(PATIENCE);
             client.close().block(PATIENCE);
             ensemble.peer(3).terminate();

@@ -101,9 +101,10 @@ class BackupUnderLoad {
     void restoredTreeMatchesTheStateAtTheBackupZxid() throws Exception {
         System.out.println("-Dbackup.seed=" + SEED);
         FluxkeeperClient writer = connect(plain -> plain);
-        writer.create(PacedWrites.TOP, null)
-                .then(writer.create(SETTING, "kept".getBytes(UTF_8)))
-                .then(writer.create("/lock", null, CreateMode.EPHEMERAL))
+        writer.raw()
+                .create(PacedWrites.TOP, null)
+                .then(writer.raw().create(SETTING, "kept".getBytes(UTF_8)))
+                .then(writer.raw().create("/lock", null, CreateMode.EPHEMERAL))
                 .block(PATIENCE);
         OldClient withSession = new OldClient(connect(plain -> plain));
         OldClient without = new OldClient(connect(FluxkeeperClientBuilder::withoutSession));
@@ -120,14 +121,14 @@ class BackupUnderLoad {
                 backup = backUp(writes);
                 assertThat(backup.zxid).isStrictlyBetween(acknowledged, writer.lastSeen());
             }
-            writer.delete("/lock").block(PATIENCE);
+            writer.raw().delete("/lock").block(PATIENCE);
             zooKeeper.setData(SETTING, "lost".getBytes(UTF_8), -1);
             List.of(withSession, without, lasting).forEach(client -> client.awaitCached("lost"));
 
             restore();
             Map<String, PacedWrites.Content> expected = writes.treeAt(backup.zxid);
             ensemble.peers.forEach(peer -> compare(peer, expected));
-            assertThatThrownBy(() -> writer.set(SETTING, null).block(PATIENCE))
+            assertThatThrownBy(() -> writer.raw().set(SETTING, null).block(PATIENCE))
                     .isInstanceOf(SessionExpiredException.class);
             withSession.awaitExpiry();
             without.awaitRestoredState();
@@ -191,7 +192,7 @@ class BackupUnderLoad {
                 .extracting(znode -> new PacedWrites.Content(znode.stat(), Arrays.hashCode(znode.data())))
                 .isEqualTo(content));
         found.close();
-        assertThat(reader.exists("/lock").block(PATIENCE))
+        assertThat(reader.raw().exists("/lock").block(PATIENCE))
                 .as("a lock that was released after the backup")
                 .isNull();
     }
@@ -231,7 +232,7 @@ class BackupUnderLoad {
                     .withThrowableThat()
                     .withCauseInstanceOf(OtherHistoryException.class);
             awaitCached("kept");
-            assertThat(client.get(SETTING).block(PATIENCE).text()).isEqualTo("kept");
+            assertThat(client.raw().get(SETTING).block(PATIENCE).text()).isEqualTo("kept");
         }
     }
 }

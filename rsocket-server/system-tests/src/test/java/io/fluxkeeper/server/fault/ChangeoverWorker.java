@@ -29,6 +29,7 @@ import reactor.core.scheduler.Schedulers;
  * exclusion is broken. Prints a line per acquisition, and exits when standard input closes. Uses only the client API of
  * 5cbbbc4.
  */
+@SuppressWarnings("deprecation") // also runs with the client of an earlier release
 final class ChangeoverWorker {
     static final List<String> PATHS = List.of("/latch", "/selector", "/mutex", "/read-write");
     static final String CURATOR = "curator";

@@ -50,15 +50,16 @@ class DamagedFilesIT {
                     .requestTimeout(PATIENCE)
                     .connect()
                     .block(PATIENCE);
-            client.create("/value", bytes("0")).block(PATIENCE);
+            client.raw().create("/value", bytes("0")).block(PATIENCE);
             for (int round = 1; round <= EACH * Damage.values().length; round++) {
                 for (int i = 0; i < 20; i++) {
-                    client.set("/value", bytes(round + "/" + i)).block(PATIENCE);
+                    client.raw().set("/value", bytes(round + "/" + i)).block(PATIENCE);
                 }
                 ServerProcess victim = ensemble.peer(1 + random.nextInt(3));
                 victim.kill();
-                client.sync().block(PATIENCE); // the client has failed over, so no write goes to the dead peer
-                client.set("/value", bytes("while peer " + victim.id + " is down"))
+                client.raw().sync().block(PATIENCE); // the client has failed over, so no write goes to the dead peer
+                client.raw()
+                        .set("/value", bytes("while peer " + victim.id + " is down"))
                         .block(PATIENCE);
                 String what = damage(victim.data(), Damage.values()[round % Damage.values().length]);
                 victim.start();
@@ -117,8 +118,8 @@ class DamagedFilesIT {
     private static String valueAt(ProcessEnsemble ensemble, ServerProcess peer) {
         FluxkeeperClient client = ensemble.connectTo(peer);
         try {
-            client.sync().block(PATIENCE);
-            return new String(client.get("/value").block(PATIENCE).data(), StandardCharsets.US_ASCII);
+            client.raw().sync().block(PATIENCE);
+            return new String(client.raw().get("/value").block(PATIENCE).data(), StandardCharsets.US_ASCII);
         } finally {
             client.close().block(PATIENCE);
         }

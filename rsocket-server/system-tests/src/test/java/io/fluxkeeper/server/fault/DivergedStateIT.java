@@ -53,8 +53,9 @@ class DivergedStateIT {
                     .contains("synchronised with leader");
             write(ensemble, "after");
             FluxkeeperClient healed = ensemble.connectTo(wrong);
-            healed.sync().block(PATIENCE);
-            assertThat(healed.exists("/after-" + (WRITES - 1)).block(PATIENCE)).isNotNull();
+            healed.raw().sync().block(PATIENCE);
+            assertThat(healed.raw().exists("/after-" + (WRITES - 1)).block(PATIENCE))
+                    .isNotNull();
             healed.close().block(PATIENCE);
             assertThat(wrong.isAlive()).isTrue();
         }
@@ -66,7 +67,7 @@ class DivergedStateIT {
                 .connect()
                 .block(PATIENCE);
         Flux.range(0, WRITES)
-                .flatMap(i -> client.create("/" + name + "-" + i, new byte[10]), 32)
+                .flatMap(i -> client.raw().create("/" + name + "-" + i, new byte[10]), 32)
                 .blockLast(PATIENCE);
         client.close().block(PATIENCE);
     }

@@ -34,7 +34,7 @@ class EmbeddedRestarts {
             for (PeerId peer : ensemble.peers()) {
                 for (int i = 0; i < RESTARTS; i++) {
                     ensemble.kill(peer).then(ensemble.start(peer)).block(PATIENCE);
-                    client.create("/created-" + created++, null).block(PATIENCE);
+                    client.raw().create("/created-" + created++, null).block(PATIENCE);
                 }
                 ensemble.ready().block(PATIENCE);
             }
@@ -42,8 +42,8 @@ class EmbeddedRestarts {
                 ensemble.restart(peer).block(PATIENCE);
             }
             ensemble.ready().block(PATIENCE);
-            client.sync().block(PATIENCE);
-            assertThat(client.children("/").block(PATIENCE).names())
+            client.raw().sync().block(PATIENCE);
+            assertThat(client.raw().children("/").block(PATIENCE).names())
                     .filteredOn(name -> name.startsWith("created-"))
                     .hasSize(created);
             client.close().block(PATIENCE);

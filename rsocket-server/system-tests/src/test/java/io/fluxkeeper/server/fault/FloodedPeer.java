@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
-import io.fluxkeeper.client.recipe.lock.Locks;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Acl;
@@ -124,21 +124,24 @@ final class FloodedPeer implements AutoCloseable {
                         SCRATCH,
                         "/bystander",
                         "/bystander/lock")
-                .concatMap(path -> bystander.create(path, null))
+                .concatMap(path -> bystander.raw().create(path, null))
                 .blockLast(PATIENCE);
-        bystander.create(BIG, new byte[1_000_000]).block(PATIENCE);
-        bystander.create("/bystander/short", new byte[100]).block(PATIENCE);
-        bystander.create("/bystander/long", new byte[4_000]).block(PATIENCE);
+        bystander.raw().create(BIG, new byte[1_000_000]).block(PATIENCE);
+        bystander.raw().create("/bystander/short", new byte[100]).block(PATIENCE);
+        bystander.raw().create("/bystander/long", new byte[4_000]).block(PATIENCE);
         createChildren(WIDE, 3_000, 300);
         createChildren(TOO_WIDE, 400, 3_000);
         createChildren(LONG_NAMES, 30, 4_000);
         createChildren(LONG_NAME, 1, 4_000);
         List<Acl> acl = new ArrayList<>(List.of(Acl.OPEN));
         IntStream.range(0, 70).forEach(i -> acl.add(new Acl(Acl.READ, new Identity("ip", "127.9.0." + i))));
-        bystander.create(LONG_ACL, null, CreateMode.PERSISTENT, acl).block(PATIENCE);
-        bystander.create(CLOSED, null, CreateMode.PERSISTENT, acl.subList(1, 2)).block(PATIENCE);
-        heldThroughout = Locks.of(bystander)
-                .acquire(LockSpec.exclusive("/bystander/held"))
+        bystander.raw().create(LONG_ACL, null, CreateMode.PERSISTENT, acl).block(PATIENCE);
+        bystander
+                .raw()
+                .create(CLOSED, null, CreateMode.PERSISTENT, acl.subList(1, 2))
+                .block(PATIENCE);
+        heldThroughout = DistributedLock.of(LockSpec.exclusive("/bystander/held"))
+                .acquire(bystander)
                 .block(PATIENCE);
     }
 
@@ -155,7 +158,7 @@ final class FloodedPeer implements AutoCloseable {
                 .<Operation>map(i -> new Operation.Create(
                         parent + "/" + i + "n".repeat(nameLength), null, CreateMode.PERSISTENT, null))
                 .buffer(200)
-                .concatMap(bystander::multi)
+                .concatMap(bystander.raw()::multi)
                 .blockLast(PATIENCE);
     }
 
@@ -166,22 +169,23 @@ final class FloodedPeer implements AutoCloseable {
      */
     Mono<Void> bystanderRound(String path) {
         return bystander
+                .raw()
                 .sync()
-                .then(bystander.get(path))
-                .flatMap(read -> bystander.set(path, read.data()))
-                .thenMany(Locks.of(bystander)
-                        .usingLock(
-                                "/bystander/lock",
-                                fence -> fence.write(multi -> multi.set("/bystander/short", new byte[100], -1))))
-                .then(heldThroughout.fence().write(multi -> multi.set("/bystander/short", new byte[100], -1)))
+                .then(bystander.raw().get(path))
+                .flatMap(read -> bystander.raw().set(path, read.data()))
+                .thenMany(DistributedLock.of("/bystander/lock")
+                        .using(
+                                bystander,
+                                fence -> fence.run(multi -> multi.set("/bystander/short", new byte[100], -1))))
+                .then(heldThroughout.fence().run(multi -> multi.set("/bystander/short", new byte[100], -1)))
                 .then();
     }
 
     /** Removes what the last flood has created. */
     void cleanUp() {
-        if (bystander.get(SCRATCH).block(PATIENCE).stat().numChildren() > 0) {
-            bystander.deleteSubtree(SCRATCH).blockLast(PATIENCE);
-            bystander.create(SCRATCH, null).block(PATIENCE);
+        if (bystander.raw().get(SCRATCH).block(PATIENCE).stat().numChildren() > 0) {
+            bystander.raw().deleteSubtree(SCRATCH).blockLast(PATIENCE);
+            bystander.raw().create(SCRATCH, null).block(PATIENCE);
         }
     }
 

@@ -77,23 +77,24 @@ class FullDiskIT {
             ErrorCode refusedWith = null;
             while (refusedWith == null && written < WRITES_MAX) {
                 try {
-                    client.create("/fill-" + written, value(written)).block(PATIENCE);
+                    client.raw().create("/fill-" + written, value(written)).block(PATIENCE);
                     written++;
                 } catch (RetryableException refused) {
                     refusedWith = refused.code();
                 } catch (OutcomeUnknownException handedOver) { // the leader filled up first and stepped down
-                    boolean applied = client.sync()
-                            .then(client.exists("/fill-" + written).hasElement())
+                    boolean applied = client.raw()
+                            .sync()
+                            .then(client.raw().exists("/fill-" + written).hasElement())
                             .block(PATIENCE);
                     written += applied ? 1 : 0;
                 }
             }
             assertThat(refusedWith).isEqualTo(ErrorCode.DISK_FULL);
-            assertThat(client.get("/fill-0").block(PATIENCE).data()).isEqualTo(value(0));
+            assertThat(client.raw().get("/fill-0").block(PATIENCE).data()).isEqualTo(value(0));
 
             ensemble.peers.forEach(peer -> SmallDisk.grow(peer, LARGE_MIB));
             Awaitility.await("writes go on").atMost(PATIENCE).until(() -> isWritten(client, "/room"));
-            assertThat(client.create("/fill-" + written, value(written)).block(PATIENCE))
+            assertThat(client.raw().create("/fill-" + written, value(written)).block(PATIENCE))
                     .isNotNull();
             client.close().block(PATIENCE);
             for (ServerProcess peer : ensemble.peers) {
@@ -139,7 +140,8 @@ class FullDiskIT {
             }
             for (int i = 2; i < written - 1; i++) {
                 // On a slow machine the session continues after a timeout, and a write that timed out may be missing.
-                client.delete("/fill-" + i)
+                client.raw()
+                        .delete("/fill-" + i)
                         .onErrorComplete(failure ->
                                 failure instanceof OutcomeUnknownException || failure instanceof NoNodeException)
                         .block(PATIENCE);
@@ -148,9 +150,14 @@ class FullDiskIT {
             Awaitility.await("writes go on")
                     .atMost(PATIENCE)
                     .ignoreException(OutcomeUnknownException.class)
-                    .until(() ->
-                            client.create("/room-" + System.nanoTime(), null).block(PATIENCE) != null);
-            assertThat(client.get("/fill-" + (written - 1)).block(PATIENCE).data())
+                    .until(() -> client.raw()
+                                    .create("/room-" + System.nanoTime(), null)
+                                    .block(PATIENCE)
+                            != null);
+            assertThat(client.raw()
+                            .get("/fill-" + (written - 1))
+                            .block(PATIENCE)
+                            .data())
                     .isEqualTo(value(written - 1));
             client.close().block(PATIENCE);
             assertThat(ensemble.peers).allMatch(ServerProcess::isAlive);
@@ -162,7 +169,7 @@ class FullDiskIT {
         int acknowledged = 0;
         for (int i = 0; i < WRITES_MAX; i++) {
             try {
-                client.create("/fill-" + i, value(i)).block(PATIENCE);
+                client.raw().create("/fill-" + i, value(i)).block(PATIENCE);
                 acknowledged = i + 1;
             } catch (OutcomeUnknownException timedOut) {
                 if (String.valueOf(timedOut.getCause()).contains("DISK_FULL")) {
@@ -181,7 +188,7 @@ class FullDiskIT {
             FluxkeeperClient client = connectToTheOthers(ensemble);
             int written = 0;
             while (written < MORE_THAN_SMALL) {
-                client.create("/fill-" + written, value(written)).block(PATIENCE);
+                client.raw().create("/fill-" + written, value(written)).block(PATIENCE);
                 written++;
             }
             assertThat(full.isAlive()).isTrue();
@@ -214,11 +221,11 @@ class FullDiskIT {
                     .block(PATIENCE);
             int written = 0;
             while (!full.output().contains("to take over") && written < MORE_THAN_SMALL) {
-                client.create("/fill-" + written, value(written)).block(PATIENCE);
+                client.raw().create("/fill-" + written, value(written)).block(PATIENCE);
                 written++;
             }
 
-            client.create("/fill-" + written, value(written)).block(PATIENCE);
+            client.raw().create("/fill-" + written, value(written)).block(PATIENCE);
 
             assertThat(full.output()).contains("to take over");
             assertThat(ensemble.awaitLeader()).isNotSameAs(full);
@@ -236,12 +243,12 @@ class FullDiskIT {
             FluxkeeperClient client = connectToTheOthers(ensemble);
             int written = 0;
             while (full.isAlive() && written < WRITES_MAX) {
-                client.create("/fill-" + written, value(written)).block(PATIENCE);
+                client.raw().create("/fill-" + written, value(written)).block(PATIENCE);
                 written++;
             }
             assertThat(full.exitCode()).isEqualTo(70);
             assertThat(full.output()).contains("peer 1 stops").contains("No space left on device");
-            client.create("/fill-" + written, value(written)).block(PATIENCE);
+            client.raw().create("/fill-" + written, value(written)).block(PATIENCE);
             client.close().block(PATIENCE);
 
             full.launchBy(SmallDisk.launcher(full.data(), LARGE_MIB));
@@ -273,7 +280,7 @@ class FullDiskIT {
 
     private static boolean isWritten(FluxkeeperClient client, String path) {
         try {
-            return client.create(path, null).block(PATIENCE) != null;
+            return client.raw().create(path, null).block(PATIENCE) != null;
         } catch (RetryableException refused) {
             assertThat(refused.code()).isEqualTo(ErrorCode.DISK_FULL);
             return false;
@@ -282,9 +289,9 @@ class FullDiskIT {
 
     private static void assertHolds(ProcessEnsemble ensemble, ServerProcess peer, int count) {
         FluxkeeperClient client = ensemble.connectTo(peer);
-        client.sync().block(PATIENCE);
+        client.raw().sync().block(PATIENCE);
         for (int i = 0; i < count; i++) {
-            assertThat(client.get("/fill-" + i).block(PATIENCE).data())
+            assertThat(client.raw().get("/fill-" + i).block(PATIENCE).data())
                     .as("/fill-%d at peer %d", i, peer.id)
                     .isEqualTo(value(i));
         }

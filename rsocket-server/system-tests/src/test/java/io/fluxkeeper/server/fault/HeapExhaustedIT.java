@@ -64,11 +64,11 @@ class HeapExhaustedIT {
                             .hasMessageEndingWith("Delete znodes, or raise that limit or the heap at every peer"))
                     .verify(PATIENCE);
 
-            client.set("/fill-0", new byte[VALUE_BYTES]).block(PATIENCE);
+            client.raw().set("/fill-0", new byte[VALUE_BYTES]).block(PATIENCE);
             Flux.range(0, DELETED * ZNODES_A_WRITE)
-                    .flatMap(i -> client.delete("/fill-" + i))
+                    .flatMap(i -> client.raw().delete("/fill-" + i))
                     .blockLast(PATIENCE);
-            client.create("/again", new byte[VALUE_BYTES]).block(PATIENCE);
+            client.raw().create("/again", new byte[VALUE_BYTES]).block(PATIENCE);
         });
     }
 
@@ -129,7 +129,7 @@ class HeapExhaustedIT {
                 .<Operation>map(
                         i -> new Operation.Create("/fill-" + i, new byte[VALUE_BYTES], CreateMode.PERSISTENT, null))
                 .buffer(ZNODES_A_WRITE)
-                .flatMap(client::multi, 4);
+                .flatMap(client.raw()::multi, 4);
     }
 
     /** Fills the tree. Large values can still replace small ones afterwards. */
@@ -139,7 +139,7 @@ class HeapExhaustedIT {
 
     private static void setLargeValues(int writes, FluxkeeperClient client) {
         Flux.range(0, writes)
-                .flatMap(i -> client.set("/fill-" + i % LARGE_ZNODES, new byte[LARGE_VALUE_BYTES]), 4)
+                .flatMap(i -> client.raw().set("/fill-" + i % LARGE_ZNODES, new byte[LARGE_VALUE_BYTES]), 4)
                 .blockLast(PATIENCE);
     }
 

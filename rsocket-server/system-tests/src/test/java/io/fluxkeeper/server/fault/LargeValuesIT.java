@@ -69,7 +69,7 @@ class LargeValuesIT {
     }
 
     private static Mono<ServerReply.Data> check(FluxkeeperClient client, int znode, int version, Freshness freshness) {
-        return client.get("/v" + znode, freshness).doOnNext(read -> {
+        return client.raw().get("/v" + znode, freshness).doOnNext(read -> {
             assertThat(read.stat().version()).as("version of /v%d", znode).isEqualTo(version);
             assertThat(Arrays.mismatch(read.data(), value(znode, version, VALUE_BYTES)))
                     .as("first wrong byte of /v%d", znode)
@@ -86,7 +86,7 @@ class LargeValuesIT {
                 .connect()
                 .block(PATIENCE);
         await().atMost(PATIENCE)
-                .until(() -> client.settings().block(PATIENCE).settings().stream()
+                .until(() -> client.admin().settings().block(PATIENCE).settings().stream()
                         .anyMatch(setting -> setting.name().equals(SemanticsVersion.SETTING)
                                 && setting.value() >= SemanticsVersion.VALUES_IN_JOURNAL));
         return client;
@@ -94,7 +94,7 @@ class LargeValuesIT {
 
     private static void create(FluxkeeperClient client, int znodes) {
         Flux.range(0, znodes)
-                .flatMap(i -> client.create("/v" + i, value(i, 0, VALUE_BYTES)), WRITERS)
+                .flatMap(i -> client.raw().create("/v" + i, value(i, 0, VALUE_BYTES)), WRITERS)
                 .blockLast(PATIENCE);
     }
 
@@ -214,7 +214,8 @@ class LargeValuesIT {
             int elsewhere = random.nextBoolean() ? written : writer * own + random.nextInt(own);
             FluxkeeperClient reader = readers.get(i % readers.size());
             int version = ++versions[written];
-            return client.set("/v" + written, value(written, version, VALUE_BYTES), version - 1)
+            return client.raw()
+                    .set("/v" + written, value(written, version, VALUE_BYTES), version - 1)
                     .then(check(reader, elsewhere, versions[elsewhere], Freshness.linearizable())
                             .retryWhen(Retry.max(READ_RETRIES_MAX).filter(NotFreshEnoughException.class::isInstance)))
                     .then(check(client, read, versions[read]));
@@ -241,7 +242,7 @@ class LargeValuesIT {
             FluxkeeperClient client = connect(ensemble.peer(follower % 3 + 1).clientAddress);
             byte[] large = value(1, 0, 10_000_000);
             byte[] huge = value(1, 1, 50_000_000);
-            client.create("/large", large).block(PATIENCE);
+            client.raw().create("/large", large).block(PATIENCE);
             Flux<byte[]> observed = client.observe(ObserveSpec.znode("/large").includingData())
                     .ofType(TreeEvent.OfZnode.class)
                     .map(TreeEvent.OfZnode::data);
@@ -256,8 +257,9 @@ class LargeValuesIT {
             }
 
             assertThat(Arrays.mismatch(
-                            client.sync()
-                                    .then(client.get("/large"))
+                            client.raw()
+                                    .sync()
+                                    .then(client.raw().get("/large"))
                                     .block(PATIENCE)
                                     .data(),
                             huge))

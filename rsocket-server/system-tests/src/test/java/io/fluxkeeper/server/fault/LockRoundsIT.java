@@ -74,7 +74,7 @@ class LockRoundsIT {
         Zxid last = Zxid.ZERO;
         for (String path :
                 List.of("", "/locks", "/work", "/work/mutex", "/work/shared", "/work/permits", "/work/office")) {
-            last = client.create("/recipes" + path, null).block(SOON).zxid();
+            last = client.raw().create("/recipes" + path, null).block(SOON).zxid();
         }
         return last;
     }
@@ -117,7 +117,8 @@ class LockRoundsIT {
             String path = LockWorker.LOCKS + lock;
             await("nothing is left at " + path)
                     .atMost(SOON)
-                    .untilAsserted(() -> assertThat(client.children(path, Freshness.linearizable())
+                    .untilAsserted(() -> assertThat(client.raw()
+                                    .children(path, Freshness.linearizable())
                                     .block(SOON)
                                     .names())
                             .isEmpty());

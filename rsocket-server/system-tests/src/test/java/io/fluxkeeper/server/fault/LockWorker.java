@@ -3,11 +3,11 @@ package io.fluxkeeper.server.fault;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.fluxkeeper.client.FluxkeeperClient;
-import io.fluxkeeper.client.recipe.leader.Elections;
+import io.fluxkeeper.client.recipe.leader.Election;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Fence;
 import io.fluxkeeper.client.recipe.lock.LeaseLostException;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
-import io.fluxkeeper.client.recipe.lock.Locks;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import reactor.core.publisher.Flux;
@@ -38,33 +38,30 @@ final class LockWorker {
                 .lasting()
                 .connect()
                 .block(SOON);
-        Locks locks = Locks.of(client);
         Flux.merge(
-                        again(() -> locks.using(
-                                LockSpec.exclusive(LOCKS + "mutex").heldBy(args[0]), fence -> work(fence, "mutex"))),
-                        again(() -> locks.using(
-                                (ThreadLocalRandom.current().nextInt(3) == 0
-                                                ? LockSpec.exclusive(LOCKS + "shared")
-                                                : LockSpec.shared(LOCKS + "shared"))
-                                        .heldBy(args[0]),
-                                fence -> work(fence, "shared"))),
-                        again(() -> locks.using(
-                                LockSpec.permits(
+                        again(() -> DistributedLock.of(
+                                        LockSpec.exclusive(LOCKS + "mutex").heldBy(args[0]))
+                                .using(client, fence -> work(fence, "mutex"))),
+                        again(() -> DistributedLock.of(
+                                        (ThreadLocalRandom.current().nextInt(3) == 0
+                                                        ? LockSpec.exclusive(LOCKS + "shared")
+                                                        : LockSpec.shared(LOCKS + "shared"))
+                                                .heldBy(args[0]))
+                                .using(client, fence -> work(fence, "shared"))),
+                        again(() -> DistributedLock.of(LockSpec.permits(
                                                 LOCKS + "permits",
                                                 1 + ThreadLocalRandom.current().nextInt(2),
                                                 3)
-                                        .heldBy(args[0]),
-                                fence -> work(fence, "permits"))),
-                        again(() -> locks.using(
-                                LockSpec.exclusive(LOCKS + "mutex")
+                                        .heldBy(args[0]))
+                                .using(client, fence -> work(fence, "permits"))),
+                        again(() -> DistributedLock.of(LockSpec.exclusive(LOCKS + "mutex")
                                         .and(LockSpec.shared(LOCKS + "shared"))
                                         .and(LockSpec.permits(LOCKS + "permits", 1, 3))
-                                        .heldBy(args[0]),
-                                fence -> work(fence, "mutex"))),
-                        again(() -> Elections.of(client)
-                                .lead(
-                                        LockSpec.exclusive(LOCKS + "office").heldBy(args[0]),
-                                        term -> work(term.fence(), "office"))))
+                                        .heldBy(args[0]))
+                                .using(client, fence -> work(fence, "mutex"))),
+                        again(() -> Election.of(LOCKS + "office")
+                                .candidate(args[0])
+                                .lead(client, term -> work(term.fence(), "office"))))
                 .subscribe();
         while (System.in.read() >= 0) {
             // Wait until the parent process closes standard input.
@@ -85,7 +82,7 @@ final class LockWorker {
                 .onBackpressureDrop()
                 .take(WRITES)
                 .concatMap(
-                        tick -> fence.write(multi -> multi.set(WORK + what, number, -1))
+                        tick -> fence.run(multi -> multi.set(WORK + what, number, -1))
                                 .then()
                                 .doOnError(LeaseLostException.class, lost -> System.out.println(REFUSED))
                                 .onErrorComplete(),

@@ -145,7 +145,7 @@ final class Machines implements AutoCloseable {
     void writeMegabytes(int count, int by) {
         FluxkeeperClient client = get(by).peer().connect();
         for (int i = 0; i < 2 * count; i++) {
-            client.create("/large-" + i, new byte[512 << 10]).block(PATIENCE);
+            client.raw().create("/large-" + i, new byte[512 << 10]).block(PATIENCE);
         }
         client.close().block(PATIENCE);
     }

@@ -194,7 +194,7 @@ class MembersIT {
                 .toArray(String[]::new);
         FluxkeeperClient client =
                 FluxkeeperClient.builder().addresses(serving).connect().block(PATIENCE);
-        client.members().change(changes).block(PATIENCE);
+        client.admin().members().change(changes).block(PATIENCE);
         TreeSet<Integer> wanted = new TreeSet<>(on.keySet());
         changes.forEach((id, place) -> {
             if (place.equals(EnsembleMembers.NONE)) {
@@ -204,7 +204,8 @@ class MembersIT {
         try {
             Awaitility.await("voters " + wanted)
                     .atMost(PATIENCE)
-                    .until(() -> voters(client.members().list().block(PATIENCE)).equals(wanted));
+                    .until(() -> voters(client.admin().members().list().block(PATIENCE))
+                            .equals(wanted));
         } catch (ConditionTimeoutException late) {
             throw new AssertionError(late.getMessage() + machines.saidByAll(), late);
         }

@@ -61,13 +61,14 @@ class MistakenClocks {
 
     private static void raiseSemanticsVersion(Machines machines) {
         FluxkeeperClient client = machines.get(1).peer().connect();
-        long now = client.settings().block(PATIENCE).settings().stream()
+        long now = client.admin().settings().block(PATIENCE).settings().stream()
                 .filter(setting -> setting.name().equals(SemanticsVersion.SETTING))
                 .findFirst()
                 .orElseThrow()
                 .value();
         if (now < SemanticsVersion.known()) {
-            client.changeSettings(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known()))
+            client.admin()
+                    .changeSettings(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known()))
                     .block(PATIENCE);
         }
         client.close().block(PATIENCE);
@@ -75,9 +76,9 @@ class MistakenClocks {
 
     private static Instant timeOfAWrite(Machines machines) {
         FluxkeeperClient client = machines.get(1).peer().connect();
-        client.create("/now", null).block(PATIENCE);
+        client.raw().create("/now", null).block(PATIENCE);
         Instant time =
-                Instant.ofEpochMilli(client.exists("/now").block(PATIENCE).ctime());
+                Instant.ofEpochMilli(client.raw().exists("/now").block(PATIENCE).ctime());
         client.close().block(PATIENCE);
         return time;
     }
@@ -92,12 +93,12 @@ class MistakenClocks {
                 .sessionTimeout(SESSION)
                 .connect()
                 .block(PATIENCE);
-        silent.create("/alive", null, CreateMode.EPHEMERAL).block(PATIENCE);
+        silent.raw().create("/alive", null, CreateMode.EPHEMERAL).block(PATIENCE);
         wire.cut();
         FluxkeeperClient client = machines.get(1).peer().connect();
         Awaitility.await("the session of a client that is gone ends")
                 .atMost(PATIENCE)
-                .until(() -> !client.children("/").block(PATIENCE).names().contains("alive"));
+                .until(() -> !client.raw().children("/").block(PATIENCE).names().contains("alive"));
         client.close().block(PATIENCE);
         silent.close().onErrorComplete().block(PATIENCE);
         wire.close();

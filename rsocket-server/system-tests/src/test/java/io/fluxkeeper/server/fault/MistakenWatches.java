@@ -82,7 +82,7 @@ class MistakenWatches {
                 .subscribe(event -> seen.set(event.position()));
         create(peer, "lost", LOST);
         Awaitility.await("the watch sees the last change").atMost(PATIENCE).until(() -> {
-            client.create(LAST + System.nanoTime(), null).block(PATIENCE); // the watch may begin late
+            client.raw().create(LAST + System.nanoTime(), null).block(PATIENCE); // the watch may begin late
             return seen.get() != null;
         });
         client.close().block(PATIENCE);
@@ -98,7 +98,7 @@ class MistakenWatches {
         FluxkeeperClient client = peer.peer().connect();
         client.watch(WatchSpec.subtree("/").from(from)).subscribe(events::add, failure::set);
         Awaitility.await("it goes on, or is told why not").atMost(PATIENCE).until(() -> {
-            client.create(LAST + System.nanoTime(), null).block(PATIENCE);
+            client.raw().create(LAST + System.nanoTime(), null).block(PATIENCE);
             return failure.get() != null
                     || events.stream().anyMatch(event -> event.toString().contains(LAST));
         });
@@ -111,7 +111,7 @@ class MistakenWatches {
     private static void create(Machine peer, String name, int count) {
         FluxkeeperClient client = peer.peer().connect();
         for (int i = 0; i < count; i++) {
-            client.create("/" + name + "-" + i, null).block(PATIENCE);
+            client.raw().create("/" + name + "-" + i, null).block(PATIENCE);
         }
         client.close().block(PATIENCE);
     }

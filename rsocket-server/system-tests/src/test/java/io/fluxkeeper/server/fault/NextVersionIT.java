@@ -42,7 +42,7 @@ class NextVersionIT {
         try (ProcessEnsemble ensemble = ProcessEnsemble.prepared(directory).started(peer -> {})) {
             ensemble.awaitServing();
             FluxkeeperClient client = client(ensemble);
-            client.create("/load", null).block(PATIENCE);
+            client.raw().create("/load", null).block(PATIENCE);
             Map<String, String> before = znodes(client);
             assertThat(before).hasSizeGreaterThan(10);
             Writer writer = new Writer(1, ensemble.addresses());
@@ -55,9 +55,13 @@ class NextVersionIT {
                 ensemble.awaitServing(peer);
                 awaitProgress(writer);
             }
-            client.changeSettings(Map.of(SemanticsVersion.SETTING, (long) NEXT)).block(PATIENCE);
-            client.changeSettings(Map.of(NextVersion.SETTING, 7L)).block(PATIENCE);
-            client.create("/noted", (NextVersion.NOTE + " new").getBytes(UTF_8)).block(PATIENCE);
+            client.admin()
+                    .changeSettings(Map.of(SemanticsVersion.SETTING, (long) NEXT))
+                    .block(PATIENCE);
+            client.admin().changeSettings(Map.of(NextVersion.SETTING, 7L)).block(PATIENCE);
+            client.raw()
+                    .create("/noted", (NextVersion.NOTE + " new").getBytes(UTF_8))
+                    .block(PATIENCE);
             awaitProgress(writer);
             writer.stop();
             Awaitility.await().atMost(PATIENCE).until(writer::isIdle);
@@ -70,9 +74,9 @@ class NextVersionIT {
 
             FluxkeeperClient again = client(ensemble);
             assertThat(znodes(again)).containsAllEntriesOf(before).containsKey("/noted");
-            assertThat(new String(again.get(writer.path).block(PATIENCE).data(), UTF_8))
+            assertThat(new String(again.raw().get(writer.path).block(PATIENCE).data(), UTF_8))
                     .isEqualTo(Long.toString(writer.acknowledged()));
-            assertThat(again.settings().block(PATIENCE).settings())
+            assertThat(again.admin().settings().block(PATIENCE).settings())
                     .contains(new ServerReply.SettingValue(NextVersion.SETTING, 7, 0L, 9L));
             again.close().block(PATIENCE);
             assertThatThisVersionRefuses(ensemble.peer(1));
@@ -101,18 +105,18 @@ class NextVersionIT {
 
     /** Returns the persistent znodes with their data. */
     private static Map<String, String> znodes(FluxkeeperClient client) {
-        client.sync().block(PATIENCE);
+        client.raw().sync().block(PATIENCE);
         Map<String, String> found = new TreeMap<>();
         collect(client, "/", found);
         return found;
     }
 
     private static void collect(FluxkeeperClient client, String path, Map<String, String> found) {
-        ServerReply.Data znode = client.get(path).block(PATIENCE);
+        ServerReply.Data znode = client.raw().get(path).block(PATIENCE);
         if (znode.stat().ephemeralOwner().equals(SessionId.NONE)) {
             found.put(path, znode.data() == null ? "null" : Base64.getEncoder().encodeToString(znode.data()));
         }
-        List<String> children = client.children(path).block(PATIENCE).names();
+        List<String> children = client.raw().children(path).block(PATIENCE).names();
         for (String name : children) {
             collect(client, path.equals("/") ? "/" + name : path + "/" + name, found);
         }

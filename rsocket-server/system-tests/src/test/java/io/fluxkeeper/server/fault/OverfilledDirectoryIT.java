@@ -143,7 +143,8 @@ class OverfilledDirectoryIT {
     }
 
     private void servesAndRestarts(FluxkeeperClient client) {
-        client.multi(IntStream.range(0, 1_000)
+        client.raw()
+                .multi(IntStream.range(0, 1_000)
                         .<Operation>mapToObj(i -> new Operation.Create("/new" + i, new byte[100], null, null))
                         .toList())
                 .block(PATIENCE);
@@ -180,7 +181,8 @@ class OverfilledDirectoryIT {
         socket.dispose();
 
         FluxkeeperClient operator = operator();
-        operator.changeSettings(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known()))
+        operator.admin()
+                .changeSettings(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known()))
                 .block(PATIENCE);
         servesAndRestarts(operator);
     }
@@ -188,10 +190,11 @@ class OverfilledDirectoryIT {
     @Test
     void survivesBeingFilledWithLongAcls() throws IOException {
         FluxkeeperClient filler = peer.connect();
-        filler.create("/team", null).block(PATIENCE);
+        filler.raw().create("/team", null).block(PATIENCE);
         fill(
                 170,
-                step -> filler.multi(IntStream.range(100 * step, 100 * step + 100)
+                step -> filler.raw()
+                        .multi(IntStream.range(100 * step, 100 * step + 100)
                                 .<Operation>mapToObj(i ->
                                         new Operation.Create("/team/" + i, null, CreateMode.PERSISTENT, longAcl(i)))
                                 .toList())
@@ -199,8 +202,11 @@ class OverfilledDirectoryIT {
         filler.close().block(PATIENCE);
 
         FluxkeeperClient operator = operator();
-        operator.setAcl("/team", List.of(new Acl(Acl.READ, Identity.ANYONE))).block(PATIENCE);
-        operator.deleteSubtree("/team", false)
+        operator.raw()
+                .setAcl("/team", List.of(new Acl(Acl.READ, Identity.ANYONE)))
+                .block(PATIENCE);
+        operator.raw()
+                .deleteSubtree("/team", false)
                 .repeat()
                 .takeUntil(deleted -> !deleted.more())
                 .blockLast(PATIENCE);

@@ -74,14 +74,17 @@ final class PacedWrites implements AutoCloseable {
         int hash = Arrays.hashCode(value);
         if (!exists.get(znode)) {
             exists.set(znode);
-            return client.create(path, value)
+            return client.raw()
+                    .create(path, value)
                     .map(reply -> new Done(reply.zxid(), znode, new Content(reply.stat(), hash)));
         }
         if (random.nextInt(10) == 0) {
             exists.clear(znode);
-            return client.delete(path).map(reply -> new Done(reply.zxid(), znode, null));
+            return client.raw().delete(path).map(reply -> new Done(reply.zxid(), znode, null));
         }
-        return client.set(path, value).map(reply -> new Done(reply.zxid(), znode, new Content(reply.stat(), hash)));
+        return client.raw()
+                .set(path, value)
+                .map(reply -> new Done(reply.zxid(), znode, new Content(reply.stat(), hash)));
     }
 
     int acknowledged() {

@@ -62,13 +62,13 @@ final class ReconfigurableClients {
 
         @Override
         void create() {
-            client.create(path, bytes(0)).block(PATIENCE);
+            client.raw().create(path, bytes(0)).block(PATIENCE);
         }
 
         @Override
         int write(int version) {
             return Flux.range(version, UNDER_WAY)
-                    .flatMapSequential(from -> client.set(path, bytes(from + 1), from), UNDER_WAY)
+                    .flatMapSequential(from -> client.raw().set(path, bytes(from + 1), from), UNDER_WAY)
                     .map(ServerReply.DataSet::stat)
                     .blockLast(PATIENCE)
                     .version();

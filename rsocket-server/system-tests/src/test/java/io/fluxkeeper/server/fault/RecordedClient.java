@@ -75,7 +75,8 @@ final class RecordedClient implements AutoCloseable {
     }
 
     /** Returns the failure that stopped the client early, or null. */
-    @Nullable Throwable failure() {
+    @Nullable
+    Throwable failure() {
         return failure;
     }
 
@@ -96,21 +97,23 @@ final class RecordedClient implements AutoCloseable {
         int kind = random.nextInt(10);
         if (kind < 4) {
             int version = Operation.ANY_VERSION;
-            write(service.set(path, value, version), stamp -> new ClientRequest.SetData(znode, value, version, stamp));
+            write(
+                    service.raw().set(path, value, version),
+                    stamp -> new ClientRequest.SetData(znode, value, version, stamp));
         } else if (kind < 5) {
             write(
-                    service.create(path, value),
+                    service.raw().create(path, value),
                     stamp -> new ClientRequest.Create(path, value, CreateMode.PERSISTENT, null, stamp));
         } else if (kind < 6 && random.nextInt(3) == 0) {
-            write(service.delete(path), stamp -> new ClientRequest.Delete(znode, Operation.ANY_VERSION, stamp));
+            write(service.raw().delete(path), stamp -> new ClientRequest.Delete(znode, Operation.ANY_VERSION, stamp));
         } else if (kind < 8) {
             long begun = System.nanoTime();
-            if (ask(service.sync(), 0, begun, false, stamp -> new ClientRequest.Sync(ReadStamp.NONE))) {
-                ask(service.get(path), 0, begun, true, stamp -> new ClientRequest.GetData(znode, ReadStamp.NONE));
+            if (ask(service.raw().sync(), 0, begun, false, stamp -> new ClientRequest.Sync(ReadStamp.NONE))) {
+                ask(service.raw().get(path), 0, begun, true, stamp -> new ClientRequest.GetData(znode, ReadStamp.NONE));
             }
         } else {
             ask(
-                    service.get(path),
+                    service.raw().get(path),
                     0,
                     System.nanoTime(),
                     false,
@@ -153,7 +156,8 @@ final class RecordedClient implements AutoCloseable {
     }
 
     /** The zxid of the first write that was answered; null when none was. */
-    @Nullable Zxid firstWrite() {
+    @Nullable
+    Zxid firstWrite() {
         return lines.stream()
                 .filter(line -> line.number() > 0 && line.reply() != null)
                 .map(line -> line.reply().zxid())

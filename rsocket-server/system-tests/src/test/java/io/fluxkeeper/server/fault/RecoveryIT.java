@@ -63,9 +63,9 @@ class RecoveryIT {
                 .requestTimeout(PATIENCE)
                 .connect()
                 .block(PATIENCE);
-        client.create("/load", null).block(PATIENCE);
-        client.create("/counted", null).block(PATIENCE);
-        client.create("/tail", null).block(PATIENCE);
+        client.raw().create("/load", null).block(PATIENCE);
+        client.raw().create("/counted", null).block(PATIENCE);
+        client.raw().create("/tail", null).block(PATIENCE);
     }
 
     @AfterAll
@@ -102,11 +102,11 @@ class RecoveryIT {
     void peerThatMissedTenEntriesCatchesUpByDiff() {
         ServerProcess away = follower();
         FluxkeeperClient own = ensemble.connectTo(away);
-        own.sync().block(PATIENCE); // the peer has caught up
+        own.raw().sync().block(PATIENCE); // the peer has caught up
         own.close().block(PATIENCE);
         killAndMoveOn(away);
         for (int i = 0; i < 10; i++) {
-            client.set("/counted", bytes("value " + i)).block(PATIENCE);
+            client.raw().set("/counted", bytes("value " + i)).block(PATIENCE);
         }
 
         away.start();
@@ -124,14 +124,14 @@ class RecoveryIT {
         killAndMoveOn(away);
         byte[] large = new byte[512 << 10];
         for (int i = 0; i < 12; i++) {
-            client.set("/counted", large).block(PATIENCE);
+            client.raw().set("/counted", large).block(PATIENCE);
         }
 
         away.start();
         ensemble.awaitServing(away);
 
         assertThat(away.outputSinceStart()).containsPattern("by DIFF from \\d+:\\d+, 1\\d entries");
-        client.set("/counted", bytes("small again")).block(PATIENCE);
+        client.raw().set("/counted", bytes("small again")).block(PATIENCE);
         assertSameTrees("/counted");
     }
 
@@ -149,11 +149,11 @@ class RecoveryIT {
                 .block(PATIENCE);
         others.forEach(ServerProcess::pause);
 
-        CompletableFuture<ServerReply.Created> once = numbered.create(
-                        "/tail/once-", null, CreateMode.PERSISTENT_SEQUENTIAL)
+        CompletableFuture<ServerReply.Created> once = numbered.raw()
+                .create("/tail/once-", null, CreateMode.PERSISTENT_SEQUENTIAL)
                 .toFuture();
         CompletableFuture<ServerReply.Created> lost =
-                unnumbered.create("/tail/lost-for-good", null).toFuture();
+                unnumbered.raw().create("/tail/lost-for-good", null).toFuture();
         Awaitility.await("the leader's journal has the write")
                 .atMost(PATIENCE)
                 .pollInterval(Duration.ofMillis(50))
@@ -162,7 +162,7 @@ class RecoveryIT {
         others.forEach(ServerProcess::kill);
         others.forEach(ServerProcess::start);
         others.forEach(ensemble::awaitServing);
-        client.set("/tail", bytes("after")).block(PATIENCE);
+        client.raw().set("/tail", bytes("after")).block(PATIENCE);
         leader.start();
         ensemble.awaitServing(leader);
 
@@ -174,7 +174,7 @@ class RecoveryIT {
         assertThatThrownBy(lost::join).hasCauseInstanceOf(OutcomeUnknownException.class);
         assertThat(once.join().path().value()).startsWith("/tail/once-");
         assertSameTrees("/tail");
-        assertThat(client.children("/tail").block(PATIENCE).names())
+        assertThat(client.raw().children("/tail").block(PATIENCE).names())
                 .containsExactly(once.join().path().value().substring("/tail/".length()));
         unnumbered.close().block(PATIENCE);
         numbered.close().block(PATIENCE);
@@ -191,7 +191,7 @@ class RecoveryIT {
     /** Ensures that no sessionless write is sent to the killed peer, because its outcome would be unknown. */
     private static void killAndMoveOn(ServerProcess peer) {
         peer.kill();
-        client.sync().block(PATIENCE); // the read is retried on another peer
+        client.raw().sync().block(PATIENCE); // the read is retried on another peer
     }
 
     private static void awaitProgress(Writer writer, int count) {
@@ -217,7 +217,7 @@ class RecoveryIT {
         List<TreeMap<String, String>> trees = ensemble.peers.stream()
                 .map(peer -> {
                     FluxkeeperClient own = ensemble.connectTo(peer);
-                    own.sync().block(PATIENCE);
+                    own.raw().sync().block(PATIENCE);
                     TreeMap<String, String> tree = new TreeMap<>();
                     collect(own, top, tree);
                     own.close().block(PATIENCE);
@@ -229,14 +229,14 @@ class RecoveryIT {
     }
 
     private static void collect(FluxkeeperClient own, String path, TreeMap<String, String> tree) {
-        tree.put(path, own.exists(path).block(PATIENCE) + " " + text(own, path));
-        for (String name : own.children(path).block(PATIENCE).names()) {
+        tree.put(path, own.raw().exists(path).block(PATIENCE) + " " + text(own, path));
+        for (String name : own.raw().children(path).block(PATIENCE).names()) {
             collect(own, path + "/" + name, tree);
         }
     }
 
     private static String text(FluxkeeperClient own, String path) {
-        byte[] data = own.get(path).block(PATIENCE).data();
+        byte[] data = own.raw().get(path).block(PATIENCE).data();
         return data == null ? "null" : new String(data, StandardCharsets.US_ASCII);
     }
 

@@ -88,10 +88,10 @@ class RecoveryScenarios {
         for (int i = 0; i < LARGE_VALUES; i++) {
             String path = "/n-" + i;
             byte[] value = largeValue(i);
-            call(1, client -> client.create(path, value));
+            call(1, client -> client.raw().create(path, value));
         }
         await("the first values have left every journal").until(() -> {
-            call(1, client -> client.set("/a", null));
+            call(1, client -> client.raw().set("/a", null));
             return IntStream.of(1, 2, 3)
                     .noneMatch(host -> files(host, "values-*").isEmpty());
         });
@@ -108,7 +108,7 @@ class RecoveryScenarios {
         for (int host = 1; host <= 3; host++) {
             for (int i = 0; i < LARGE_VALUES; i++) {
                 String path = "/n-" + i;
-                byte[] read = call(host, client -> client.get(path)).data();
+                byte[] read = call(host, client -> client.raw().get(path)).data();
                 assertThat(Arrays.equals(read, largeValue(i)))
                         .as("%s on host %d", path, host)
                         .isTrue();
@@ -166,7 +166,7 @@ class RecoveryScenarios {
         int leader = awaitLeader();
         int follower = leader % 3 + 1;
         List<ServerProcess> others = List.of(peers.get(leader), peers.get(follower % 3 + 1));
-        call(follower, client -> client.set("/a", "<marker>".getBytes(ISO_8859_1)));
+        call(follower, client -> client.raw().set("/a", "<marker>".getBytes(ISO_8859_1)));
         stop(follower);
         Files.write(files(follower, "state-*").get(0), largeValue(0));
         for (Path file : files(follower, "journal-*")) { // with an intact journal, it would need no other peer
@@ -197,13 +197,14 @@ class RecoveryScenarios {
         call(
                 leader,
                 client -> Flux.range(0, 250)
-                        .concatMap(i -> client.set("/a", largeValue(i)))
+                        .concatMap(i -> client.raw().set("/a", largeValue(i)))
                         .last());
 
         start(follower, 1, 2, 3);
 
         assertTree(List.of(follower), "a");
-        assertThat(Arrays.equals(call(follower, client -> client.get("/a")).data(), largeValue(249)))
+        assertThat(Arrays.equals(
+                        call(follower, client -> client.raw().get("/a")).data(), largeValue(249)))
                 .isTrue();
         await("a snapshot has replaced the state")
                 .untilAsserted(() -> assertThat(files(follower, "state-*")).doesNotContainAnyElementsOf(oldState));
@@ -215,7 +216,7 @@ class RecoveryScenarios {
     void aWatchDoesNotResumeAfterTheServiceWasEmptied(String algorithm) throws Exception {
         startThree(algorithm);
         awaitSemanticsVersion();
-        call(1, client -> client.set("/a", new byte[1]));
+        call(1, client -> client.raw().set("/a", new byte[1]));
         String address = peers.get(1).clientAddress;
         String printed = run(0, CLI, "-c", address, "watch", "--from", "0:0", "--count", "2", "/a");
         String position = printed.lines().toList().get(1).split(" ")[0];
@@ -225,7 +226,7 @@ class RecoveryScenarios {
         call(
                 1,
                 client -> Flux.range(0, 50)
-                        .concatMap(i -> client.set("/a", new byte[2]))
+                        .concatMap(i -> client.raw().set("/a", new byte[2]))
                         .last());
 
         assertThat(run(1, CLI, "-c", address, "watch", "--from", position, "--count", "1", "/a"))
@@ -433,7 +434,7 @@ class RecoveryScenarios {
         startThree(algorithm);
         changeMembers(1, "ensemble 3=" + address(3));
         for (int host = 1; host <= 3; host++) { // the second write makes each journal record the list as committed
-            call(host, client -> client.set("/a", null).then(client.set("/a", null)));
+            call(host, client -> client.raw().set("/a", null).then(client.raw().set("/a", null)));
         }
     }
 
@@ -572,7 +573,7 @@ class RecoveryScenarios {
     }
 
     private void create(int host, String path) {
-        call(host, client -> client.create(path, null));
+        call(host, client -> client.raw().create(path, null));
     }
 
     private CommandLines.Run cli(int host, String command) {
@@ -670,7 +671,11 @@ class RecoveryScenarios {
     private void assertTree(List<Integer> hosts, String... names) {
         for (int host : hosts) {
             awaitServing(host);
-            assertThat(call(host, client -> client.sync().then(client.children("/")))
+            assertThat(call(
+                                    host,
+                                    client -> client.raw()
+                                            .sync()
+                                            .then(client.raw().children("/")))
                             .names())
                     .as("the znodes on host %d", host)
                     .filteredOn(name -> !name.equals("zookeeper"))

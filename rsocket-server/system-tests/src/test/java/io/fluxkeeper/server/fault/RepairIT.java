@@ -222,7 +222,7 @@ class RepairIT {
             ensemble.awaitServing();
             FluxkeeperClient client = connect(ensemble.addresses());
             for (int i = 0; i < ROWS; i++) {
-                client.create("/n-" + i, row(i).getBytes(ISO_8859_1)).block(PATIENCE);
+                client.raw().create("/n-" + i, row(i).getBytes(ISO_8859_1)).block(PATIENCE);
             }
             client.close().block(PATIENCE);
             for (ServerProcess peer : ensemble.peers) {
@@ -239,7 +239,7 @@ class RepairIT {
     private static void awaitTrimmedJournals(ProcessEnsemble ensemble) {
         FluxkeeperClient client = connect(ensemble.addresses());
         await().until(() -> {
-            client.set("/", value(0)).block(PATIENCE);
+            client.raw().set("/", value(0)).block(PATIENCE);
             return ensemble.peers.stream()
                     .allMatch(peer -> filesOf(peer, "journal-0000000000000001").isEmpty());
         });
@@ -278,9 +278,9 @@ class RepairIT {
     private static void assertHasRowsFrom(int first, ServerProcess peer) {
         FluxkeeperClient client = connect(peer.clientAddress);
         try {
-            client.sync().block(PATIENCE);
+            client.raw().sync().block(PATIENCE);
             for (int i = first; i < ROWS; i++) {
-                assertThat(client.get("/n-" + i).block(PATIENCE).data())
+                assertThat(client.raw().get("/n-" + i).block(PATIENCE).data())
                         .asString(ISO_8859_1)
                         .isEqualTo(row(i));
             }
@@ -303,10 +303,10 @@ class RepairIT {
             ensemble.awaitServing();
             FluxkeeperClient client = connect(ensemble.addresses());
             for (int i = 0; i < ZNODES; i++) {
-                client.create("/n-" + i, value(i)).block(PATIENCE);
+                client.raw().create("/n-" + i, value(i)).block(PATIENCE);
             }
             await().until(() -> {
-                client.set("/", null).block(PATIENCE);
+                client.raw().set("/", null).block(PATIENCE);
                 return ensemble.peers.stream()
                         .noneMatch(peer -> filesOf(peer, "values-").isEmpty());
             });
@@ -339,8 +339,9 @@ class RepairIT {
     private static byte[] read(int number, ServerProcess peer) {
         FluxkeeperClient client = connect(peer.clientAddress);
         try {
-            return client.sync()
-                    .then(client.get("/n-" + number))
+            return client.raw()
+                    .sync()
+                    .then(client.raw().get("/n-" + number))
                     .block(PATIENCE)
                     .data();
         } finally {

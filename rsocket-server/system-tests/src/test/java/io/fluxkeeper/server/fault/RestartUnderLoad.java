@@ -104,7 +104,7 @@ class RestartUnderLoad {
                 .connect()
                 .block(PATIENCE);
         Flux.range(0, ZNODES)
-                .flatMap(i -> client.create(pathOf(i), null), UNDER_WAY_MAX)
+                .flatMap(i -> client.raw().create(pathOf(i), null), UNDER_WAY_MAX)
                 .blockLast(PATIENCE);
         AtomicLong sets = new AtomicLong();
         CompletableFuture<Void> load = Flux.range(0, Integer.MAX_VALUE)
@@ -112,7 +112,8 @@ class RestartUnderLoad {
                         i -> {
                             byte[] value =
                                     ByteBuffer.allocate(VALUE_BYTES).putInt(i).array();
-                            return client.set(pathOf(i), value)
+                            return client.raw()
+                                    .set(pathOf(i), value)
                                     .doOnNext(set -> acknowledged.merge(
                                             pathOf(i), new Written(set.stat(), value), Written::newer));
                         },
@@ -137,9 +138,9 @@ class RestartUnderLoad {
     /** A znode may be newer than acknowledged, if the kill prevented a write's response. */
     private static void check(ServerProcess peer, Map<String, Written> acknowledged) {
         FluxkeeperClient client = peer.connect();
-        client.sync().block(PATIENCE);
+        client.raw().sync().block(PATIENCE);
         Flux.fromIterable(acknowledged.keySet())
-                .flatMap(path -> client.get(path).doOnNext(read -> {
+                .flatMap(path -> client.raw().get(path).doOnNext(read -> {
                     Written last = acknowledged.get(path);
                     assertThat(read.stat().version())
                             .as("version of %s at peer %d", path, peer.id)

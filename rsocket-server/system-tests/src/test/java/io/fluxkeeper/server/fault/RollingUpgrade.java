@@ -133,7 +133,8 @@ class RollingUpgrade {
 
     private static void raiseSemanticsVersion(ProcessEnsemble ensemble) {
         FluxkeeperClient client = ensemble.connectTo(ensemble.peer(1));
-        client.changeSettings(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known()))
+        client.admin()
+                .changeSettings(Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known()))
                 .block(PATIENCE);
         client.close().block(PATIENCE);
     }

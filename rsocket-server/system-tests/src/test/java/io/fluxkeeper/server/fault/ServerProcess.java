@@ -214,7 +214,7 @@ final class ServerProcess {
         try {
             FluxkeeperClient client = connect();
             try {
-                return client.status().blockOptional(Duration.ofSeconds(5));
+                return client.admin().status().blockOptional(Duration.ofSeconds(5));
             } finally {
                 client.close().block(Duration.ofSeconds(5));
             }

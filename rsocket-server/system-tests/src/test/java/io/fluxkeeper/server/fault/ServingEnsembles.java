@@ -29,14 +29,15 @@ final class ServingEnsembles {
                 .filter(Machine::serves)
                 .filter(machine -> ask(
                         machine,
-                        client -> client.create("/probe-" + PROBES.incrementAndGet(), null)
+                        client -> client.raw()
+                                .create("/probe-" + PROBES.incrementAndGet(), null)
                                 .block(PATIENCE)))
                 .toList();
         ServingEnsembles found = new ServingEnsembles();
         for (Machine machine : writing) {
             ask(machine, client -> {
-                client.sync().block(PATIENCE);
-                List<String> names = client.children("/").block(PATIENCE).names();
+                client.raw().sync().block(PATIENCE);
+                List<String> names = client.raw().children("/").block(PATIENCE).names();
                 found.contents.put(machine.number, new TreeSet<>(names));
             });
         }

@@ -65,7 +65,7 @@ class SingletonClientIT {
                 .connect()
                 .block(PATIENCE);
         for (String path : List.of("/settings", "/settings/size", "/settings/name", "/members")) {
-            elsewhere.create(path, null).block(PATIENCE);
+            elsewhere.raw().create(path, null).block(PATIENCE);
         }
     }
 
@@ -102,8 +102,11 @@ class SingletonClientIT {
                             .isEqualTo("15"));
             await("a member again")
                     .atMost(PATIENCE)
-                    .until(() ->
-                            elsewhere.exists(MEMBER).blockOptional(PATIENCE).isPresent());
+                    .until(() -> elsewhere
+                            .raw()
+                            .exists(MEMBER)
+                            .blockOptional(PATIENCE)
+                            .isPresent());
         }
     }
 
@@ -131,23 +134,26 @@ class SingletonClientIT {
     private void cutUntilTheSessionIsOver() {
         await("a member")
                 .atMost(PATIENCE)
-                .until(() -> elsewhere.exists(MEMBER).blockOptional(PATIENCE).isPresent());
+                .until(() ->
+                        elsewhere.raw().exists(MEMBER).blockOptional(PATIENCE).isPresent());
         cable.cut();
         await("the end of the session")
                 .atMost(PATIENCE)
-                .until(() -> elsewhere.exists(MEMBER).blockOptional(PATIENCE).isEmpty());
+                .until(() ->
+                        elsewhere.raw().exists(MEMBER).blockOptional(PATIENCE).isEmpty());
     }
 
     private void resize(int first, int last) {
         for (int size = first; size <= last; size++) {
             elsewhere
+                    .raw()
                     .set("/settings/size", Integer.toString(size).getBytes(UTF_8))
                     .block(PATIENCE);
         }
     }
 
     private String textAt(String path) {
-        return text(elsewhere.get(path).block(PATIENCE).data());
+        return text(elsewhere.raw().get(path).block(PATIENCE).data());
     }
 
     private HttpResponse<String> answer(HttpRequest request) throws IOException, InterruptedException {
@@ -182,7 +188,8 @@ class SingletonClientIT {
                                     "/{name}",
                                     (request, response) -> answer(
                                             response,
-                                            client.get("/settings/" + request.param("name"))
+                                            client.raw()
+                                                    .get("/settings/" + request.param("name"))
                                                     .flatMap(found -> response.sendString(Mono.just(text(found.data())))
                                                             .then())))
                             .put(
@@ -192,8 +199,8 @@ class SingletonClientIT {
                                             request.receive()
                                                     .aggregate()
                                                     .asByteArray()
-                                                    .flatMap(data ->
-                                                            client.set("/settings/" + request.param("name"), data))
+                                                    .flatMap(data -> client.raw()
+                                                            .set("/settings/" + request.param("name"), data))
                                                     .then(response.status(204).send()))))
                     .bindNow(PATIENCE);
         }
@@ -201,7 +208,7 @@ class SingletonClientIT {
         private Flux<?> member() {
             return client.sessionEvents()
                     .ofType(SessionEvent.Opened.class)
-                    .concatMap(opened -> client.create(MEMBER, null, CreateMode.EPHEMERAL));
+                    .concatMap(opened -> client.raw().create(MEMBER, null, CreateMode.EPHEMERAL));
         }
 
         private static Mono<Void> answer(HttpServerResponse response, Mono<Void> work) {

@@ -23,7 +23,7 @@ class StopIT {
         try (ProcessEnsemble ensemble = new ProcessEnsemble(directory)) {
             ensemble.awaitServing();
             FluxkeeperClient setUp = ensemble.connectTo(ensemble.peer(1));
-            setUp.create("/load", null).block(PATIENCE);
+            setUp.raw().create("/load", null).block(PATIENCE);
             setUp.close().block(PATIENCE);
             Writer writer = new Writer(1, ensemble.addresses());
             writer.start();

@@ -101,7 +101,7 @@ class TlsChange {
 
     private ReconfigurableClients.Native startLoad() {
         FluxkeeperClient setUp = ensemble.connectTo(ensemble.peer(1));
-        setUp.create("/load", null).block(PATIENCE);
+        setUp.raw().create("/load", null).block(PATIENCE);
         setUp.close().block(PATIENCE);
         ReconfigurableClients.Native ofJava = new ReconfigurableClients.Native("java", ensemble.addresses());
         users.add(ofJava);
@@ -194,9 +194,9 @@ class TlsChange {
     /** Queries this peer only. */
     private void checkThatItHasEverything(ServerProcess peer) {
         FluxkeeperClient client = peer.connect();
-        client.sync().block(PATIENCE);
+        client.raw().sync().block(PATIENCE);
         for (ReconfigurableClient user : users) {
-            ServerReply.Data found = client.get(user.path).block(PATIENCE);
+            ServerReply.Data found = client.raw().get(user.path).block(PATIENCE);
             assertThat(found.stat().version())
                     .as("%s at peer %d", user.path, peer.id)
                     .isEqualTo(user.written());

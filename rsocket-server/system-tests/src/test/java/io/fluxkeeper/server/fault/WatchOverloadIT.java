@@ -98,7 +98,8 @@ class WatchOverloadIT {
     }
 
     private void awaitWatches(FluxkeeperClient client, int count) {
-        await().atMost(PATIENCE).until(() -> client.status().block(PATIENCE).watches() == count);
+        await().atMost(PATIENCE)
+                .until(() -> client.admin().status().block(PATIENCE).watches() == count);
     }
 
     @Test
@@ -123,7 +124,7 @@ class WatchOverloadIT {
         }
         zooKeeper().exists("/a", event -> events.incrementAndGet());
         await().atMost(PATIENCE).until(() -> refusals.get() > 0);
-        bystander.create("/a", null).block(PATIENCE);
+        bystander.raw().create("/a", null).block(PATIENCE);
         await().atMost(PATIENCE).until(() -> events.get() == 2);
         assertThat(disconnections).hasValue(0);
     }
@@ -131,11 +132,11 @@ class WatchOverloadIT {
     @Test
     void watchersThatDoNotReadStopNeitherTheWriterNorAReader() throws Exception {
         FluxkeeperClient writer = client();
-        writer.create("/large", null).block(PATIENCE);
+        writer.raw().create("/large", null).block(PATIENCE);
         AtomicInteger events = new AtomicInteger();
         client().watch(WatchSpec.znode("/large").includingData()).subscribe(event -> events.incrementAndGet());
         awaitWatches(writer, 1);
-        writer.set("/large", LARGE).block(PATIENCE);
+        writer.raw().set("/large", LARGE).block(PATIENCE);
         await().atMost(PATIENCE).until(() -> events.get() == 1);
 
         NonReadingWatcher withManyStreams = nonReader(false);
@@ -145,19 +146,19 @@ class WatchOverloadIT {
         }
         awaitWatches(writer, 1 + 2 * WATCHERS);
         for (int i = 0; i < 3; i++) {
-            writer.set("/large", LARGE).block(PATIENCE);
+            writer.raw().set("/large", LARGE).block(PATIENCE);
         }
         for (int i = 0; i < WATCHERS; i++) {
             nonReader(false).open("observe", "/large");
         }
-        writer.set("/large", LARGE).block(PATIENCE);
+        writer.raw().set("/large", LARGE).block(PATIENCE);
         await().atMost(PATIENCE).until(() -> events.get() == 5);
     }
 
     @Test
     void aClientWithManyWatchesOfALargeValueGetsThemAllOnOneConnection() {
         FluxkeeperClient client = client();
-        client.create("/large", null).block(PATIENCE);
+        client.raw().create("/large", null).block(PATIENCE);
         for (int i = 0; i < 1_000; i++) { // the next ones share the pipeline
             client.watch(WatchSpec.znode(i < WATCHERS / 4 ? "/large" : "/other").includingData())
                     .subscribe(event -> received.incrementAndGet());
@@ -167,7 +168,7 @@ class WatchOverloadIT {
         }
         awaitWatches(client, 1_000 + WATCHERS / 4);
         client.sessionStates().skip(1).subscribe(state -> disconnections.incrementAndGet());
-        client.set("/large", LARGE).block(PATIENCE);
+        client.raw().set("/large", LARGE).block(PATIENCE);
         await().atMost(PATIENCE).until(() -> received.get() == WATCHERS / 2);
         assertThat(disconnections).hasValue(0);
     }

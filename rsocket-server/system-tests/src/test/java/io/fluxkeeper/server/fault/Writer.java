@@ -42,8 +42,8 @@ final class Writer {
                 .connect()
                 .block(Duration.ofSeconds(60));
         client.sessionStates().subscribe(states::add);
-        client.create(path, bytes(0)).block(Duration.ofSeconds(60));
-        client.create(path + "/alive", null, CreateMode.EPHEMERAL).block(Duration.ofSeconds(60));
+        client.raw().create(path, bytes(0)).block(Duration.ofSeconds(60));
+        client.raw().create(path + "/alive", null, CreateMode.EPHEMERAL).block(Duration.ofSeconds(60));
     }
 
     void start() {
@@ -59,7 +59,7 @@ final class Writer {
     private void write() {
         int version = next++;
         underWay.incrementAndGet();
-        client.set(path, bytes(version + 1), version).subscribe(this::answered, this::failed);
+        client.raw().set(path, bytes(version + 1), version).subscribe(this::answered, this::failed);
     }
 
     private synchronized void answered(ServerReply.DataSet reply) {

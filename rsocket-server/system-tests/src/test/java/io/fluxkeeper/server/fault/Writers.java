@@ -30,7 +30,7 @@ final class Writers {
                 .addresses(addresses)
                 .connect()
                 .block(PATIENCE); // the session makes it exactly-once
-        setUp.create("/load", null).block(PATIENCE);
+        setUp.raw().create("/load", null).block(PATIENCE);
         setUp.close().block(PATIENCE);
         Writers all = new Writers();
         for (int i = 0; i < COUNT; i++) {
@@ -91,12 +91,12 @@ final class Writers {
         List<TreeMap<String, String>> trees = new ArrayList<>();
         for (ServerProcess peer : peers) {
             FluxkeeperClient client = peer.connect();
-            client.sync().block(PATIENCE);
+            client.raw().sync().block(PATIENCE);
             TreeMap<String, String> tree = new TreeMap<>();
             collect(client, "/load", tree);
             trees.add(tree);
             for (Writer writer : writers) {
-                ServerReply.Data data = client.get(writer.path).block(PATIENCE);
+                ServerReply.Data data = client.raw().get(writer.path).block(PATIENCE);
                 assertThat((long) data.stat().version()).as(writer.path).isEqualTo(writer.acknowledged());
                 assertThat(new String(data.data(), StandardCharsets.US_ASCII))
                         .isEqualTo(writer.acknowledged() + Writer.PADDING);
@@ -108,12 +108,12 @@ final class Writers {
     }
 
     private static void collect(FluxkeeperClient client, String path, TreeMap<String, String> tree) {
-        ServerReply.Data data = client.get(path).block(PATIENCE);
+        ServerReply.Data data = client.raw().get(path).block(PATIENCE);
         tree.put(
                 path,
                 data.stat() + " "
                         + (data.data() == null ? "null" : new String(data.data(), StandardCharsets.US_ASCII)));
-        for (String name : client.children(path).block(PATIENCE).names()) {
+        for (String name : client.raw().children(path).block(PATIENCE).names()) {
             collect(client, path + "/" + name, tree);
         }
     }

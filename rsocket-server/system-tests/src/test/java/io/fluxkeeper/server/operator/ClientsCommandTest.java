@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
-import io.fluxkeeper.client.recipe.lock.Locks;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.config.ConfigKey;
@@ -106,10 +106,11 @@ class ClientsCommandTest {
     @Test
     void bothKindsOfClientsAreShownWithoutTheirSecrets() throws Exception {
         FluxkeeperClient client = client();
-        client.create("/mine", null, CreateMode.EPHEMERAL).block(SOON);
+        client.raw().create("/mine", null, CreateMode.EPHEMERAL).block(SOON);
         client.watch("/mine").subscribe();
-        client.sync().block(SOON);
-        String session = client.exists("/mine").block(SOON).ephemeralOwner().toString();
+        client.raw().sync().block(SOON);
+        String session =
+                client.raw().exists("/mine").block(SOON).ephemeralOwner().toString();
         Run run;
         try (ZooKeeper zooKeeper =
                 new ZooKeeper(server.zooKeeperAddress().orElseThrow().toString(), 30_000, event -> {})) {
@@ -141,17 +142,23 @@ class ClientsCommandTest {
 
     @Test
     void holdersListsHoldersAndWaitersOfNativeRecipes() throws Exception {
-        Locks locks = Locks.of(client());
-        Lease lease = locks.acquire(LockSpec.exclusive("/lock").heldBy("first")).block(SOON);
-        Locks.of(client()).acquire(LockSpec.shared("/lock").heldBy("second")).subscribe();
+        FluxkeeperClient holder = client();
+        Lease lease = DistributedLock.of(LockSpec.exclusive("/lock").heldBy("first"))
+                .acquire(holder)
+                .block(SOON);
+        DistributedLock.of(LockSpec.shared("/lock").heldBy("second"))
+                .acquire(client())
+                .subscribe();
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(holders("/lock")).containsExactly("holds first", "waits second"));
         lease.release().block(SOON);
         await().atMost(SOON).untilAsserted(() -> assertThat(holders("/lock")).containsExactly("holds second"));
 
-        locks.acquire(LockSpec.permits("/pool", 2, 3).heldBy("two")).block(SOON);
-        Locks.of(client())
-                .acquire(LockSpec.permits("/pool", 2, 3).heldBy("more"))
+        DistributedLock.of(LockSpec.permits("/pool", 2, 3).heldBy("two"))
+                .acquire(holder)
+                .block(SOON);
+        DistributedLock.of(LockSpec.permits("/pool", 2, 3).heldBy("more"))
+                .acquire(client())
                 .subscribe();
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(holders("/pool"))

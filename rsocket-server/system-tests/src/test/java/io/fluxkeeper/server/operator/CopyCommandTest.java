@@ -62,11 +62,12 @@ class CopyCommandTest {
     }
 
     private static void fill(FluxkeeperClient client, String top, int children) {
-        client.create(top, new byte[] {0, -1, 13}).block(SOON);
-        client.create(top + "/empty", new byte[0]).block(SOON);
-        client.create(top + "/null", null).block(SOON);
+        client.raw().create(top, new byte[] {0, -1, 13}).block(SOON);
+        client.raw().create(top + "/empty", new byte[0]).block(SOON);
+        client.raw().create(top + "/null", null).block(SOON);
         for (int first = 0; first < children; first += 500) {
-            client.multi(IntStream.range(first, Math.min(children, first + 500))
+            client.raw()
+                    .multi(IntStream.range(first, Math.min(children, first + 500))
                             .<Operation>mapToObj(i -> new Operation.Create(
                                     top + "/empty/" + i, new byte[] {(byte) i}, CreateMode.PERSISTENT, null))
                             .toList())
@@ -78,18 +79,18 @@ class CopyCommandTest {
     void smallSubtreeIsCopiedInOneTransaction() {
         FluxkeeperClient client = HERE.client();
         fill(client, "/small", 3);
-        client.create("/small/mine", null, CreateMode.EPHEMERAL).block(SOON);
+        client.raw().create("/small/mine", null, CreateMode.EPHEMERAL).block(SOON);
 
         assertThat(here.run("cp", "-R", "/small", "/copy"))
                 .isEqualTo(new Run(0, "6 znodes copied, 1 ephemeral left out\n", ""));
         assertThat(tree(client, "/copy")).isEqualTo(tree(client, "/small"));
-        assertThat(client.exists("/copy").block(SOON).czxid())
-                .isEqualTo(client.exists("/copy/empty/2").block(SOON).czxid());
+        assertThat(client.raw().exists("/copy").block(SOON).czxid())
+                .isEqualTo(client.raw().exists("/copy/empty/2").block(SOON).czxid());
         assertThat(here.run("cp", "-R", "/small", "/copy"))
                 .isEqualTo(new Run(1, "", "fluxkeeper: NODE_EXISTS: /copy exists; --replace deletes it first\n"));
 
-        client.set("/small/null", new byte[] {7}).block(SOON);
-        client.create("/copy/other", null).block(SOON);
+        client.raw().set("/small/null", new byte[] {7}).block(SOON);
+        client.raw().create("/copy/other", null).block(SOON);
         assertThat(here.run("--json", "cp", "-R", "--replace", "/small", "/copy")
                         .out())
                 .matches(
@@ -102,7 +103,7 @@ class CopyCommandTest {
     @Test
     void targetInsideTheSourceIsRejected() {
         FluxkeeperClient client = HERE.client();
-        client.create("/in", null).block(SOON);
+        client.raw().create("/in", null).block(SOON);
         String address = HERE.ensemble().addresses().get(0).toString();
 
         assertThat(here.run("cp", "-R", "/in", "/in/side").err()).contains("/in/side is inside the source");
@@ -114,7 +115,7 @@ class CopyCommandTest {
                         .err())
                 .contains("source and destination are in the same ensemble");
         assertThat(tree(client, "/in")).hasSize(1);
-        assertThat(client.exists("/in.incomplete").block(SOON)).isNull();
+        assertThat(client.raw().exists("/in.incomplete").block(SOON)).isNull();
         assertThat(here.run("cp", "-R", "/nothing", "/x").err())
                 .isEqualTo("fluxkeeper: NO_NODE: /nothing does not exist\n");
         assertThat(here.run("cp", "/nothing", "/x").err()).isEqualTo("fluxkeeper: NO_NODE: /nothing does not exist\n");
@@ -126,19 +127,20 @@ class CopyCommandTest {
     void copyToAnotherEnsembleIsPointInTimeConsistent() throws Exception {
         FluxkeeperClient client = HERE.client();
         fill(client, "/busy", 5_000);
-        client.create("/busy/empty/0/pair", new byte[] {0}).block(SOON);
-        client.create("/busy/null/pair", new byte[] {0}).block(SOON);
+        client.raw().create("/busy/empty/0/pair", new byte[] {0}).block(SOON);
+        client.raw().create("/busy/null/pair", new byte[] {0}).block(SOON);
         AtomicBoolean over = new AtomicBoolean();
         CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {
             for (int i = 1; !over.get(); i++) {
                 byte[] both = {(byte) i};
                 String name = "/busy/empty/new" + i;
-                client.multi(List.of(
+                client.raw()
+                        .multi(List.of(
                                 new Operation.SetData(path("/busy/empty/0/pair"), both, Operation.ANY_VERSION),
                                 new Operation.SetData(path("/busy/null/pair"), both, Operation.ANY_VERSION),
                                 new Operation.Create(name, both, CreateMode.PERSISTENT, null)))
                         .block(SOON);
-                client.delete(name).block(SOON);
+                client.raw().delete(name).block(SOON);
             }
         });
 
@@ -157,7 +159,7 @@ class CopyCommandTest {
                         .count())
                 .isLessThanOrEqualTo(1);
         assertThat(run.out()).isEqualTo(copy.size() + " znodes copied\n");
-        assertThat(THERE.client().exists("/busy.incomplete").block(SOON)).isNull();
+        assertThat(THERE.client().raw().exists("/busy.incomplete").block(SOON)).isNull();
     }
 
     private static ZnodePath path(String path) {
@@ -174,7 +176,7 @@ class CopyCommandTest {
                 here.run("cp", "-R", "--to", THERE.ensemble().addresses().get(0).toString(), "/large", "/half"));
         other.watch("/half")
                 .next()
-                .flatMap(any -> other.create("/half/null", new byte[] {1}))
+                .flatMap(any -> other.raw().create("/half/null", new byte[] {1}))
                 .block(SOON);
 
         Run run = copy.join();
@@ -184,7 +186,7 @@ class CopyCommandTest {
         assertThat(run.err())
                 .contains("/half is incomplete (marked by /half.incomplete)")
                 .contains("NODE_EXISTS");
-        assertThat(other.get("/half.incomplete").block(SOON).data())
+        assertThat(other.raw().get("/half.incomplete").block(SOON).data())
                 .asString(StandardCharsets.UTF_8)
                 .isEqualTo("This marker exists while /half is an incomplete copy of /large.");
         String to = THERE.ensemble().addresses().get(0).toString();
@@ -193,7 +195,7 @@ class CopyCommandTest {
                         .out())
                 .isEqualTo("5003 znodes copied\n");
         assertThat(tree(other, "/half")).isEqualTo(tree(client, "/large"));
-        assertThat(other.exists("/half.incomplete").block(SOON)).isNull();
+        assertThat(other.raw().exists("/half.incomplete").block(SOON)).isNull();
     }
 
     @Test
@@ -201,16 +203,17 @@ class CopyCommandTest {
         FluxkeeperClient client = HERE.client();
         List<Acl> readable = List.of(
                 new Acl(Acl.ALL, new Identity("ip", "127.0.0.1")), new Acl(Acl.READ, new Identity("world", "anyone")));
-        client.create("/shared", null, CreateMode.PERSISTENT, readable).block(SOON);
-        client.create("/shared/open", null).block(SOON);
+        client.raw().create("/shared", null, CreateMode.PERSISTENT, readable).block(SOON);
+        client.raw().create("/shared/open", null).block(SOON);
 
         assertThat(here.run("cp", "-R", "/shared", "/opened").code()).isZero();
         assertThat(here.run("cp", "-R", "--acl", "/shared", "/same").code()).isZero();
 
-        assertThat(client.acl("/opened").block(SOON).acl()).isNull();
-        assertThat(client.acl("/same").block(SOON).acl()).isEqualTo(readable);
-        assertThat(client.acl("/same/open").block(SOON).acl()).isNull();
-        client.create(
+        assertThat(client.raw().acl("/opened").block(SOON).acl()).isNull();
+        assertThat(client.raw().acl("/same").block(SOON).acl()).isEqualTo(readable);
+        assertThat(client.raw().acl("/same/open").block(SOON).acl()).isNull();
+        client.raw()
+                .create(
                         "/shared/secret",
                         null,
                         CreateMode.PERSISTENT,
@@ -222,6 +225,6 @@ class CopyCommandTest {
                         "",
                         "fluxkeeper: NO_AUTH: you may not read /shared/secret, so the copy would be incomplete\n"));
         await().atMost(SOON)
-                .until(() -> client.exists("/lacks").blockOptional(SOON).isEmpty());
+                .until(() -> client.raw().exists("/lacks").blockOptional(SOON).isEmpty());
     }
 }

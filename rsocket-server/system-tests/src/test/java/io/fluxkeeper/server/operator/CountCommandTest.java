@@ -31,20 +31,21 @@ class CountCommandTest {
         FluxkeeperClient client = FLUXKEEPER.client();
         commands = new CommandLines(FLUXKEEPER.ensemble().addresses());
         commands.awaitSettings();
-        client.create("/app", new byte[7]).block(SOON);
-        client.create("/app/wide", null).block(SOON);
+        client.raw().create("/app", new byte[7]).block(SOON);
+        client.raw().create("/app/wide", null).block(SOON);
         for (int page = 0; page < 3; page++) {
             int first = page * 900;
-            client.multi(IntStream.range(first, first + 900)
+            client.raw()
+                    .multi(IntStream.range(first, first + 900)
                             .<Operation>mapToObj(i -> create("/app/wide/%04d".formatted(i), 1))
                             .toList())
                     .block(SOON);
         }
-        client.create("/app/wide/2699/deep", new byte[1_000]).block(SOON);
-        client.create("/app/wide/2699/deep/er", new byte[50]).block(SOON);
-        client.create("/app/small", new byte[3]).block(SOON);
-        client.create("/app/small/a", new byte[2_000]).block(SOON);
-        client.create("/app/leaf", new byte[3]).block(SOON);
+        client.raw().create("/app/wide/2699/deep", new byte[1_000]).block(SOON);
+        client.raw().create("/app/wide/2699/deep/er", new byte[50]).block(SOON);
+        client.raw().create("/app/small", new byte[3]).block(SOON);
+        client.raw().create("/app/small/a", new byte[2_000]).block(SOON);
+        client.raw().create("/app/leaf", new byte[3]).block(SOON);
     }
 
     private static Operation create(String path, int bytes) {
@@ -87,8 +88,9 @@ class CountCommandTest {
     @Test
     void unreadableZnodesAreReported() {
         FluxkeeperClient client = FLUXKEEPER.client();
-        client.create("/shut", null).block(SOON);
-        client.create(
+        client.raw().create("/shut", null).block(SOON);
+        client.raw()
+                .create(
                         "/shut/in",
                         new byte[5],
                         CreateMode.PERSISTENT,

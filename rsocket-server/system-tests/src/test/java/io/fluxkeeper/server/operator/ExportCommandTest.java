@@ -117,8 +117,8 @@ class ExportCommandTest {
         FluxkeeperClient client =
                 FluxkeeperClient.builder().addresses(shell.address()).connect().block(SOON);
         Flux.range(1_000, 1_000)
-                .flatMap(i ->
-                        client.createWithParents("/busy/" + i, "x".repeat(1_000).getBytes(StandardCharsets.UTF_8)))
+                .flatMap(i -> client.raw()
+                        .createWithParents("/busy/" + i, "x".repeat(1_000).getBytes(StandardCharsets.UTF_8)))
                 .blockLast(SOON);
         Disposable writes = Flux.range(0, 100_000)
                 .map(i -> i.toString().getBytes(StandardCharsets.UTF_8))
@@ -126,7 +126,7 @@ class ExportCommandTest {
                         value -> client.multi()
                                 .set("/busy/1000", value, -1)
                                 .set("/busy/1999", value, -1)
-                                .commit(),
+                                .run(),
                         4)
                 .subscribe();
         try {

@@ -60,12 +60,12 @@ class HandoverCommandTest {
                 .addresses(ensemble.addresses().stream().map(Object::toString).toArray(String[]::new))
                 .connect()
                 .block(SOON);
-        client.create("/count", null).block(SOON);
+        client.raw().create("/count", null).block(SOON);
         AtomicBoolean over = new AtomicBoolean();
         CompletableFuture<Integer> writer = CompletableFuture.supplyAsync(() -> {
             int writes = 0;
             while (!over.get()) {
-                client.set("/count", null).block(SOON);
+                client.raw().set("/count", null).block(SOON);
                 writes++;
             }
             return writes;
@@ -78,7 +78,7 @@ class HandoverCommandTest {
 
         assertThat(named).isEqualTo(new Run(0, "peer " + successor + " leads\n", ""));
         assertThat(any.out()).matches("\\{\"from\":" + successor + ",\"to\":[123],\"millis\":[0-9]+}\n");
-        assertThat(client.get("/count").block(SOON).stat().version()).isEqualTo(writer.get());
+        assertThat(client.raw().get("/count").block(SOON).stat().version()).isEqualTo(writer.get());
         client.close().block(SOON);
     }
 

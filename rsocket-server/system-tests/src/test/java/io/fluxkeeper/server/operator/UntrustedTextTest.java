@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
-import io.fluxkeeper.client.recipe.lock.Locks;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
@@ -50,10 +50,10 @@ class UntrustedTextTest {
                 .authenticate("digest", HOSTILE + ":secret")
                 .connect()
                 .block(SOON);
-        client.createWithParents(PATH, DATA.getBytes(UTF_8)).block(SOON);
-        client.create("/acl", null, CreateMode.PERSISTENT, ACL).block(SOON);
-        Locks.of(client)
-                .acquire(LockSpec.exclusive("/lock").heldBy("eve" + OVERRIDE))
+        client.raw().createWithParents(PATH, DATA.getBytes(UTF_8)).block(SOON);
+        client.raw().create("/acl", null, CreateMode.PERSISTENT, ACL).block(SOON);
+        DistributedLock.of(LockSpec.exclusive("/lock").heldBy("eve" + OVERRIDE))
+                .acquire(client)
                 .block(SOON);
     }
 
@@ -129,7 +129,7 @@ class UntrustedTextTest {
     }
 
     private static List<Acl> aclOf(String path) {
-        return client.acl(path).block(SOON).acl();
+        return client.raw().acl(path).block(SOON).acl();
     }
 
     private static void succeeds(Run run) {

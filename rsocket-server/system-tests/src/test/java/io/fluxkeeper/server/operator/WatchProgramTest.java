@@ -70,11 +70,11 @@ class WatchProgramTest {
 
     @Test
     void programRunsForEachChangeInOrderWithTheChangeInItsEnvironment() throws Exception {
-        Zxid before = client.sync().block(SOON).zxid();
+        Zxid before = client.raw().sync().block(SOON).zxid();
         byte[] binary = {0, -1, 10, 'x'};
-        Zxid created = client.create("/a", binary).block(SOON).zxid();
-        client.set("/a", "two\n".getBytes(UTF_8)).block(SOON);
-        client.delete("/a").block(SOON);
+        Zxid created = client.raw().create("/a", binary).block(SOON).zxid();
+        client.raw().set("/a", "two\n".getBytes(UTF_8)).block(SOON);
+        client.raw().delete("/a").block(SOON);
 
         Run run = watch(
                 before,
@@ -91,9 +91,9 @@ class WatchProgramTest {
 
     @Test
     void programFailureIsReportedAndDoesNotEndTheWatch() throws Exception {
-        Zxid before = client.sync().block(SOON).zxid();
-        Zxid created = client.create("/a", null).block(SOON).zxid();
-        client.set("/a", null).block(SOON);
+        Zxid before = client.raw().sync().block(SOON).zxid();
+        Zxid created = client.raw().create("/a", null).block(SOON).zxid();
+        client.raw().set("/a", null).block(SOON);
 
         Run run = watch(before, "--count 2", "echo x >> " + log() + "; [ $FLUXKEEPER_TYPE = DATA_CHANGED ] || exit 3");
 
@@ -111,11 +111,11 @@ class WatchProgramTest {
     /** The service terminates a stream whose subscriber stalls for too long. Here the program exceeds that timeout. */
     @Test
     void aSlowProgramMissesNothing() throws Exception {
-        Zxid before = client.sync().block(SOON).zxid();
-        client.create("/a", null).block(SOON);
+        Zxid before = client.raw().sync().block(SOON).zxid();
+        client.raw().create("/a", null).block(SOON);
         int sets = 60;
         for (int i = 0; i < sets; i++) {
-            client.set("/a", null).block(SOON);
+            client.raw().set("/a", null).block(SOON);
         }
         Run run = watch(
                 before,
@@ -128,8 +128,8 @@ class WatchProgramTest {
 
     @Test
     void programIsStoppedWithTheWatch() throws Exception {
-        Zxid before = client.sync().block(SOON).zxid();
-        client.create("/a", null).block(SOON);
+        Zxid before = client.raw().sync().block(SOON).zxid();
+        client.raw().create("/a", null).block(SOON);
         String script = "trap 'echo stopped >> " + log() + "; exit 0' TERM; echo started >> " + log()
                 + "; while :; do sleep 0.02; done";
         int[] code = {-1};

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
-import io.fluxkeeper.client.recipe.lock.Locks;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
@@ -36,7 +36,6 @@ import reactor.core.publisher.Mono;
 class CuratorWaitQueueTest {
     private static RecipeFixture scene;
     private static FluxkeeperClient client;
-    private static Locks locks;
     private static CuratorFramework curator;
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -48,7 +47,6 @@ class CuratorWaitQueueTest {
     static void start() throws InterruptedException {
         scene = new RecipeFixture();
         client = scene.client();
-        locks = Locks.of(client);
         curator = CuratorFrameworkFactory.newClient(
                 scene.server.zooKeeperAddress().orElseThrow().toString(), new RetryForever(100));
         curator.start();
@@ -81,7 +79,7 @@ class CuratorWaitQueueTest {
         awaitZnodes(path, 2 + znodesBehindCurator);
         line.add(theirs("3", recipe, path));
         awaitZnodes(path, 3 + znodesBehindCurator);
-        assertThat(locks.line(path).blockFirst(SOON)).hasSize(4);
+        assertThat(DistributedLock.of(path).line(client).blockFirst(SOON)).hasSize(4);
 
         List<String> expected = new ArrayList<>();
         for (AutoCloseable holder : line) {
@@ -97,7 +95,9 @@ class CuratorWaitQueueTest {
     void nativeAndCuratorReadersShareTheLock() throws Exception {
         try (var first = theirs("0", CuratorRecipe.READ, "/readers")) {
             await().atMost(SOON).until(() -> holders.size() == 1);
-            Lease second = locks.acquire(LockSpec.shared("/readers")).block(SOON);
+            Lease second = DistributedLock.of(LockSpec.shared("/readers"))
+                    .acquire(client)
+                    .block(SOON);
             CuratorRecipe.READ.hold(
                     curator,
                     "/readers",
@@ -115,7 +115,12 @@ class CuratorWaitQueueTest {
             lock.readLock().acquire();
             lock.writeLock().release();
             awaitZnodes("/downgrade", 4);
-            assertThat(locks.line("/downgrade").blockFirst(SOON).get(1).name()).isEqualTo("writer");
+            assertThat(DistributedLock.of("/downgrade")
+                            .line(client)
+                            .blockFirst(SOON)
+                            .get(1)
+                            .name())
+                    .isEqualTo("writer");
             assertThat(holders).isEmpty();
             lock.readLock().release();
             await().atMost(SOON).until(() -> !holders.isEmpty());
@@ -127,24 +132,26 @@ class CuratorWaitQueueTest {
     void olderAndCurrentClientsRespectEachOthersQueuePosition() throws Exception {
         String start = "/earlier/in"
                 + Long.toHexString(
-                        client.create("/earlier", null).block(SOON).zxid().value());
-        Mono<ZnodePath> entering = client.create(start + "-sole-lock-", null, CreateMode.EPHEMERAL_SEQUENTIAL)
+                        client.raw().create("/earlier", null).block(SOON).zxid().value());
+        Mono<ZnodePath> entering = client.raw()
+                .create(start + "-sole-lock-", null, CreateMode.EPHEMERAL_SEQUENTIAL)
                 .map(created -> created.path());
         ZnodePath holder = entering.block(SOON);
         ZnodePath impatient = entering.block(SOON);
         try (var waiting = ours("ours", LockSpec.exclusive("/earlier"))) {
             awaitZnodes("/earlier", 3);
-            client.delete(impatient.value()).block(SOON);
+            client.raw().delete(impatient.value()).block(SOON);
             awaitZnodes("/earlier", 2);
             assertThat(holders).isEmpty();
             assertThat(scene.children("/earlier").get(0)).endsWith("-sole-lock-0000000002");
-            client.delete(holder.value()).block(SOON);
+            client.raw().delete(holder.value()).block(SOON);
             await().atMost(SOON).until(() -> !holders.isEmpty());
         }
     }
 
     private AutoCloseable ours(String name, LockSpec spec) {
-        return locks.using(spec, fence -> Mono.never().doFirst(() -> holders.add(name)))
+        return DistributedLock.of(spec)
+                .using(client, fence -> Mono.never().doFirst(() -> holders.add(name)))
                 .subscribe()::dispose;
     }
 

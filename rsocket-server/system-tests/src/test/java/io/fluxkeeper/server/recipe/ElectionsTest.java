@@ -36,6 +36,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 @Timeout(120)
+@SuppressWarnings("deprecation") // covers the deprecated entry points, and through them their replacements
 class ElectionsTest {
     private static RecipeFixture scene;
 

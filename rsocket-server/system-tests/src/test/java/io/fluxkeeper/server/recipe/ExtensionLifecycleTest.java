@@ -56,7 +56,8 @@ class ExtensionLifecycleTest {
         assertThatThrownBy(WithNested.fluxkeeper::ensemble).isInstanceOf(IllegalStateException.class);
         EmbeddedEnsemble ensemble = WithNested.ensembles.iterator().next();
         assertThat(ensemble.peers()).allMatch(peer -> ensemble.peer(peer).isEmpty());
-        assertThatThrownBy(() -> WithNested.client.exists("/").block(SOON)).hasMessage("the client is closed");
+        assertThatThrownBy(() -> WithNested.client.raw().exists("/").block(SOON))
+                .hasMessage("the client is closed");
     }
 
     static class WithNested {
@@ -69,13 +70,13 @@ class ExtensionLifecycleTest {
         @BeforeAll
         static void make() {
             client = fluxkeeper.client();
-            client.create("/made", null).block(SOON);
+            client.raw().create("/made", null).block(SOON);
         }
 
         static void look() {
             ensembles.add(fluxkeeper.ensemble());
-            assertThat(client.exists("/made").block(SOON)).isNotNull();
-            assertThat(fluxkeeper.client().exists("/made").block(SOON)).isNotNull();
+            assertThat(client.raw().exists("/made").block(SOON)).isNotNull();
+            assertThat(fluxkeeper.client().raw().exists("/made").block(SOON)).isNotNull();
         }
 
         @Test
@@ -124,7 +125,7 @@ class ExtensionLifecycleTest {
                         .findFirst()
                         .orElseThrow();
                 other.sessionStates().blockLast(SOON);
-                client.exists("/").block(SOON);
+                client.raw().exists("/").block(SOON);
             }
         }
 
@@ -152,7 +153,7 @@ class ExtensionLifecycleTest {
             assertThat(List.copyOf(fluxkeeper.ensemble().peers()))
                     .allMatch(peer -> fluxkeeper.ensemble().peer(peer).isPresent());
             fluxkeeper.killLeader();
-            fluxkeeper.client().exists("/").block(SOON);
+            fluxkeeper.client().raw().exists("/").block(SOON);
         }
 
         @Test

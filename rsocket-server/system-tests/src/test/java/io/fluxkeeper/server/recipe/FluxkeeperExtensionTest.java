@@ -24,7 +24,7 @@ class FluxkeeperExtensionTest {
         FluxkeeperClient client = fluxkeeper.client();
         PeerId before = fluxkeeper.ensemble().leader().orElseThrow();
         fluxkeeper.killLeader();
-        client.create("/after-the-leader", null).block(SOON);
+        client.raw().create("/after-the-leader", null).block(SOON);
         assertThat(fluxkeeper.ensemble().leader()).isPresent().get().isNotEqualTo(before);
         fluxkeeper.restartKilled();
         assertThat(fluxkeeper.ensemble().peer(before)).isPresent();
@@ -33,13 +33,13 @@ class FluxkeeperExtensionTest {
     @Test
     void disconnectsAClientAndExpiresItsSession() {
         FluxkeeperClient client = fluxkeeper.client();
-        client.create("/of-the-session", null, CreateMode.EPHEMERAL).block(SOON);
+        client.raw().create("/of-the-session", null, CreateMode.EPHEMERAL).block(SOON);
         fluxkeeper.cutOff(client);
         await().atMost(SOON).until(() -> client.sessionStates().blockFirst(SOON) instanceof SessionState.Suspended);
         fluxkeeper.reconnect(client);
-        assertThat(client.exists("/of-the-session").block(SOON)).isNotNull();
+        assertThat(client.raw().exists("/of-the-session").block(SOON)).isNotNull();
         fluxkeeper.expireSession(client);
-        assertThat(client.exists("/of-the-session").block(SOON)).isNull();
+        assertThat(client.raw().exists("/of-the-session").block(SOON)).isNull();
     }
 
     @Test
@@ -52,12 +52,12 @@ class FluxkeeperExtensionTest {
         fluxkeeper.removePeer(first);
 
         assertThat(fluxkeeper.ensemble().peers()).hasSize(3).contains(added).doesNotContain(first);
-        client.create("/with-other-peers", null, CreateMode.EPHEMERAL).block(SOON);
+        client.raw().create("/with-other-peers", null, CreateMode.EPHEMERAL).block(SOON);
         FluxkeeperClient later = fluxkeeper.client();
-        later.create("/of-a-later-client", null, CreateMode.EPHEMERAL).block(SOON);
+        later.raw().create("/of-a-later-client", null, CreateMode.EPHEMERAL).block(SOON);
         fluxkeeper.expireSession(later);
         fluxkeeper.expireSession(client); // the client may have discovered the real addresses by now
-        assertThat(client.exists("/with-other-peers").block(SOON)).isNull();
+        assertThat(client.raw().exists("/with-other-peers").block(SOON)).isNull();
     }
 
     @Test

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
-import io.fluxkeeper.client.recipe.lock.Locks;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.config.ConfigKey;
@@ -77,8 +77,8 @@ class HandoverTest {
     private void measure(List<FluxkeeperClient> clients) {
         List<String> rows = new ArrayList<>();
         for (LockSpec spec : List.of(LockSpec.exclusive("/exclusive"), LockSpec.permits("/permits", 1, 1))) {
-            clients.get(0).create(spec.toString(), null).block(SOON);
-            clients.forEach(client -> Locks.of(client).acquire(spec).subscribe(leases::add));
+            clients.get(0).raw().create(spec.toString(), null).block(SOON);
+            clients.forEach(client -> DistributedLock.of(spec).acquire(client).subscribe(leases::add));
             awaitLine(clients.get(0), spec, CLIENTS);
             Map<String, Long> many = handOver();
             rows.add(CLIENTS + " wait for " + spec + ": " + many);
@@ -100,9 +100,13 @@ class HandoverTest {
      */
     private static void awaitLine(FluxkeeperClient client, LockSpec spec, int places) {
         await().atMost(SOON)
-                .until(() ->
-                        client.children(spec.toString()).block(SOON).names().size() == places
-                                && client.status().block(SOON).watches() == places);
+                .until(() -> client.raw()
+                                        .children(spec.toString())
+                                        .block(SOON)
+                                        .names()
+                                        .size()
+                                == places
+                        && client.admin().status().block(SOON).watches() == places);
     }
 
     /** Returns the counts of requests and events during the handovers. */

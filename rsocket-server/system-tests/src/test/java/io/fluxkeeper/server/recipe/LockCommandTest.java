@@ -8,9 +8,9 @@ import static org.awaitility.Awaitility.await;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.cli.Cli;
 import io.fluxkeeper.client.recipe.lock.Contender;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
-import io.fluxkeeper.client.recipe.lock.Locks;
 import io.fluxkeeper.server.FluxkeeperServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -107,8 +107,7 @@ class LockCommandTest {
                 .addresses(server.clientAddress().toString())
                 .connect()
                 .block(SOON);
-        Locks locks = Locks.of(client);
-        Lease lease = locks.acquire(LockSpec.shared("/a")).block(SOON);
+        Lease lease = DistributedLock.of(LockSpec.shared("/a")).acquire(client).block(SOON);
         assertThat(run("lock", "-n", "/a", "--", "true")).isEqualTo(1);
         assertThat(said.toString(UTF_8))
                 .isEqualTo("fluxkeeper: the lock on /a is already held" + System.lineSeparator());
@@ -117,7 +116,7 @@ class LockCommandTest {
         CompletableFuture<Integer> waiting =
                 CompletableFuture.supplyAsync(() -> run("lock", "--name", "me", "/a", "--", "true"));
         await().atMost(SOON)
-                .until(() -> locks.line("/a").blockFirst(SOON).stream()
+                .until(() -> DistributedLock.of("/a").line(client).blockFirst(SOON).stream()
                         .map(Contender::name)
                         .toList()
                         .equals(List.of("", "me")));

@@ -27,6 +27,7 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 @Timeout(120)
+@SuppressWarnings("deprecation") // covers the deprecated entry points, and through them their replacements
 class LocksTest {
     private static RecipeFixture scene;
     private static FluxkeeperClient client;

@@ -33,6 +33,7 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 @Timeout(120)
+@SuppressWarnings("deprecation") // covers the deprecated entry points, and through them their replacements
 class MembersTest {
     private static RecipeFixture scene;
     private static FluxkeeperClient client;

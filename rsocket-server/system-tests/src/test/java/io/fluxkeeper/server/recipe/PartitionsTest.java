@@ -130,7 +130,7 @@ class PartitionsTest {
         Disposable ten =
                 Partitions.of("/count", 10).join(client, Worker.named("a")).subscribe();
         Partitions same = Partitions.of("/count", 10);
-        await().atMost(SOON).until(() -> client.exists("/count/workers").block(SOON) != null);
+        await().atMost(SOON).until(() -> client.raw().exists("/count/workers").block(SOON) != null);
         awaitSizes(client, same, 10);
         assertThatThrownBy(() -> Partitions.of("/count", 11)
                         .join(client, Worker.named("b"))

@@ -150,7 +150,8 @@ class QueuesAndBarriersTest {
         Disposable gone = barrier.pass(client).subscribe();
         barrier.pass(client).doOnSuccess(now -> passed.add(1)).subscribe();
         await().atMost(SOON)
-                .until(() -> client.children("/barriers/start/waiting")
+                .until(() -> client.raw()
+                                .children("/barriers/start/waiting")
                                 .onErrorComplete()
                                 .blockOptional(SOON)
                                 .map(list -> list.names().size())

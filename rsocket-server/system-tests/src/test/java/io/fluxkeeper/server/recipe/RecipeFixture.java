@@ -47,6 +47,7 @@ final class RecipeFixture implements AutoCloseable {
 
     List<String> children(String path) {
         return clients.get(0)
+                .raw()
                 .children(path, Freshness.linearizable())
                 .block(SOON)
                 .names();

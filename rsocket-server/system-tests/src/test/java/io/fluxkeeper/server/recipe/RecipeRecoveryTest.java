@@ -89,7 +89,7 @@ class RecipeRecoveryTest {
     @BeforeEach
     void begin(TestInfo test) {
         root = "/" + test.getTestMethod().orElseThrow().getName();
-        user.create(root, null).block(SOON);
+        user.raw().create(root, null).block(SOON);
         one = client("127.0.0.1:" + ways.get(0).port(), REQUEST);
         two = client("127.0.0.1:" + ways.get(1).port(), REQUEST);
         recipes = new RunningRecipes(root, one, two, user);
@@ -123,7 +123,7 @@ class RecipeRecoveryTest {
     void recipesRecoverAfterAllZnodesAreDeletedManually() {
         for (int round = 0; round < 2; round++) {
             Flux.fromIterable(znodes())
-                    .concatMap(path -> user.delete(path).onErrorComplete())
+                    .concatMap(path -> user.raw().delete(path).onErrorComplete())
                     .blockLast(SOON);
         }
         expectAllToWork();
@@ -172,8 +172,8 @@ class RecipeRecoveryTest {
         copy(directory, copy);
         startAgain();
         for (int i = 0; i < 50; i++) {
-            user.create(root + "/later-", null).onErrorComplete().block(SOON);
-            user.set(root, new byte[] {(byte) i}).block(SOON);
+            user.raw().create(root + "/later-", null).onErrorComplete().block(SOON);
+            user.raw().set(root, new byte[] {(byte) i}).block(SOON);
         }
         ensemble.kill(PEER).block(SOON);
         delete(directory);
@@ -201,7 +201,8 @@ class RecipeRecoveryTest {
     void recipesRecoverFromSessionExpiry() {
         ways.forEach(FaultyProxy::cut);
         await().atMost(SOON)
-                .until(() -> user.children(root + "/group").block(SOON).names().isEmpty());
+                .until(() ->
+                        user.raw().children(root + "/group").block(SOON).names().isEmpty());
         ways.forEach(FaultyProxy::heal);
         expectAllToWork();
     }
@@ -210,26 +211,28 @@ class RecipeRecoveryTest {
     @Test
     void recipesRecoverFromAFullTree() {
         String filling = root + "-filling";
-        user.create(filling, null).block(SOON);
+        user.raw().create(filling, null).block(SOON);
         byte[] inTheHeap = new byte[BlobRef.LENGTH_MIN - 1];
         for (int batch : new int[] {100, 10, 1}) {
             List<Operation> creates = Collections.nCopies(
                     batch,
                     new Operation.Create(
                             filling + "/" + "n".repeat(100), inTheHeap, CreateMode.PERSISTENT_SEQUENTIAL, null));
-            assertThatThrownBy(
-                            () -> user.multi(creates).repeat(TREE_BYTES / 1_000).blockLast(SOON))
+            assertThatThrownBy(() ->
+                            user.raw().multi(creates).repeat(TREE_BYTES / 1_000).blockLast(SOON))
                     .hasMessageStartingWith("TREE_FULL");
         }
-        assertThatThrownBy(() ->
-                        user.create(filling + "/" + "n".repeat(200), inTheHeap).block(SOON))
+        assertThatThrownBy(() -> user.raw()
+                        .create(filling + "/" + "n".repeat(200), inTheHeap)
+                        .block(SOON))
                 .hasMessageStartingWith("TREE_FULL");
         Flux.fromIterable(znodes())
-                .concatMap(path -> user.delete(path).onErrorComplete())
+                .concatMap(path -> user.raw().delete(path).onErrorComplete())
                 .blockLast(SOON);
         Mono.delay(OUTAGE).block(SOON);
-        user.childNames(ChildrenSpec.of(filling))
-                .flatMap(name -> user.delete(filling + "/" + name))
+        user.raw()
+                .childNames(ChildrenSpec.of(filling))
+                .flatMap(name -> user.raw().delete(filling + "/" + name))
                 .blockLast(SOON);
         expectAllToWork();
     }

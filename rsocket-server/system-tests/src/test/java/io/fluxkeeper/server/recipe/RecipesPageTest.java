@@ -75,18 +75,20 @@ class RecipesPageTest {
 
     @Test
     void lockExamplesWork() {
-        client.create("/accounts", null).block(SOON);
-        client.create("/accounts/7", "100".getBytes(UTF_8)).block(SOON);
+        client.raw().create("/accounts", null).block(SOON);
+        client.raw().create("/accounts/7", "100".getBytes(UTF_8)).block(SOON);
         Flux.range(1, 5).flatMap(amount -> LockExamples.deposit(client, amount)).blockLast(SOON);
-        assertThat(client.get("/accounts/7").block(SOON).data()).asString().isEqualTo("115");
+        assertThat(client.raw().get("/accounts/7").block(SOON).data())
+                .asString()
+                .isEqualTo("115");
         assertThat(LockExamples.report(client, Mono.just("done")).block(SOON)).isEqualTo("done");
     }
 
     @Test
     void leaderElectionExamplesWork() {
-        client.create("/clock", null).block(SOON);
+        client.raw().create("/clock", null).block(SOON);
         Disposable candidate = LeaderExamples.tick(client, "a").subscribe();
-        await().atMost(SOON).until(() -> client.get("/clock").block(SOON).data() != null);
+        await().atMost(SOON).until(() -> client.raw().get("/clock").block(SOON).data() != null);
         assertThat(LeaderExamples.leader(client).blockFirst(SOON)).isEqualTo("a");
         candidate.dispose();
         scene.expectNothingLeftAt("/offices/clock");

@@ -14,7 +14,7 @@ import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.client.cli.Cli;
-import io.fluxkeeper.client.recipe.lock.Locks;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.ReadOperation;
@@ -48,7 +48,7 @@ class RootPathTest {
         await("the service has raised its semantics version")
                 .atMost(SOON)
                 .ignoreExceptionsInstanceOf(BadRequestException.class)
-                .until(() -> whole.createOrGet("/teams", null).block(SOON) != null);
+                .until(() -> whole.raw().createOrGet("/teams", null).block(SOON) != null);
     }
 
     @AfterAll
@@ -63,24 +63,29 @@ class RootPathTest {
     @Test
     void rootIsCreatedAndPathsAreRelativeToIt() {
         FluxkeeperClient client = below("/teams/new/calls");
-        assertThat(client.create("/a", null).block(SOON).path()).hasToString("/a");
-        assertThat(client.create("/", null, CreateMode.EPHEMERAL_SEQUENTIAL)
+        assertThat(client.raw().create("/a", null).block(SOON).path()).hasToString("/a");
+        assertThat(client.raw()
+                        .create("/", null, CreateMode.EPHEMERAL_SEQUENTIAL)
                         .block(SOON)
                         .path())
                 .hasToString("/0000000001");
         client.withoutRoot()
+                .raw()
                 .create("/teams/new/calls-not", null, CreateMode.EPHEMERAL)
                 .block(SOON);
-        client.set("/a", ONE).block(SOON);
+        client.raw().set("/a", ONE).block(SOON);
 
-        assertThat(whole.get("/teams/new/calls/a").block(SOON).text()).isEqualTo("1");
-        assertThat(client.getInParts("/a", 1, Freshness.local()).blockLast(SOON).text())
+        assertThat(whole.raw().get("/teams/new/calls/a").block(SOON).text()).isEqualTo("1");
+        assertThat(client.raw()
+                        .getInParts("/a", 1, Freshness.local())
+                        .blockLast(SOON)
+                        .text())
                 .isEqualTo("1");
-        assertThat(client.childNames(ChildrenSpec.of("/")).toIterable()).containsExactly("0000000001", "a");
-        assertThat(client.list(ChildrenSpec.of("/"), true).blockLast(SOON).text())
+        assertThat(client.raw().childNames(ChildrenSpec.of("/")).toIterable()).containsExactly("0000000001", "a");
+        assertThat(client.raw().list(ChildrenSpec.of("/"), true).blockLast(SOON).text())
                 .isEqualTo("1");
         assertThat(client.ephemerals().map(ZnodePath::value).toIterable()).containsExactly("/0000000001");
-        assertThatThrownBy(() -> client.get("/b").block(SOON))
+        assertThatThrownBy(() -> client.raw().get("/b").block(SOON))
                 .hasMessageContaining("/teams/new/calls/b")
                 .isInstanceOfSatisfying(
                         NoNodeException.class,
@@ -88,9 +93,10 @@ class RootPathTest {
     }
 
     @Test
+    @SuppressWarnings("deprecation") // checks the reply that commit() returns
     void pathsInMultiAndMultiReadAreRelativeToTheRoot() {
         FluxkeeperClient client = below("/teams/multi");
-        Zxid created = client.create("/a", ONE).block(SOON).zxid();
+        Zxid created = client.raw().create("/a", ONE).block(SOON).zxid();
         var chosen = client.when(
                         Condition.exists("/a"),
                         Condition.absent("/teams"),
@@ -120,7 +126,7 @@ class RootPathTest {
                 new ReadOperation.Exists(c),
                 new ReadOperation.Children(c),
                 new ReadOperation.GetAcl(c));
-        assertThat(client.multiRead(reads).block(SOON).results())
+        assertThat(client.raw().multiRead(reads).block(SOON).results())
                 .extracting("stat.czxid")
                 .containsOnly(done.zxid());
     }
@@ -129,7 +135,7 @@ class RootPathTest {
     void rootPrefixIsStrippedFromEventsOnlyOnce() {
         FluxkeeperClient client = below("/twice");
         Zxid before = client.lastSeen();
-        client.create("/twice", null).block(SOON);
+        client.raw().create("/twice", null).block(SOON);
 
         assertThat(client.observe("/")
                         .ofType(TreeEvent.Present.class)
@@ -145,36 +151,41 @@ class RootPathTest {
     @Test
     void aQuotaOnTheRootLimitsTheTeam() {
         FluxkeeperClient client = below("/teams/quota");
-        client.setQuota("/", new QuotaLimits(null, null, 1L, null)).block(SOON);
+        client.admin().setQuota("/", new QuotaLimits(null, null, 1L, null)).block(SOON);
 
-        assertThat(whole.quota("/teams/quota").block(SOON).limits().hardCount()).isEqualTo(1);
-        assertThatThrownBy(() -> client.create("/a", null).block(SOON)).hasMessageContaining("QUOTA_EXCEEDED");
+        assertThat(whole.admin().quota("/teams/quota").block(SOON).limits().hardCount())
+                .isEqualTo(1);
+        assertThatThrownBy(() -> client.raw().create("/a", null).block(SOON)).hasMessageContaining("QUOTA_EXCEEDED");
     }
 
     @Test
     void locksUnderDifferentRootsAreIndependentAndRecreateADeletedRoot() {
-        Locks first = Locks.of(below("/gone/first"));
-        Locks second = Locks.of(below("/gone/second"));
-        whole.deleteSubtree("/gone").blockLast(SOON);
+        FluxkeeperClient first = below("/gone/first");
+        FluxkeeperClient second = below("/gone/second");
+        whole.raw().deleteSubtree("/gone").blockLast(SOON);
 
-        first.usingLock(
-                        "/lock",
-                        outer -> second.usingLock("/lock", fence -> fence.write(multi -> multi.set("/", ONE, -1))))
+        DistributedLock.of("/lock")
+                .using(
+                        first,
+                        outer -> DistributedLock.of("/lock")
+                                .using(second, fence -> fence.run(multi -> multi.set("/", ONE, -1))))
                 .blockLast(SOON);
 
-        assertThat(whole.get("/gone/second").block(SOON).text()).isEqualTo("1");
+        assertThat(whole.raw().get("/gone/second").block(SOON).text()).isEqualTo("1");
         scene.expectNothingLeftAt("/gone/first/lock");
     }
 
     @Test
     void aRootThatCannotBeCreatedFailsConnectingAndLeavesNoSession() {
-        whole.createWithParents("/closed/given", null).block(SOON);
-        whole.setAcl("/closed", List.of(new Acl(Acl.READ, Acl.OPEN.identity()))).block(SOON);
-        below("/closed/given").create("/a", null).block(SOON);
-        int sessions = whole.status().block(SOON).sessions();
+        whole.raw().createWithParents("/closed/given", null).block(SOON);
+        whole.raw()
+                .setAcl("/closed", List.of(new Acl(Acl.READ, Acl.OPEN.identity())))
+                .block(SOON);
+        below("/closed/given").raw().create("/a", null).block(SOON);
+        int sessions = whole.admin().status().block(SOON).sessions();
 
         assertThatThrownBy(() -> below("/closed/other")).hasMessageContainingAll("NO_AUTH", "/closed");
-        assertThat(whole.status().block(SOON).sessions()).isEqualTo(sessions);
+        assertThat(whole.admin().status().block(SOON).sessions()).isEqualTo(sessions);
     }
 
     @Test
@@ -184,7 +195,8 @@ class RootPathTest {
                 .hasMessage("a client must have only one root, not both /a and /b");
         FluxkeeperClient client = below("/teams/wrong");
         for (String path : List.of("x", "", "/../x")) {
-            assertThatThrownBy(() -> client.create(path, null).block(SOON)).isInstanceOf(BadRequestException.class);
+            assertThatThrownBy(() -> client.raw().create(path, null).block(SOON))
+                    .isInstanceOf(BadRequestException.class);
         }
     }
 
@@ -194,7 +206,7 @@ class RootPathTest {
         assertThat(run(0, "/cli", "create", "/zookeeper", "ours")).isEqualToIgnoringNewLines("/zookeeper");
         assertThat(run(0, "/cli", "export", "/")).contains("\"/zookeeper\"");
         run(0, "/cli", "cp", "-r", "/", "/", "--to", address("/copy"));
-        assertThat(whole.get("/copy/zookeeper").block(SOON).text()).isEqualTo("ours");
+        assertThat(whole.raw().get("/copy/zookeeper").block(SOON).text()).isEqualTo("ours");
 
         assertThat(run(2, "/cli", "cp", "-r", "--replace", "/zookeeper", "/cli", "--to", address("")))
                 .contains("source and destination are in the same ensemble");

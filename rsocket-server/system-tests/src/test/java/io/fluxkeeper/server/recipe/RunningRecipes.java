@@ -6,15 +6,14 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.barrier.Barrier;
 import io.fluxkeeper.client.recipe.barrier.Latch;
 import io.fluxkeeper.client.recipe.config.Setting;
-import io.fluxkeeper.client.recipe.leader.Elections;
+import io.fluxkeeper.client.recipe.leader.Election;
 import io.fluxkeeper.client.recipe.lock.Contender;
-import io.fluxkeeper.client.recipe.lock.LockSpec;
-import io.fluxkeeper.client.recipe.lock.Locks;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.member.Choice;
-import io.fluxkeeper.client.recipe.member.Groups;
+import io.fluxkeeper.client.recipe.member.Group;
+import io.fluxkeeper.client.recipe.member.ServiceDirectory;
 import io.fluxkeeper.client.recipe.member.ServiceInstance;
 import io.fluxkeeper.client.recipe.member.ServicePicker;
-import io.fluxkeeper.client.recipe.member.Services;
 import io.fluxkeeper.client.recipe.partition.Partitions;
 import io.fluxkeeper.client.recipe.partition.Worker;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
@@ -89,26 +88,27 @@ final class RunningRecipes implements AutoCloseable {
             String name = client == one ? "one" : "two";
             start(
                     "elections",
-                    Elections.of(client)
+                    Election.of(root + "/office")
+                            .candidate(name)
                             .lead(
-                                    LockSpec.exclusive(root + "/office").heldBy(name),
+                                    client,
                                     term -> Flux.never()
                                             .doOnSubscribe(begins -> leading.add(name))
                                             .doFinally(end -> leading.remove(name))));
         }
         AtomicReference<List<String>> seen = new AtomicReference<>(List.of());
-        start("candidates", Elections.of(one).candidates(root + "/office").doOnNext(all -> seen.set(names(all))));
+        start("candidates", Election.of(root + "/office").candidates(one).doOnNext(all -> seen.set(names(all))));
         proofs.put(
                 "elections",
-                is(Elections.of(user)
-                        .candidates(root + "/office")
+                is(Election.of(root + "/office")
+                        .candidates(user)
                         .next()
                         .map(candidates -> candidates.size() == 2
                                 && leading.equals(Set.of(candidates.get(0).name())))));
         proofs.put(
                 "candidates",
-                is(Elections.of(user)
-                        .candidates(root + "/office")
+                is(Election.of(root + "/office")
+                        .candidates(user)
                         .next()
                         .map(candidates -> candidates.size() == 2 && seen.get().equals(names(candidates)))));
     }
@@ -120,12 +120,13 @@ final class RunningRecipes implements AutoCloseable {
     /** One client holds a lock until it is told to finish, while the other waits. */
     private void locks() {
         AtomicInteger had = new AtomicInteger();
-        Disposable holder =
-                Locks.of(one).usingLock(root + "/lock", fence -> Flux.never()).subscribe(each -> {}, lost -> {});
-        is(Locks.of(one).line(root + "/lock").next().map(line -> line.size() == 1))
+        Disposable holder = DistributedLock.of(root + "/lock")
+                .using(one, fence -> Flux.never())
+                .subscribe(each -> {}, lost -> {});
+        is(DistributedLock.of(root + "/lock").line(one).next().map(line -> line.size() == 1))
                 .block(SOON);
-        working.add(Locks.of(two)
-                .usingLock(root + "/lock", fence -> Mono.fromRunnable(had::incrementAndGet))
+        working.add(DistributedLock.of(root + "/lock")
+                .using(two, fence -> Mono.fromRunnable(had::incrementAndGet))
                 .subscribe(each -> {}, failure -> ended.put("locks", "it ended with " + failure)));
         proofs.put("locks", is(Mono.fromSupplier(() -> {
             holder.dispose();
@@ -138,29 +139,29 @@ final class RunningRecipes implements AutoCloseable {
             start(
                     "members",
                     Flux.usingWhen(
-                            Groups.of(one).join(root + "/group", "m" + i, null),
+                            Group.of(root + "/group").join(one, "m" + i, null),
                             joined -> Flux.never(),
                             each -> each.leave()));
         }
         AtomicInteger seen = new AtomicInteger();
-        start("members seen", Groups.of(two).members(root + "/group").doOnNext(all -> seen.set(all.size())));
-        proofs.put("members", is(Groups.of(user).members(root + "/group").next().map(all -> all.size() == MEMBERS)));
+        start("members seen", Group.of(root + "/group").members(two).doOnNext(all -> seen.set(all.size())));
+        proofs.put("members", is(Group.of(root + "/group").members(user).next().map(all -> all.size() == MEMBERS)));
         proofs.put("members seen", is(Mono.fromSupplier(() -> seen.get() == MEMBERS)));
     }
 
     private void services() {
-        Services services = Services.of(one, root + "/services");
+        ServiceDirectory services = ServiceDirectory.of(root + "/services");
         start(
                 "services",
-                services.register(ServiceInstance.of("web", "a", "10.0.0.1", 80))
+                services.register(one, ServiceInstance.of("web", "a", "10.0.0.1", 80))
                         .thenMany(Flux.never()));
-        ServicePicker picker = Services.of(two, root + "/services").picker("web", Choice.ROUND_ROBIN);
+        ServicePicker picker = ServiceDirectory.of(root + "/services").picker(two, "web", Choice.ROUND_ROBIN);
         working.add(picker);
         AtomicInteger port = new AtomicInteger(1_000);
         proofs.put("services", Mono.defer(() -> {
             int other = port.incrementAndGet();
-            return Services.of(user, root + "/services")
-                    .register(ServiceInstance.of("web", "b" + other, "10.0.0.2", other))
+            return ServiceDirectory.of(root + "/services")
+                    .register(user, ServiceInstance.of("web", "b" + other, "10.0.0.2", other))
                     .then(is(Flux.range(0, 3 + other - 1_000)
                             .concatMap(i -> picker.pick())
                             .map(ServiceInstance::port)

@@ -46,11 +46,12 @@ class SettingsTest {
         Disposable following = setting.values(client).subscribe(seen::add);
         setting.set(client, new Limits(1, "fast")).block(SOON);
         await().atMost(SOON).until(() -> seen.size() == 1);
-        client.set("/config/limits", bytes("{\"requests\": \"many\"}")).block(SOON);
+        client.raw().set("/config/limits", bytes("{\"requests\": \"many\"}")).block(SOON);
         await().atMost(SOON).until(() -> failures.size() == 1);
-        client.delete("/config/limits").block(SOON);
+        client.raw().delete("/config/limits").block(SOON);
         setting.set(client, new Limits(2, "slow")).block(SOON);
-        client.set("/config/limits", bytes("{\"requests\": 3, \"mode\": \"new\", \"added\": \"later\"}"))
+        client.raw()
+                .set("/config/limits", bytes("{\"requests\": 3, \"mode\": \"new\", \"added\": \"later\"}"))
                 .block(SOON);
         await().atMost(SOON).until(() -> seen.contains(new Limits(3, "new")));
 
@@ -72,7 +73,7 @@ class SettingsTest {
         assertThat(pace.get()).isEqualTo(7);
         setting.set(client, 8).block(SOON);
         await().atMost(SOON).until(() -> pace.get() == 8);
-        client.delete("/live/pace").block(SOON);
+        client.raw().delete("/live/pace").block(SOON);
         setting.set(client, 9).block(SOON);
         await().atMost(SOON).until(() -> pace.get() == 9);
         pace.close();
@@ -84,8 +85,8 @@ class SettingsTest {
     @Test
     void sameValueIsEmittedAgainAfterInvalidDataIsFixed() {
         FluxkeeperClient client = fluxkeeper.client();
-        client.create("/mended", null).block(SOON);
-        client.create("/mended/requests", bytes("1")).block(SOON);
+        client.raw().create("/mended", null).block(SOON);
+        client.raw().create("/mended/requests", bytes("1")).block(SOON);
         List<String> told = new CopyOnWriteArrayList<>();
         Disposable following = Setting.of("/mended", Limits.class)
                 .whenInvalid(invalid -> told.add("invalid"))
@@ -94,7 +95,7 @@ class SettingsTest {
         List<String> expected = List.of("good", "invalid", "good");
         List<String> values = List.of("1", "many", "1");
         for (int i = 0; i < values.size(); i++) {
-            client.set("/mended/requests", bytes(values.get(i))).block(SOON);
+            client.raw().set("/mended/requests", bytes(values.get(i))).block(SOON);
             int changes = i + 1;
             await().atMost(SOON).until(() -> told.equals(expected.subList(0, changes)));
         }
@@ -104,12 +105,12 @@ class SettingsTest {
     @Test
     void subtreeMapsToAnObjectAndATransactionToOneUpdate() {
         FluxkeeperClient client = fluxkeeper.client();
-        client.create("/app", null).block(SOON);
-        client.create("/app/debug", bytes("true")).block(SOON);
-        client.create("/app/db", null).block(SOON);
-        client.create("/app/db/host", bytes("10.0.0.1")).block(SOON);
-        client.create("/app/db/port", bytes("5432")).block(SOON);
-        client.create("/app/db/replicas", bytes("[\"a\", \"b\"]")).block(SOON);
+        client.raw().create("/app", null).block(SOON);
+        client.raw().create("/app/debug", bytes("true")).block(SOON);
+        client.raw().create("/app/db", null).block(SOON);
+        client.raw().create("/app/db/host", bytes("10.0.0.1")).block(SOON);
+        client.raw().create("/app/db/port", bytes("5432")).block(SOON);
+        client.raw().create("/app/db/replicas", bytes("[\"a\", \"b\"]")).block(SOON);
         List<Application> seen = new CopyOnWriteArrayList<>();
         Disposable following =
                 Setting.of("/app", Application.class).treeValues(client).subscribe(seen::add);
@@ -117,7 +118,7 @@ class SettingsTest {
         client.multi()
                 .set("/app/db/host", bytes("10.0.0.2"), -1)
                 .set("/app/db/port", bytes("5433"), -1)
-                .commit()
+                .run()
                 .block(SOON);
         await().atMost(SOON).until(() -> seen.size() == 2);
 
@@ -148,7 +149,7 @@ class SettingsTest {
         assertThat(numbers.get(client).block(SOON)).isNull();
         numbers.set(client, List.of(1, 2)).block(SOON);
         assertThat(numbers.get(client).block(SOON)).containsExactly(1, 2);
-        client.set("/wrong/numbers", bytes("null")).block(SOON);
+        client.raw().set("/wrong/numbers", bytes("null")).block(SOON);
         assertThatThrownBy(() -> numbers.get(client).block(SOON))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessage("/wrong/numbers is null");

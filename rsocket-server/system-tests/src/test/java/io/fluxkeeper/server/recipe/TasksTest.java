@@ -65,7 +65,7 @@ class TasksTest {
         assertThatThrownBy(() -> squares.submit(client, numbers(3)).block(SOON))
                 .isInstanceOf(NodeExistsException.class);
         squares.delete(client).block(SOON);
-        assertThat(client.exists("/runs/squares").block(SOON)).isNull();
+        assertThat(client.raw().exists("/runs/squares").block(SOON)).isNull();
     }
 
     @Test
@@ -111,19 +111,20 @@ class TasksTest {
         tasks.submit(client, List.of(1_000)).block(SOON);
         QuotaLimits full = new QuotaLimits(null, null, null, 0L);
         await().atMost(SOON) // until the new ensemble supports quotas
-                .until(() -> client.setQuota("/runs/limited", QuotaLimits.NONE)
+                .until(() -> client.admin()
+                        .setQuota("/runs/limited", QuotaLimits.NONE)
                         .thenReturn(true)
                         .onErrorReturn(BadRequestException.class, false)
                         .block(SOON));
         AtomicInteger tries = new AtomicInteger();
         Disposable working = tasks.work(client, Worker.named("w"), task -> {
                     tries.incrementAndGet();
-                    return client.setQuota("/runs/limited", full).thenReturn("x".repeat(task.input()));
+                    return client.admin().setQuota("/runs/limited", full).thenReturn("x".repeat(task.input()));
                 })
                 .subscribe();
         await().atMost(SOON).until(() -> tries.get() == 1);
         Mono.delay(Duration.ofSeconds(1))
-                .then(client.deleteQuota("/runs/limited"))
+                .then(client.admin().deleteQuota("/runs/limited"))
                 .block(SOON);
 
         assertThat(tasks.results(client).blockLast(SOON)).hasSize(1_000);

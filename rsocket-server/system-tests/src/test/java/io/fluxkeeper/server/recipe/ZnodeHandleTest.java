@@ -50,7 +50,7 @@ class ZnodeHandleTest {
     static void awaitTheNewestVersion() {
         FluxkeeperClient client = SCENE.client();
         await().atMost(SOON)
-                .until(() -> client.settings().block(SOON).settings().stream()
+                .until(() -> client.admin().settings().block(SOON).settings().stream()
                         .anyMatch(setting -> setting.name().equals(SemanticsVersion.SETTING)
                                 && setting.value() == SemanticsVersion.known()));
     }
@@ -63,8 +63,8 @@ class ZnodeHandleTest {
                 .flatMap(racing -> limits.put(ZnodeData.json(new Limits(7))))
                 .blockLast(SOON);
 
-        assertThat(limits.json(Limits.class).block(SOON)).isEqualTo(new Limits(7));
-        assertThat(limits.json(new TypeReference<Map<String, Long>>() {}).block(SOON))
+        assertThat(limits.value(Limits.class).block(SOON)).isEqualTo(new Limits(7));
+        assertThat(limits.value(new TypeReference<Map<String, Long>>() {}).block(SOON))
                 .containsEntry("requests", 7L);
         assertThat(limits.get().block(SOON).version()).isEqualTo(2);
         assertThatThrownBy(() -> limits.set(null, 1).block(SOON)).isInstanceOf(BadVersionException.class);
@@ -132,7 +132,7 @@ class ZnodeHandleTest {
     void invalidJsonErrorNamesThePathAndTheReason(String data, String reason) {
         ZnodeHandle wrong = client.at("/wrong");
         assertThatThrownBy(() -> wrong.put(ZnodeData.text(data))
-                        .then(wrong.json(Limits.class))
+                        .then(wrong.value(Limits.class))
                         .block(SOON))
                 .hasMessageContainingAll("/wrong: the data is not a valid", "Limits", reason);
     }
@@ -171,8 +171,8 @@ class ZnodeHandleTest {
 
         assertThat(List.of(
                         client.at("/shown/a").get().block(SOON),
-                        client.get("/shown/a").block(SOON),
-                        client.list(ChildrenSpec.of("/shown"), true).blockLast(SOON),
+                        client.raw().get("/shown/a").block(SOON),
+                        client.raw().list(ChildrenSpec.of("/shown"), true).blockLast(SOON),
                         client.observe("/shown/a").skip(1).blockFirst(SOON),
                         group.members(client).blockFirst(SOON)))
                 .allSatisfy(result -> assertThat(result.toString()).contains("data=\"grün\\n\""));

@@ -48,6 +48,7 @@ import java.util.stream.Stream;
  *
  * <p>{@code write-programs} in the resources runs {@link #main} with the classes of a released version.
  */
+@SuppressWarnings("deprecation") // also runs with the client of an earlier release
 final class PublicApi {
     /** One type from each package whose public types are API. */
     private static final List<Class<?>> ROOTS = List.of(

@@ -69,12 +69,13 @@ class ReleasedEnsembleTest {
             found.addAll(next);
             assertThat(found).isEqualTo(said(released, false));
 
-            client.set("/config/null", "written by this version".getBytes(UTF_8), 0)
+            client.raw()
+                    .set("/config/null", "written by this version".getBytes(UTF_8), 0)
                     .block(SOON);
-            Zxid created = client.exists("/config/null").block(SOON).czxid();
+            Zxid created = client.raw().exists("/config/null").block(SOON).czxid();
             assertThat(savedByTheConsole("/config/null", created.next())).isEqualTo(409);
             assertThat(savedByTheConsole("/config/null", created)).isEqualTo(200);
-            client.delete("/設定/naïve name with blanks", 0).block(SOON);
+            client.raw().delete("/設定/naïve name with blanks", 0).block(SOON);
             List<String> written = tree(client);
             assertThat(written).hasSize(found.size() - 1);
             client.close().block(SOON);
@@ -121,10 +122,10 @@ class ReleasedEnsembleTest {
         Map<String, Long> newest = Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known());
         await().atMost(SOON) // until the leader is connected to all peers
                 .ignoreExceptionsInstanceOf(BadRequestException.class)
-                .until(() -> operator.changeSettings(newest).block(SOON) != null);
+                .until(() -> operator.admin().changeSettings(newest).block(SOON) != null);
         assertThat(refusedToStranger()).as("in the newest version").isEmpty();
 
-        operator.changeSettings(Map.of("enforceAcls", 1L)).block(SOON);
+        operator.admin().changeSettings(Map.of("enforceAcls", 1L)).block(SOON);
         boolean guarded = released.ensemble().stream().anyMatch(line -> line.startsWith("znode " + GUARDED + " "));
         assertThat(refusedToStranger()).isEqualTo(guarded ? List.of(GUARDED) : List.of());
         FluxkeeperClient stranger = asStranger().withoutSession().connect().block(SOON);
@@ -134,14 +135,14 @@ class ReleasedEnsembleTest {
 
     private void keepsItsUsersAclsAndQuotas(FluxkeeperClient operator) {
         assertThat(refusedToStranger()).containsExactly(GUARDED);
-        assertThat(operator.acl("/subjects").block(SOON).acl())
+        assertThat(operator.raw().acl("/subjects").block(SOON).acl())
                 .contains(new Acl(Acl.ALL, new Identity("x509", "CN=ann,O=Example")));
         FluxkeeperClient anna =
                 asStranger().authenticate("user", "anna:secret").connect().block(SOON);
         try {
-            anna.set("/anna", null).block(SOON);
-            assertThatThrownBy(() -> anna.get("/subjects").block(SOON)).hasMessageContaining("NO_AUTH");
-            assertThatThrownBy(() -> anna.create("/limited/child", null).block(SOON))
+            anna.raw().set("/anna", null).block(SOON);
+            assertThatThrownBy(() -> anna.raw().get("/subjects").block(SOON)).hasMessageContaining("NO_AUTH");
+            assertThatThrownBy(() -> anna.raw().create("/limited/child", null).block(SOON))
                     .hasMessageContaining("QUOTA_EXCEEDED");
         } finally {
             anna.close().block(SOON);
@@ -151,12 +152,13 @@ class ReleasedEnsembleTest {
     /** Sets each child of {@code /config}. */
     private List<String> refusedToStranger() {
         FluxkeeperClient stranger = asStranger().connect().block(SOON);
-        List<String> paths = stranger.children("/config").block(SOON).names().stream()
+        List<String> paths = stranger.raw().children("/config").block(SOON).names().stream()
                 .map(name -> "/config/" + name)
                 .toList();
         assertThat(paths).isNotEmpty();
         List<String> refused = Flux.fromIterable(paths)
-                .flatMapSequential(path -> stranger.set(path, null)
+                .flatMapSequential(path -> stranger.raw()
+                        .set(path, null)
                         .then(Mono.<String>empty())
                         .onErrorReturn(e -> e instanceof RefusedException r && r.code() == ErrorCode.NO_AUTH, path))
                 .collectList()
@@ -189,7 +191,7 @@ class ReleasedEnsembleTest {
 
     private FluxkeeperClient connect() {
         FluxkeeperClient client = addressed().withoutSession().connect().block(SOON);
-        client.sync().block(SOON);
+        client.raw().sync().block(SOON);
         return client;
     }
 
@@ -206,8 +208,8 @@ class ReleasedEnsembleTest {
 
     private static List<String> tree(FluxkeeperClient client) {
         return StateText.znodes(
-                path -> client.get(path).block(SOON),
-                path -> client.children(path).block(SOON));
+                path -> client.raw().get(path).block(SOON),
+                path -> client.raw().children(path).block(SOON));
     }
 
     /** Creates the sequential znodes that the released version created next, and reports them in the same format. */
@@ -217,7 +219,8 @@ class ReleasedEnsembleTest {
             if (line.startsWith("next ")) {
                 String path = line.split(" ")[1];
                 lines.add("next " + path + " "
-                        + client.create(path, null, CreateMode.PERSISTENT_SEQUENTIAL)
+                        + client.raw()
+                                .create(path, null, CreateMode.PERSISTENT_SEQUENTIAL)
                                 .block(SOON)
                                 .path());
             }

@@ -29,6 +29,7 @@ import reactor.core.publisher.Mono;
  * version continues. This version must continue in the same way. Because it runs against both, this class may use only
  * the client's public API.
  */
+@SuppressWarnings("deprecation") // also runs with the client of an earlier release
 public final class Unfinished {
     /** The kinds of unfinished work, in the order in which to resume them. */
     public static final List<String> ALL =

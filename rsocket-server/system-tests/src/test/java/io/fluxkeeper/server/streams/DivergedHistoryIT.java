@@ -117,12 +117,14 @@ class DivergedHistoryIT {
     /** Uses a new client, which has seen only the service's current history. */
     private String write(String prefix, int count) {
         FluxkeeperClient writer = builder().connect().block(PATIENCE);
-        writer.create("/a", null)
+        writer.raw()
+                .create("/a", null)
                 .onErrorComplete(NodeExistsException.class::isInstance)
                 .block(PATIENCE);
         String last = "";
         for (int i = 0; i < count; i++) {
-            last = writer.create("/a/" + prefix + i, null)
+            last = writer.raw()
+                    .create("/a/" + prefix + i, null)
                     .block(PATIENCE)
                     .zxid()
                     .toString();
@@ -188,7 +190,7 @@ class DivergedHistoryIT {
                 .as("those of a session that is not there any more")
                 .isEqualTo(emptied ? OF_EACH_KIND : 0);
         if (!emptied) {
-            early.set("/a", null).block(PATIENCE); // its cxids continue from the restored session
+            early.raw().set("/a", null).block(PATIENCE); // its cxids continue from the restored session
         }
     }
 

@@ -67,11 +67,11 @@ class ManyWatchesIT {
 
     @Test
     void tensOfThousandsOfWatchesOfOneClientMissNothingWhenTheLeaderDies() {
-        writing.create("/many", null).block(PATIENCE);
+        writing.raw().create("/many", null).block(PATIENCE);
         for (int i = 0; i < WATCHES; i++) {
             watch("/many/" + i);
         }
-        watching.sync().block(PATIENCE);
+        watching.raw().sync().block(PATIENCE);
         Map<String, Queue<Zxid>> happened = new ConcurrentHashMap<>();
         change(happened, 0, CHANGES / 2);
         ensemble.kill(ensemble.leader().orElseThrow()).block(PATIENCE);
@@ -106,7 +106,8 @@ class ManyWatchesIT {
                 .flatMap(
                         i -> {
                             String path = "/many/" + (long) i * WATCHES / CHANGES;
-                            return writing.create(path, null)
+                            return writing.raw()
+                                    .create(path, null)
                                     .doOnNext(created -> happened.computeIfAbsent(
                                                     path, p -> new ConcurrentLinkedQueue<>())
                                             .add(created.zxid()));

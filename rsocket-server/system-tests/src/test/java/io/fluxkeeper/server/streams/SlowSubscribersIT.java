@@ -97,7 +97,7 @@ class SlowSubscribersIT {
         FluxkeeperClient lazyClient = connect(peer.toString());
         List<RSocket> deafClients = new ArrayList<>();
         try (FaultyProxy wire = FaultyProxy.withSmallBuffers(peer.port())) {
-            Zxid start = client.create("/a", null).block(PATIENCE).zxid();
+            Zxid start = client.raw().create("/a", null).block(PATIENCE).zxid();
             Digest healthy = new Digest(Long.MAX_VALUE);
             client.watch(watchedSince(start)).subscribe(healthy);
             List<Digest> slow = new ArrayList<>();
@@ -115,7 +115,7 @@ class SlowSubscribersIT {
                 watchAll(raw, start).subscribe(each);
             }
             slow.addAll(deaf);
-            client.set("/a", DATA).block(PATIENCE);
+            client.raw().set("/a", DATA).block(PATIENCE);
             await().atMost(PATIENCE).until(() -> slow.stream().allMatch(each -> each.count.get() >= 1));
             wire.hold(/* toTarget= */ false);
 
@@ -154,7 +154,7 @@ class SlowSubscribersIT {
     private static Mono<Long> timedWrite(FluxkeeperClient client) {
         return Mono.defer(() -> {
             long start = System.nanoTime();
-            return client.set("/a", DATA).map(done -> System.nanoTime() - start);
+            return client.raw().set("/a", DATA).map(done -> System.nanoTime() - start);
         });
     }
 

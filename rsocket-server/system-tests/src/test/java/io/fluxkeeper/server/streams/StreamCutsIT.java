@@ -76,9 +76,9 @@ class StreamCutsIT {
                 .retryDelay(Duration.ofMillis(5), Duration.ofMillis(50))
                 .connect()
                 .block(PATIENCE);
-        client.create(TOP, null).block(PATIENCE);
+        client.raw().create(TOP, null).block(PATIENCE);
         start = Flux.range(0, STANDING_ZNODES)
-                .flatMapSequential(i -> client.create(TOP + "/standing-" + i, bytes("standing")), 64)
+                .flatMapSequential(i -> client.raw().create(TOP + "/standing-" + i, bytes("standing")), 64)
                 .last()
                 .block(PATIENCE)
                 .zxid();

@@ -78,18 +78,21 @@ final class TreeWriter {
         if (there.add(path)) {
             return create(path, data);
         } else if (random.nextInt(4) > 0) {
-            return client.set(path, bytes(data))
+            return client.raw()
+                    .set(path, bytes(data))
                     .doOnNext(set -> confirm(set.zxid(), EventType.DATA_CHANGED, path, data))
                     .then();
         }
         there.remove(path);
-        return client.delete(path)
+        return client.raw()
+                .delete(path)
                 .doOnNext(deleted -> confirm(deleted.zxid(), EventType.DELETED, path, null))
                 .then();
     }
 
     private Mono<Void> create(String path, String data) {
-        return client.create(path, bytes(data))
+        return client.raw()
+                .create(path, bytes(data))
                 .doOnNext(created -> confirm(created.zxid(), EventType.CREATED, path, data))
                 .then();
     }

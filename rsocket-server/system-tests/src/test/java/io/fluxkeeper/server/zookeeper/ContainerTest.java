@@ -37,7 +37,8 @@ class ContainerTest {
                 .connect()
                 .block(SOON);
         long version = SemanticsVersion.known(); // a new ensemble raises its version asynchronously
-        settings.changeSettings(Map.of(SemanticsVersion.SETTING, version, "containerCheckMillis", 100L))
+        settings.admin()
+                .changeSettings(Map.of(SemanticsVersion.SETTING, version, "containerCheckMillis", 100L))
                 .block(SOON);
         String address = server.zooKeeperAddress().orElseThrow().toString();
         try (ZooKeeper client = new ZooKeeper(address, 10_000, event -> {})) {

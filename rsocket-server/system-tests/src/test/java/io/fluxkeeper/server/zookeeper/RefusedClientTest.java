@@ -60,7 +60,8 @@ class RefusedClientTest {
         // This client's session counts too. The setting needs a semantics version that is raised soon after bootstrap.
         await().atMost(SOON)
                 .ignoreExceptionsInstanceOf(BadRequestException.class)
-                .until(() -> operator.changeSettings(Map.of("sessionsMax", 2L))
+                .until(() -> operator.admin()
+                        .changeSettings(Map.of("sessionsMax", 2L))
                         .thenReturn(true)
                         .block(SOON));
         ZooKeeper first = new ZooKeeper(address, 10_000, event -> states.add(event.getState()));

@@ -40,7 +40,7 @@ class SlowClientTest {
                 .addresses(server.clientAddress().toString())
                 .connect()
                 .block(SOON);
-        writer.create("/large", new byte[VALUE_BYTES]).block(SOON);
+        writer.raw().create("/large", new byte[VALUE_BYTES]).block(SOON);
     }
 
     @AfterEach
@@ -102,7 +102,7 @@ class SlowClientTest {
     @Test
     void pipelinedLargeReadsAllSucceedOnTheNativePort() {
         assertThat(Flux.range(0, 100)
-                        .flatMap(i -> writer.get("/large"), 100)
+                        .flatMap(i -> writer.raw().get("/large"), 100)
                         .map(read -> read.data().length)
                         .collectList()
                         .block(SOON))

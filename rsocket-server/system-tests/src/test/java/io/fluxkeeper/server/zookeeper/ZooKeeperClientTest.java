@@ -276,7 +276,8 @@ class ZooKeeperClientTest {
                 .block(SOON);
         await().atMost(SOON) // supported once the semantics version is raised, soon after bootstrap
                 .ignoreExceptionsInstanceOf(BadRequestException.class)
-                .until(() -> operator.changeSettings(Map.of("sessionTimeoutMillisMax", 90_000L))
+                .until(() -> operator.admin()
+                        .changeSettings(Map.of("sessionTimeoutMillisMax", 90_000L))
                         .thenReturn(true)
                         .block(SOON));
         operator.close().block(SOON);

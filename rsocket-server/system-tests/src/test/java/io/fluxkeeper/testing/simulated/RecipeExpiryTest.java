@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.SessionExpiredException;
 import io.fluxkeeper.client.recipe.barrier.Barrier;
-import io.fluxkeeper.client.recipe.leader.Elections;
-import io.fluxkeeper.client.recipe.member.Groups;
+import io.fluxkeeper.client.recipe.leader.Election;
+import io.fluxkeeper.client.recipe.member.Group;
 import io.fluxkeeper.client.recipe.partition.Partitions;
 import io.fluxkeeper.client.recipe.partition.Worker;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
@@ -41,10 +41,10 @@ class RecipeExpiryTest {
         return Stream.of(
                 Named.of(
                         "election",
-                        (client, path, other) -> Elections.of(client)
-                                .lead(path, term -> Mono.just(1))
+                        (client, path, other) -> Election.of(path)
+                                .lead(client, term -> Mono.just(1))
                                 .next()),
-                Named.of("group", (client, path, other) -> Groups.of(client).join(path, "a", null)),
+                Named.of("group", (client, path, other) -> Group.of(path).join(client, "a", null)),
                 Named.of("barrier", (client, path, other) -> Barrier.of(path, 1).pass(client)),
                 Named.of("partitions", (client, path, other) -> firstPartition(client, path)),
                 Named.of("queue", RecipeExpiryTest::elementBehindAnUnreadableOne));

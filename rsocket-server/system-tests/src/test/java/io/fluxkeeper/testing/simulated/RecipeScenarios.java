@@ -11,14 +11,14 @@ import io.fluxkeeper.client.recipe.barrier.Barrier;
 import io.fluxkeeper.client.recipe.barrier.Latch;
 import io.fluxkeeper.client.recipe.config.Counter;
 import io.fluxkeeper.client.recipe.config.Setting;
-import io.fluxkeeper.client.recipe.leader.Elections;
+import io.fluxkeeper.client.recipe.leader.Election;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.LeaseLostException;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
-import io.fluxkeeper.client.recipe.lock.Locks;
-import io.fluxkeeper.client.recipe.member.Groups;
+import io.fluxkeeper.client.recipe.member.Group;
 import io.fluxkeeper.client.recipe.member.Member;
+import io.fluxkeeper.client.recipe.member.ServiceDirectory;
 import io.fluxkeeper.client.recipe.member.ServiceInstance;
-import io.fluxkeeper.client.recipe.member.Services;
 import io.fluxkeeper.client.recipe.partition.Partitions;
 import io.fluxkeeper.client.recipe.partition.Worker;
 import io.fluxkeeper.client.recipe.queue.SharedQueue;
@@ -97,16 +97,16 @@ final class RecipeScenarios {
     }
 
     private Flux<?> again(String name, FluxkeeperClient client, LockSpec spec, int weight) {
-        return Locks.of(client)
-                .using(spec, fence -> hold(name, "the lock", weight, longWork()))
+        return DistributedLock.of(spec)
+                .using(client, fence -> hold(name, "the lock", weight, longWork()))
                 .onErrorComplete(LeaseLostException.class)
                 .repeat();
     }
 
     private void elections() {
-        inTrouble((name, client) -> Elections.of(client)
+        inTrouble((name, client) -> Election.of("/office")
                 .lead(
-                        "/office",
+                        client,
                         term -> hold(
                                 name,
                                 "the office",
@@ -117,9 +117,9 @@ final class RecipeScenarios {
 
     private void groups() {
         Map<String, List<String>> seen = new TreeMap<>();
-        inTrouble((name, client) -> Groups.of(client)
-                .join("/group", name, null)
-                .thenMany(Groups.of(client).members("/group"))
+        inTrouble((name, client) -> Group.of("/group")
+                .join(client, name, null)
+                .thenMany(Group.of("/group").members(client))
                 .doOnNext(all ->
                         seen.put(name, all.stream().map(Member::name).sorted().toList())));
         survivorsSeeEachOther(seen);
@@ -127,9 +127,9 @@ final class RecipeScenarios {
 
     private void services() {
         Map<String, List<String>> seen = new TreeMap<>();
-        inTrouble((name, client) -> Services.of(client, "/services")
-                .register(ServiceInstance.of("billing", name, "127.0.0.1", 80))
-                .thenMany(Services.of(client, "/services").instances("billing"))
+        inTrouble((name, client) -> ServiceDirectory.of("/services")
+                .register(client, ServiceInstance.of("billing", name, "127.0.0.1", 80))
+                .thenMany(ServiceDirectory.of("/services").instances(client, "billing"))
                 .doOnNext(all -> seen.put(
                         name, all.stream().map(ServiceInstance::id).sorted().toList())));
         survivorsSeeEachOther(seen);

@@ -55,10 +55,12 @@ class SimulatedEnsembleTest {
             byte[] value = createLarge(ensemble, client);
             ensemble.runFor(ofSeconds(2 * (ensemble.seed() - 1))); // before or after the checkpoint, by seed
             ensemble.peers().forEach(ensemble::kill);
-            assertThatThrownBy(() -> ensemble.await(client.get("/large"))).isInstanceOf(NotReachableException.class);
+            assertThatThrownBy(() -> ensemble.await(client.raw().get("/large")))
+                    .isInstanceOf(NotReachableException.class);
             ensemble.restartKilled();
 
-            assertThat(ensemble.await(ensemble.client().get("/large")).data()).isEqualTo(value);
+            assertThat(ensemble.await(ensemble.client().raw().get("/large")).data())
+                    .isEqualTo(value);
         });
     }
 
@@ -70,7 +72,7 @@ class SimulatedEnsembleTest {
             FluxkeeperClient client = ensemble.client();
             byte[] value = createLarge(ensemble, client);
             ensemble.await(Flux.range(0, 1_500)
-                    .flatMap(n -> client.create("/n" + n, null))
+                    .flatMap(n -> client.raw().create("/n" + n, null))
                     .then());
             ensemble.runFor(ofSeconds(15)); // this many rows are checkpointed after ten seconds
 
@@ -79,7 +81,7 @@ class SimulatedEnsembleTest {
                 String address = ensemble.addresses().split(",")[behind.value() - 1];
                 FluxkeeperClient there = ensemble.await(
                         FluxkeeperClient.builder().addresses(address).connect());
-                assertThat(ensemble.await(there.get("/large")).data()).isEqualTo(value);
+                assertThat(ensemble.await(there.raw().get("/large")).data()).isEqualTo(value);
                 ensemble.kill(behind);
             }
             assertThat(ensemble.history()).anyMatch(line -> line.endsWith(behind + " has installed a snapshot"));
@@ -89,7 +91,7 @@ class SimulatedEnsembleTest {
     private static byte[] createLarge(SimulatedEnsemble ensemble, FluxkeeperClient client) {
         byte[] value = new byte[300_000];
         ensemble.random().nextBytes(value);
-        ensemble.await(client.create("/large", value));
+        ensemble.await(client.raw().create("/large", value));
         return value;
     }
 
@@ -121,14 +123,14 @@ class SimulatedEnsembleTest {
                     "a",
                     options -> options.sessionTimeout(ofSeconds(30)),
                     client -> client.sessionStates().doOnNext(states::add));
-            ensemble.await(process.client().create("/mine", null, CreateMode.EPHEMERAL));
+            ensemble.await(process.client().raw().create("/mine", null, CreateMode.EPHEMERAL));
             process.breakConnections();
             ensemble.runUntil(() -> states.contains(new SessionState.ReAttached()));
-            assertThat(ensemble.await(process.client().get("/mine"))).isNotNull();
+            assertThat(ensemble.await(process.client().raw().get("/mine"))).isNotNull();
 
             ensemble.killLeader();
             process.expireSession();
-            assertThatThrownBy(() -> ensemble.await(process.client().get("/mine")))
+            assertThatThrownBy(() -> ensemble.await(process.client().raw().get("/mine")))
                     .isInstanceOf(NoNodeException.class);
         });
     }
@@ -191,7 +193,8 @@ class SimulatedEnsembleTest {
                             .withoutSession()
                             .connect()
                             .delayUntil(own -> given.close())
-                            .flatMapMany(own -> own.create("/n", null, CreateMode.PERSISTENT_SEQUENTIAL)
+                            .flatMapMany(own -> own.raw()
+                                    .create("/n", null, CreateMode.PERSISTENT_SEQUENTIAL)
                                     .doOnError(unknown::add)
                                     .onErrorComplete(OutcomeUnknownException.class)
                                     .delaySubscription(ofSeconds(1))
@@ -219,8 +222,10 @@ class SimulatedEnsembleTest {
             ensemble.runFor(ofSeconds(10));
 
             assertThat(String.join("\n", ensemble.history())).containsPattern(told);
-            assertThat(ensemble.await(
-                            process.client().statusOfAllPeers(ofSeconds(1)).collectList()))
+            assertThat(ensemble.await(process.client()
+                            .admin()
+                            .statusOfAllPeers(ofSeconds(1))
+                            .collectList()))
                     .hasSize(3)
                     .allMatch(peer -> peer.status() != null && peer.status().serving());
         });

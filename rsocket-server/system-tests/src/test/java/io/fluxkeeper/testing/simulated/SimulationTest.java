@@ -70,13 +70,15 @@ class SimulationTest {
         return Stream.of(
                 mistake(
                         "use ensemble.await",
-                        ensemble -> ensemble.client().get("/").block()),
+                        ensemble -> ensemble.client().raw().get("/").block()),
                 mistake("timed out waiting for a result", ensemble -> ensemble.await(Mono.never())),
                 mistake("the peers are [1]", ensemble -> ensemble.kill(new PeerId(2))),
                 mistake("zero to 365 days", ensemble -> ensemble.runFor(Duration.ofSeconds(-1))),
                 mistake("is already in use", ensemble -> ensemble.start("peer 1", client -> Mono.empty())),
                 mistake("inside another", ensemble -> ONCE.run(inner -> {})),
-                mistake("the program of a has failed", ensemble -> run(ensemble, client -> client.get("/none"))),
+                mistake(
+                        "the program of a has failed",
+                        ensemble -> run(ensemble, client -> client.raw().get("/none"))),
                 mistake(
                         "only the scenario itself can wait",
                         ensemble -> run(ensemble, client -> Mono.just(ensemble.client()))),

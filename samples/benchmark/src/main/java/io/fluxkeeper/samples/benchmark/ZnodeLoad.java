@@ -50,15 +50,19 @@ final class ZnodeLoad implements ZnodeSource {
     @Override
     public void fill() {
         FluxkeeperClient client = clients.get(0);
-        client.create(Keys.ROOT, null)
+        client.raw()
+                .create(Keys.ROOT, null)
                 .onErrorComplete(NodeExistsException.class)
                 .thenMany(Flux.fromIterable(keys.all())
                         .flatMap(
-                                path -> client.create(path, value)
+                                path -> client.raw()
+                                        .create(path, value)
                                         .then()
                                         .onErrorResume(
                                                 NodeExistsException.class,
-                                                there -> client.set(path, value).then()),
+                                                there -> client.raw()
+                                                        .set(path, value)
+                                                        .then()),
                                 FILLING))
                 .then()
                 .block(PATIENCE);
@@ -67,11 +71,12 @@ final class ZnodeLoad implements ZnodeSource {
     /** Deletes the benchmark's znodes. */
     void clear() {
         FluxkeeperClient client = clients.get(0);
-        client.children(Keys.ROOT)
+        client.raw()
+                .children(Keys.ROOT)
                 .flatMapIterable(reply -> reply.names())
                 .map(name -> Keys.ROOT + "/" + name)
-                .flatMap(path -> client.delete(path).then().onErrorComplete(NoNodeException.class), FILLING)
-                .then(client.delete(Keys.ROOT))
+                .flatMap(path -> client.raw().delete(path).then().onErrorComplete(NoNodeException.class), FILLING)
+                .then(client.raw().delete(Keys.ROOT))
                 .block(PATIENCE);
     }
 
@@ -91,12 +96,12 @@ final class ZnodeLoad implements ZnodeSource {
 
     private OperationSource operations(FluxkeeperClient client, String own, SplittableRandom random) {
         return switch (options.workload) {
-            case GET -> () -> client.get(keys.any(random));
-            case SET -> () -> client.set(keys.any(random), value, Operation.ANY_VERSION);
+            case GET -> () -> client.raw().get(keys.any(random));
+            case SET -> () -> client.raw().set(keys.any(random), value, Operation.ANY_VERSION);
             case MIXED ->
                 () -> Keys.isRead(random)
-                        ? client.get(keys.any(random))
-                        : client.set(keys.any(random), value, Operation.ANY_VERSION);
+                        ? client.raw().get(keys.any(random))
+                        : client.raw().set(keys.any(random), value, Operation.ANY_VERSION);
             case CREATE -> new CreateAndDelete(client, own, value);
             case ECHO -> throw new IllegalArgumentException("the echo workload does not use znodes");
         };
@@ -122,7 +127,7 @@ final class ZnodeLoad implements ZnodeSource {
         @Override
         public Mono<?> next() {
             exists = !exists;
-            return exists ? client.create(path, value) : client.delete(path);
+            return exists ? client.raw().create(path, value) : client.raw().delete(path);
         }
     }
 }

@@ -10,7 +10,7 @@ import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.SessionState;
 import io.fluxkeeper.client.ZnodeCache;
 import io.fluxkeeper.client.recipe.config.Setting;
-import io.fluxkeeper.client.recipe.member.Groups;
+import io.fluxkeeper.client.recipe.member.Group;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
@@ -86,7 +86,7 @@ final class Board implements AutoCloseable {
         return Flux.merge(
                         stored(client),
                         applied(client),
-                        Groups.of(client).members(MEMBERS).map(members -> state -> state.withMembers(members)),
+                        Group.of(MEMBERS).members(client).map(members -> state -> state.withMembers(members)),
                         ensemble.peers().map(peers -> state -> state.withPeers(peers)),
                         client.sessionStates().map(session -> state -> state.withConnected(isConnected(session))))
                 .doOnError(failed -> LOG.warn("watching the ensemble failed; retrying: {}", failed.toString()))
@@ -135,7 +135,7 @@ final class Board implements AutoCloseable {
                 .create(Settings.PATH + "/limits/connections", text("20"), PERSISTENT)
                 .create(Settings.PATH + "/limits/requests", text("100"), PERSISTENT)
                 .create(Settings.PATH + "/maintenance", text("false"), PERSISTENT)
-                .commit()
+                .run()
                 .then()
                 .onErrorComplete(NodeExistsException.class);
     }

@@ -94,7 +94,12 @@ final class Ensemble implements AutoCloseable {
     Flux<List<State.Peer>> peers() {
         return Flux.interval(Duration.ZERO, LOOK)
                 .onBackpressureDrop()
-                .concatMap(tick -> client.statusOfAllPeers(LOOK).map(this::peer).collectList(), 0)
+                .concatMap(
+                        tick -> client.admin()
+                                .statusOfAllPeers(LOOK)
+                                .map(this::peer)
+                                .collectList(),
+                        0)
                 .distinctUntilChanged();
     }
 

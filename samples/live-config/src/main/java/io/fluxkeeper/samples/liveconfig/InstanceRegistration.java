@@ -1,6 +1,6 @@
 package io.fluxkeeper.samples.liveconfig;
 
-import io.fluxkeeper.client.recipe.member.Groups;
+import io.fluxkeeper.client.recipe.member.Group;
 import io.fluxkeeper.client.recipe.member.Membership;
 import java.nio.charset.StandardCharsets;
 import org.slf4j.Logger;
@@ -30,8 +30,8 @@ class InstanceRegistration {
     void join(ReactiveWebServerInitializedEvent started) {
         int port = started.getWebServer().getPort();
         String name = options.name() == null ? "app-" + port : options.name();
-        Groups.of(ensemble.client())
-                .join(Board.MEMBERS, name, about(port, 0))
+        Group.of(Board.MEMBERS)
+                .join(ensemble.client(), name, about(port, 0))
                 .flatMapMany(member ->
                         pages.counts().onBackpressureLatest().concatMap(count -> tell(member, about(port, count)), 0))
                 .subscribe(

@@ -64,7 +64,7 @@ class PageController {
             }
             byte[] data = text.getBytes(StandardCharsets.UTF_8);
             ZnodePath znode = ZnodePath.of(Settings.PATH + "/" + path);
-            return client.set(znode.value(), data, version).map(set -> State.Entry.of(znode, set.stat(), data));
+            return client.at(znode.value()).set(data, version).map(stat -> State.Entry.of(znode, stat, data));
         });
     }
 

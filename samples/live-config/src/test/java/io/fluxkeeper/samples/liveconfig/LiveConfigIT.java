@@ -155,7 +155,7 @@ class LiveConfigIT {
                 .block(PATIENCE);
         byte[] value = "x".repeat(State.VALUE_MAX).getBytes(StandardCharsets.UTF_8);
         Flux.range(0, 30)
-                .concatMap(i -> client.create(Settings.PATH + "/large-" + i, value))
+                .concatMap(i -> client.at(Settings.PATH + "/large-" + i).create(value))
                 .then(client.close())
                 .block(PATIENCE);
     }

@@ -4,12 +4,12 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.PeerStatus;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.WatchSpec;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.samples.processes.ChildProcess;
 import io.fluxkeeper.samples.processes.LocalEnsemble;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -83,14 +83,11 @@ public final class Quickstart {
                 "Peer %s leads epoch %d; their data is in %s.%n%n",
                 leader.peer(), leader.epoch(), ensemble.directory());
 
-        ServerReply.Created created = value(writer.create(PATH, bytes("rate=0")));
-        out.printf(
-                "Created %s in transaction %s. Watching it, and updating it %d times:%n",
-                PATH, created.zxid(), UPDATES);
+        Zxid created = value(writer.at(PATH).create("rate=0")).stat().czxid();
+        out.printf("Created %s in transaction %s. Watching it, and updating it %d times:%n", PATH, created, UPDATES);
         List<TreeEvent.Changed> seen = Collections.synchronizedList(new ArrayList<>());
         // Watch from the zxid of the create, so that no update is missed.
-        Mono<Void> allSeen = watcher.watch(
-                        WatchSpec.znode(PATH).after(created.zxid()).includingData())
+        Mono<Void> allSeen = watcher.watch(WatchSpec.znode(PATH).after(created).includingData())
                 .ofType(TreeEvent.Changed.class)
                 .publishOn(Schedulers.boundedElastic()) // printing may block, and the client's event loop must not
                 .doOnNext(event -> show(event, seen.size()))
@@ -118,7 +115,8 @@ public final class Quickstart {
     /** Writes the updates one at a time. The client fails over automatically, and each update is applied once. */
     private static void update(FluxkeeperClient writer, Pauses pauses, int first, int last) {
         Flux.range(first, last - first + 1)
-                .concatMap(i -> writer.set(PATH, bytes("rate=" + i))
+                .concatMap(i -> writer.at(PATH)
+                        .set("rate=" + i)
                         .doOnNext(done -> pauses.acknowledged())
                         .delayElement(PACE))
                 .then()
@@ -127,8 +125,8 @@ public final class Quickstart {
 
     private void show(TreeEvent.Changed event, int before) {
         if (before < SHOWN) {
-            String data = event.data() == null ? "nothing" : new String(event.data(), StandardCharsets.UTF_8);
-            out.printf("  %s: version %d is %s%n", event.zxid(), version(event), data);
+
+            out.printf("  %s: version %d is %s%n", event.zxid(), version(event), event.text());
         } else if (before == SHOWN) {
             out.println("  ...");
         }
@@ -154,7 +152,8 @@ public final class Quickstart {
 
     /** Polls the peers until one reports that it is the leader, and returns its status. */
     private static ServerReply.Status leader(FluxkeeperClient client) {
-        return value(client.statusOfAllPeers()
+        return value(client.admin()
+                .statusOfAllPeers()
                 .mapNotNull(PeerStatus::status)
                 .filter(status -> status.role().equals("LEADING"))
                 .next()
@@ -168,9 +167,5 @@ public final class Quickstart {
             throw new IllegalStateException("the request completed without a result");
         }
         return value;
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -92,7 +92,8 @@ public final class Peers implements AutoCloseable {
 
     /** Polls the peers until one reports that it is the leader, and returns its status. */
     private ServerReply.Status leader() {
-        return value(client.statusOfAllPeers()
+        return value(client.admin()
+                .statusOfAllPeers()
                 .mapNotNull(PeerStatus::status)
                 .filter(status -> status.role().equals("LEADING"))
                 .next()

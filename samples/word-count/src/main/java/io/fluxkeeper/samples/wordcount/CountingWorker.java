@@ -2,6 +2,7 @@ package io.fluxkeeper.samples.wordcount;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.partition.Worker;
 import io.fluxkeeper.client.recipe.task.Tasks;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /** A worker process that counts words. It may be killed at any moment. */
 final class CountingWorker {
@@ -51,10 +51,7 @@ final class CountingWorker {
     }
 
     private static Mono<Map<String, Long>> count(Path file) {
-        return Mono.fromCallable(() -> countWords(file))
-                .delaySubscription(PACE)
-                .subscribeOn(
-                        Schedulers.boundedElastic()); // reading a file blocks, and the client's event loop must not
+        return Work.blocking(() -> countWords(file)).delaySubscription(PACE);
     }
 
     private static Map<String, Long> countWords(Path file) throws IOException {

@@ -159,7 +159,8 @@ public final class WordCount {
     }
 
     private void killLeader(FluxkeeperClient client, LocalEnsemble ensemble) throws IOException, InterruptedException {
-        Integer leader = client.statusOfAllPeers()
+        Integer leader = client.admin()
+                .statusOfAllPeers()
                 .mapNotNull(PeerStatus::status)
                 .filter(status -> status.role().equals("LEADING"))
                 .map(status -> status.peer().value())

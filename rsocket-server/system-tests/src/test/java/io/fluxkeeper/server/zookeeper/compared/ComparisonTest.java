@@ -84,7 +84,7 @@ class ComparisonTest {
                 .addresses(ours.clientAddress().toString())
                 .connect()
                 .block(ScenarioContext.SOON);
-        client.changeSettings(settings).block(ScenarioContext.SOON);
+        client.admin().changeSettings(settings).block(ScenarioContext.SOON);
         client.close().block(ScenarioContext.SOON);
     }
 

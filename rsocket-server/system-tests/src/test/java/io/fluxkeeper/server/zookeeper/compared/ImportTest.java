@@ -218,8 +218,9 @@ class ImportTest {
             peers.start(2);
             peers.start(3);
             peers.start(1).ready().block(SOON);
-            assertThat(peers.ask(1, client -> client.children("/")).names()).containsExactly("closed", "zookeeper");
-            assertThatThrownBy(() -> peers.ask(1, client -> client.get("/closed")))
+            assertThat(peers.ask(1, client -> client.raw().children("/")).names())
+                    .containsExactly("closed", "zookeeper");
+            assertThatThrownBy(() -> peers.ask(1, client -> client.raw().get("/closed")))
                     .hasMessageContaining("NO_AUTH");
         }
     }

@@ -93,7 +93,7 @@ class DigestMd5Test {
                 .connect()
                 .block(SOON);
         await().atMost(SOON)
-                .until(() -> client.settings().block(SOON).settings().stream()
+                .until(() -> client.admin().settings().block(SOON).settings().stream()
                         .anyMatch(setting -> setting.name().equals("enforceAcls") && setting.value() == 1));
         client.close().block(SOON);
     }

@@ -1,0 +1,77 @@
+package io.fluxkeeper.client.recipe.config;
+
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import io.fluxkeeper.core.znode.Json;
+import io.fluxkeeper.core.znode.ZnodeData;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.lang.reflect.Type;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.StringJoiner;
+import java.util.function.Function;
+
+/**
+ * Writes a subtree as one JSON document. Leaves are copied verbatim, because parsing a number before its field's type
+ * is known would change it: the version {@code 1.10} would become {@code 1.1}.
+ */
+final class SubtreeJson {
+    private static final ObjectMapper TYPES = new ObjectMapper();
+
+    private SubtreeJson() {}
+
+    static byte[] of(ZnodePath top, SortedMap<ZnodePath, byte[]> znodes, Type type) {
+        return ZnodeData.text(node(top, znodes, TYPES.constructType(type)));
+    }
+
+    private static String node(ZnodePath path, SortedMap<ZnodePath, byte[]> znodes, JavaType type) {
+        List<ZnodePath> children = znodes.tailMap(path).keySet().stream()
+                .takeWhile(path::contains)
+                .filter(below -> path.equals(below.parent()))
+                .toList();
+        if (children.isEmpty()) {
+            return leaf(znodes.getOrDefault(path, new byte[0]), type);
+        }
+        Function<String, JavaType> fieldTypes = fieldTypes(type);
+        StringJoiner fields = new StringJoiner(",", "{", "}");
+        for (ZnodePath child : children) {
+            fields.add(quoted(child.name()) + ":" + node(child, znodes, fieldTypes.apply(child.name())));
+        }
+        return fields.toString();
+    }
+
+    private static String leaf(byte[] data, JavaType type) {
+        String text = new String(data, StandardCharsets.UTF_8);
+        JsonNode json = Json.parse(data);
+        if (type.isTypeOrSubTypeOf(CharSequence.class)) {
+            return quoted(json != null && json.isTextual() ? json.textValue() : text);
+        }
+        if (data.length == 0) {
+            return "{}";
+        }
+        return json == null ? quoted(text) : text;
+    }
+
+    /** A field that the codec names differently has an unknown type here, and is left to the codec. */
+    private static Function<String, JavaType> fieldTypes(JavaType type) {
+        if (type.isMapLikeType()) {
+            return name -> type.getContentType();
+        }
+        List<BeanPropertyDefinition> fields =
+                TYPES.getDeserializationConfig().introspect(type).findProperties();
+        return name -> fields.stream()
+                .filter(field -> field.getName().equals(name))
+                .map(BeanPropertyDefinition::getPrimaryType)
+                .findFirst()
+                .orElse(TypeFactory.unknownType());
+    }
+
+    private static String quoted(String text) {
+        return TextNode.valueOf(text).toString();
+    }
+}

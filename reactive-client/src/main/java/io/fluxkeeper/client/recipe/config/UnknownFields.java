@@ -1,0 +1,114 @@
+package io.fluxkeeper.client.recipe.config;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries the fields that a program does not know through its update of a JSON value. A field is unknown if decoding
+ * and encoding the stored value loses it. That works with any codec, and tells it from a field that the update removed.
+ */
+final class UnknownFields {
+    private static final ObjectMapper EXACT = new ObjectMapper()
+            .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
+
+    /** Limits the search for each array element, which runs on the event loop. */
+    private static final int SEARCH_MAX = 1_000;
+
+    private UnknownFields() {}
+
+    /**
+     * Returns {@code after} with the unknown fields; null if there are none, or the data is not JSON.
+     *
+     * @param before the stored value, decoded and encoded again
+     */
+    static byte @Nullable [] merge(byte[] stored, byte[] before, byte[] after) {
+        try {
+            JsonNode changed = EXACT.readTree(after);
+            JsonNode merged = merge(EXACT.readTree(stored), EXACT.readTree(before), changed);
+            return merged.equals(changed) ? null : EXACT.writeValueAsBytes(merged);
+        } catch (IOException notJson) {
+            return null;
+        }
+    }
+
+    private static JsonNode merge(JsonNode stored, JsonNode before, JsonNode after) {
+        if (stored.isObject() && before.isObject() && after.isObject()) {
+            ObjectNode merged = EXACT.createObjectNode();
+            stored.fieldNames().forEachRemaining(name -> {
+                if (!before.has(name) || after.has(name)) {
+                    merged.set(name, stored.get(name));
+                }
+            });
+            after.fieldNames()
+                    .forEachRemaining(
+                            name -> merged.set(name, merge(stored.path(name), before.path(name), after.get(name))));
+            return merged;
+        }
+        return stored.isArray() && before.isArray() && after.isArray() && stored.size() == before.size()
+                ? mergeElements(stored, before, after)
+                : after;
+    }
+
+    /**
+     * An unchanged element keeps its unknown fields wherever it moves. A changed one keeps those of the element that it
+     * replaces at the same index, provided that the two still agree on a field.
+     */
+    private static JsonNode mergeElements(JsonNode stored, JsonNode before, JsonNode after) {
+        if (before.equals(after)) {
+            return stored;
+        }
+        Map<JsonNode, Queue<Integer>> indexes = new HashMap<>();
+        for (int i = 0; i < before.size(); i++) {
+            indexes.computeIfAbsent(before.get(i), element -> new ArrayDeque<>())
+                    .add(i);
+        }
+        List<@Nullable Integer> origins = new ArrayList<>();
+        after.forEach(element ->
+                origins.add(indexes.getOrDefault(element, new ArrayDeque<>()).poll()));
+        Set<Integer> replaced = new HashSet<>();
+        indexes.values().forEach(replaced::addAll);
+        ArrayNode merged = EXACT.createArrayNode();
+        for (int i = 0; i < after.size(); i++) {
+            Integer origin = origins.get(i);
+            if (origin == null && replaced.contains(i) && agree(before.get(i), after.get(i))) {
+                origin = i;
+            }
+            JsonNode known = origin == null ? after.get(i) : before.get(origin);
+            merged.add(origin == null ? known : merge(storedForm(stored, origin, known), known, after.get(i)));
+        }
+        return merged;
+    }
+
+    /** Finds the stored element that was decoded to {@code known}. A set may have changed its index. */
+    private static JsonNode storedForm(JsonNode stored, int index, JsonNode known) {
+        for (int i = 0; i < Math.min(stored.size(), SEARCH_MAX); i++) {
+            JsonNode element = stored.get((index + i) % stored.size());
+            if (known.properties().stream()
+                    .allMatch(field -> field.getValue().isContainerNode()
+                            || !element.has(field.getKey())
+                            || field.getValue().equals(element.get(field.getKey())))) {
+                return element;
+            }
+        }
+        return stored.get(index);
+    }
+
+    private static boolean agree(JsonNode one, JsonNode other) {
+        return one.properties().stream().anyMatch(field -> field.getValue().equals(other.get(field.getKey())));
+    }
+}

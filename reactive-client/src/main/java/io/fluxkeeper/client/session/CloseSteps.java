@@ -1,0 +1,53 @@
+package io.fluxkeeper.client.session;
+
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import reactor.core.Disposable;
+import reactor.core.publisher.Mono;
+
+/** The steps that run before a session is closed. Thread-safe. */
+final class CloseSteps {
+    private static final Logger LOG = LoggerFactory.getLogger(CloseSteps.class);
+
+    /** Insertion-ordered, so that a simulation can be replayed. */
+    private final Set<Mono<Void>> steps = new LinkedHashSet<>();
+
+    private boolean started;
+
+    Disposable add(Mono<Void> step) {
+        Mono<Void> entry = step.doOnError(failure -> LOG.warn("a step before closing the client failed", failure))
+                .onErrorComplete();
+        synchronized (this) {
+            if (!started) {
+                steps.add(entry);
+                return () -> remove(entry);
+            }
+        }
+        return entry.subscribe();
+    }
+
+    private synchronized void remove(Mono<Void> entry) {
+        steps.remove(entry);
+    }
+
+    /** Runs all steps concurrently, and then {@code close}. Later calls do nothing. */
+    void run(Duration waitMax, Runnable close) {
+        List<Mono<Void>> all;
+        synchronized (this) {
+            if (started) {
+                return;
+            }
+            started = true;
+            all = List.copyOf(steps);
+        }
+        Mono<Void> overdue = Mono.delay(waitMax)
+                .doOnNext(late ->
+                        LOG.warn("closing the client although its work did not stop within {} ms", waitMax.toMillis()))
+                .then();
+        Mono.firstWithSignal(Mono.when(all), overdue).subscribe(null, noScheduler -> close.run(), close);
+    }
+}

@@ -1,0 +1,65 @@
+package io.fluxkeeper.client.support;
+
+import io.fluxkeeper.client.Codec;
+import io.fluxkeeper.core.znode.ZnodeData;
+import java.io.IOException;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.Type;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A codec bound to one type. Every failure is an {@link IllegalArgumentException}. */
+public record TypedCodec<T>(Codec codec, Type type) {
+    private static final byte[] NULL = ZnodeData.text("null");
+
+    public byte[] write(@Nullable T value) {
+        try {
+            return value == null ? NULL.clone() : codec.encode(value, type);
+        } catch (IOException | RuntimeException failure) {
+            throw invalid("cannot serialize ", failure);
+        }
+    }
+
+    @SuppressWarnings("unchecked") // the codec returns an instance of the type
+    public @Nullable T read(byte @Nullable [] data) {
+        try {
+            return Arrays.equals(data, NULL) ? null : (T) codec.decode(data == null ? new byte[0] : data, type);
+        } catch (IOException | RuntimeException failure) {
+            throw invalid("is not a valid ", failure);
+        }
+    }
+
+    private IllegalArgumentException invalid(String problem, Exception failure) {
+        return codec instanceof JsonCodec && failure instanceof IllegalArgumentException described
+                ? described
+                : new IllegalArgumentException(problem + type.getTypeName() + ": " + failure.getMessage(), failure);
+    }
+
+    /** Returns the codec for lists of this type. */
+    public TypedCodec<List<T>> list() {
+        return new TypedCodec<>(codec, new ListType(type));
+    }
+
+    private record ListType(Type element) implements ParameterizedType {
+        @Override
+        public Type[] getActualTypeArguments() {
+            return new Type[] {element};
+        }
+
+        @Override
+        public Type getRawType() {
+            return List.class;
+        }
+
+        @Override
+        public @Nullable Type getOwnerType() {
+            return null;
+        }
+
+        @Override
+        public String getTypeName() {
+            return "java.util.List<" + element.getTypeName() + ">";
+        }
+    }
+}
