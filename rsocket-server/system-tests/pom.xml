@@ -24,6 +24,9 @@
     <test.forks>2</test.forks>
     <test.unitForks>3</test.unitForks>
     <maven.test.dependency.excludes>io.projectreactor.tools:blockhound-junit-platform</maven.test.dependency.excludes>
+    <!-- The Reactive Streams TCK brings TestNG, whose engine must not scan the test classes. -->
+    <surefire.excludeJUnit5Engines>testng</surefire.excludeJUnit5Engines>
+    <failsafe.excludeJUnit5Engines>testng</failsafe.excludeJUnit5Engines>
   </properties>
 
   <dependencies>
@@ -104,6 +107,11 @@
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-messaging</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.reactivestreams</groupId>
+      <artifactId>reactive-streams-tck</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

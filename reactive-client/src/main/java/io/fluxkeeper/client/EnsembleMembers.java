@@ -13,7 +13,7 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * Lists and changes the ensemble's membership; obtained from {@link FluxkeeperClient#members}. A membership change
+ * Lists and changes the ensemble's membership; obtained from {@link FluxkeeperAdmin#members}. A membership change
  * records the desired members. The ensemble applies it as soon as it can and keeps serving in the meantime.
  */
 public final class EnsembleMembers {

@@ -12,7 +12,7 @@ import java.util.Map;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** Administration of the ensemble: status, settings, quotas, users and members. See {@link FluxkeeperClient#admin}. */
+/** Administration of the ensemble: status, settings, quotas, users and members. */
 public final class FluxkeeperAdmin {
     private final FluxkeeperClient client;
     private final ClientSession session;

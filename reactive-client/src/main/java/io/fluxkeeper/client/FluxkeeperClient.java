@@ -305,7 +305,8 @@ public final class FluxkeeperClient extends DeprecatedOperations {
      * stops the work of recipes and waits for it, for at most the session timeout. Then closes the session after all
      * earlier writes, which deletes its ephemeral znodes. Later calls fail with {@link ClientClosedException}.
      * Completes when the service confirms, or else after {@code requestTimeout}, in which case the session is left to
-     * expire. Cancelling has no effect.
+     * expire. If no peer is reachable, waits only for {@code connectTimeout}, or the session timeout if writes are
+     * pending. Cancelling has no effect.
      */
     public Mono<Void> close() {
         return session.close();

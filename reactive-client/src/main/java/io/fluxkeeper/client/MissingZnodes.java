@@ -61,8 +61,13 @@ final class MissingZnodes {
                 .sort()
                 .flatMap(path -> client.raw()
                         .create(path.value(), null)
-                        .onErrorComplete(RefusedException.class)) // already exists, or access denied
-                .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, RETRY_DELAY).filter(RetryableException.class::isInstance))
+
+                        // The znode exists, or access is denied. Without a session, the credentials were refused.
+                        .onErrorComplete(failure -> failure instanceof RefusedException
+                                && !client.leaseLeft().isZero()))
+                .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, RETRY_DELAY)
+                        .filter(failure ->
+                                failure instanceof RetryableException || failure instanceof RefusedException))
                 .onErrorComplete(FluxkeeperException.class) // the application's own calls report the same error
                 .subscribe();
     }

@@ -13,7 +13,6 @@ import io.fluxkeeper.core.protocol.ReadOperation;
 import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
-import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Stat;
@@ -32,11 +31,6 @@ import reactor.core.publisher.Signal;
  * listing. Applications use {@link FluxkeeperClient#at}. The guarantees are those of {@link FluxkeeperClient}.
  */
 public final class RawClient {
-    /**
-     * A dummy write stamp (session id and cxid), used only to construct a request so that its arguments are validated.
-     * The session assigns the real stamp later.
-     */
-    private static final WriteStamp ANY_STAMP = new WriteStamp(new SessionId(1), 1, 0);
 
     private final FluxkeeperClient client;
     private final ClientSession session;
@@ -431,7 +425,7 @@ public final class RawClient {
                     RootPrefixer.conditions(root, conditions),
                     RootPrefixer.operations(root, then),
                     RootPrefixer.operations(root, otherwise),
-                    numbered ? ANY_STAMP : null);
+                    numbered ? ClientSession.ANY_STAMP : null);
             return session.write(
                     Routes.ZNODE_WHEN,
                     boundSession,

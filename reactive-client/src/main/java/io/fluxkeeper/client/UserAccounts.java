@@ -15,7 +15,7 @@ import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
 /**
- * Manages the ensemble's users, for operators; obtained from {@link FluxkeeperClient#users}. Only hashes of passwords
+ * Manages the ensemble's users, for operators; obtained from {@link FluxkeeperAdmin#users}. Only hashes of passwords
  * and tokens leave this process. A name has up to 64 characters: ASCII letters, digits and {@code _ . @ -}.
  */
 public final class UserAccounts {

@@ -127,7 +127,7 @@ public final class ClientLoop implements Executor {
     }
 
     /** Null outside a simulation. */
-    @Nullable SimulatedHost simulated() {
+    public @Nullable SimulatedHost simulated() {
         return simulated;
     }
 

@@ -1,5 +1,7 @@
 package io.fluxkeeper.client.connection;
 
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.link.KeepAlive;
 import io.fluxkeeper.link.LiveConnection;
 import io.netty.buffer.ByteBufAllocator;
@@ -9,6 +11,7 @@ import java.util.Random;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
+import reactor.core.publisher.Mono;
 
 /**
  * The thread, clock, network and randomness that a simulation provides to its clients. Clients that connect on the
@@ -39,6 +42,9 @@ public abstract class SimulatedHost implements Timer {
         SimulatedHost host = current();
         return host == null ? new Random() : new Random(host.nextSeed());
     }
+
+    /** Returns the call, extended to add its request and outcome to the simulation's history. */
+    public abstract <R> Mono<R> recorded(Routes.Route<?, R> route, Supplier<ClientRequest> request, Mono<R> call);
 
     protected abstract long nextSeed();
 

@@ -12,6 +12,7 @@ import io.fluxkeeper.client.connection.Backoff;
 import io.fluxkeeper.client.connection.ClientLoop;
 import io.fluxkeeper.client.connection.Connector;
 import io.fluxkeeper.client.connection.Link;
+import io.fluxkeeper.client.connection.SimulatedHost;
 import io.fluxkeeper.client.connection.StreamErrors;
 import io.fluxkeeper.client.watch.WatchSubscription;
 import io.fluxkeeper.core.SessionId;
@@ -48,6 +49,9 @@ import reactor.core.publisher.Sinks;
  */
 public final class ClientSession implements CallHost, SessionAttacher.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(ClientSession.class);
+
+    /** A dummy stamp, to build a write only for validating or describing it. The real stamp is assigned later. */
+    public static final WriteStamp ANY_STAMP = new WriteStamp(new SessionId(1), 1, 0);
 
     private final ClientOptions options;
     private final ClientLoop loop;
@@ -91,7 +95,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
      */
     private Zxid seenHere = Zxid.ZERO;
 
-    private @Nullable Disposable closeTimeout;
+    private final Disposable.Composite closeTimers = Disposables.composite();
     private @Nullable Opening opening;
     private boolean closing;
     private boolean terminated;
@@ -156,12 +160,14 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     /** Returns a read that is retried until it gets a response. Cold and thread-safe. */
     public <R extends ServerReply> Mono<R> read(
             Routes.Route<?, R> route, Freshness freshness, Function<ReadStamp, ? extends ClientRequest> request) {
-        return observed(route, new Mono<>() {
+        Mono<R> call = new Mono<>() {
             @Override
             public void subscribe(CoreSubscriber<? super R> actual) {
                 inbox.submit(reads.new Read<R>(route, request, freshness, actual), actual, pendingReads);
             }
-        });
+        };
+        SimulatedHost host = loop.simulated();
+        return observed(route, host == null ? call : host.recorded(route, () -> request.apply(ReadStamp.NONE), call));
     }
 
     /**
@@ -173,12 +179,14 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
             Routes.Route<?, R> route,
             @Nullable SessionId boundSession,
             Function<@Nullable WriteStamp, ? extends ClientRequest> request) {
-        return observed(route, new Mono<>() {
+        Mono<R> call = new Mono<>() {
             @Override
             public void subscribe(CoreSubscriber<? super R> actual) {
                 inbox.submit(writes.new Write<R>(route, boundSession, request, actual), actual, pendingWrites);
             }
-        });
+        };
+        SimulatedHost host = loop.simulated();
+        return observed(route, host == null ? call : host.recorded(route, () -> request.apply(ANY_STAMP), call));
     }
 
     private <R> Mono<R> observed(Routes.Route<?, R> route, Mono<R> call) {
@@ -392,6 +400,11 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
                     failOpening(ErrorResponses.exceptionOf(refused, 0));
                     return false;
                 }
+                if (session == null && refused.code() == ErrorCode.NO_AUTH) {
+                    // Waiting would only hide the reason. The client keeps trying, since an operator may add the user.
+                    writes.failAll(() -> ErrorResponses.exceptionOf(refused, 0));
+                    reads.failAll(() -> ErrorResponses.exceptionOf(refused, 0));
+                }
             }
             case RETRY_LATER, RETRY_ELSEWHERE, OUTCOME_UNKNOWN -> {}
         }
@@ -487,11 +500,23 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
             return;
         }
         Duration closeWait = options.requestTimeout().isZero() ? options.sessionTimeout() : options.requestTimeout();
-        closeTimeout = loop.after(closeWait, () -> end(new SessionState.Closed())); // leave the session to expire
+        closeTimers.add(loop.after(closeWait, () -> end(new SessionState.Closed()))); // leave the session to expire
+        abandonIfUnreachable(pendingWrites.isEmpty() ? options.connectTimeout() : timeout());
         WritePipeline.Write<ServerReply.SessionClosed> close =
                 writes.new Write<>(Routes.SESSION_CLOSE, null, ClientRequest.CloseSession::new, new Closing());
         close.request(1);
         close.accepted();
+    }
+
+    /** Keeps an outage from delaying the application's shutdown. The session is left to expire. */
+    private void abandonIfUnreachable(Duration wait) {
+        closeTimers.add(loop.after(wait, () -> {
+            if (link == null) {
+                end(new SessionState.Closed());
+            } else {
+                abandonIfUnreachable(options.connectTimeout());
+            }
+        }));
     }
 
     /** Terminates the client and fails all pending calls. */
@@ -513,9 +538,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         peerDiscovery.stop();
         deadlines.end();
         watchdog.dispose();
-        if (closeTimeout != null) {
-            closeTimeout.dispose();
-        }
+        closeTimers.dispose();
         writes.failAll(this::terminationError);
         reads.failAll(this::terminationError);
         for (WatchSubscription watch : List.copyOf(watches)) {

@@ -29,4 +29,8 @@ final class PendingCalls {
     void remove() {
         count.decrementAndGet();
     }
+
+    boolean isEmpty() {
+        return count.get() == 0;
+    }
 }

@@ -56,6 +56,7 @@ final class PendingReads {
     void failAll(Supplier<Throwable> why) {
         if (retry != null) {
             retry.dispose();
+            retry = null;
         }
         forEach(operation -> ((Read<?>) operation).end(why.get()));
     }

@@ -4,6 +4,8 @@ import io.fluxkeeper.client.connection.Address;
 import io.fluxkeeper.client.connection.SimulatedHost;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.protocol.ApiCodec;
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.link.KeepAlive;
 import io.fluxkeeper.link.LiveConnection;
 import io.netty.buffer.ByteBufAllocator;
@@ -13,6 +15,9 @@ import io.rsocket.transport.ClientTransport;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
@@ -40,6 +45,20 @@ final class ClientHost extends SimulatedHost {
     @Override
     public Disposable schedule(Duration delay, Runnable task) {
         return process.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public <R> Mono<R> recorded(Routes.Route<?, R> route, Supplier<ClientRequest> request, Mono<R> call) {
+        return Mono.defer(() -> {
+            AtomicBoolean noted = new AtomicBoolean(); // a subscriber may cancel after the reply
+            Consumer<Object> note = outcome -> {
+                if (noted.compareAndSet(false, true)) {
+                    world.timeline()
+                            .noteCall(() -> process.machine() + " " + CallText.of(route, request.get(), outcome));
+                }
+            };
+            return call.doOnNext(note).doOnError(note).doOnCancel(() -> note.accept("cancelled"));
+        });
     }
 
     @Override

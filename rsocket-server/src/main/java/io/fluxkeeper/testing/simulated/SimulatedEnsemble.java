@@ -223,8 +223,8 @@ public final class SimulatedEnsemble {
     }
 
     /**
-     * Returns the last 200 faults, leader changes, session events and notes, with their times. They are also included
-     * in the failure message.
+     * Returns the last 200 faults, leader changes, session events and notes, and the last 500 reads and writes, with
+     * their times. They are also included in the failure message.
      */
     public List<String> history() {
         return world.timeline().history();

@@ -3,11 +3,14 @@ package io.fluxkeeper.testing.simulated;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.PriorityQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 
@@ -20,11 +23,14 @@ final class Timeline {
     private static final int TASKS_AT_ONCE_MAX = 500_000;
 
     private static final int NOTES_MAX = 200;
+    private static final int CALLS_MAX = 500;
 
     private final Thread thread = Thread.currentThread();
     private final PriorityQueue<Event> later = new PriorityQueue<>();
     private final ArrayDeque<Runnable> atOnce = new ArrayDeque<>();
     private final ArrayDeque<Note> notes = new ArrayDeque<>();
+    /** Separate from the notes, so that a busy client cannot push the faults out of the history. */
+    private final ArrayDeque<Note> calls = new ArrayDeque<>();
 
     /**
      * The first failure of the run. Atomic, because a foreign thread that wrongly calls into the simulation also
@@ -35,12 +41,13 @@ final class Timeline {
     private VirtualLoop current = new VirtualLoop(this, "the test");
     private long nanos;
     private long planned;
+    private long noted;
     private int tasksAtOnce;
     private long fingerprint;
     private boolean running;
     private boolean over;
 
-    private record Note(long nanos, String text) {}
+    private record Note(long nanos, long order, Supplier<String> text) {}
 
     /** A scheduled task; disposing of it cancels it. */
     private static final class Event implements Comparable<Event>, Disposable {
@@ -194,16 +201,30 @@ final class Timeline {
 
     void note(String text) {
         requireOwnThread();
-        if (notes.size() == NOTES_MAX) {
-            notes.remove();
-        }
-        notes.add(new Note(nanos, text));
+        add(notes, NOTES_MAX, () -> text);
     }
 
-    /** The last notes, each with its time. */
+    /** Notes a client's read or write. The text is built only if the history is read. */
+    void noteCall(Supplier<String> text) {
+        add(calls, CALLS_MAX, text);
+    }
+
+    private void add(ArrayDeque<Note> ring, int sizeMax, Supplier<String> text) {
+        if (ring.size() == sizeMax) {
+            ring.remove();
+        }
+        ring.add(new Note(nanos, noted++, text));
+    }
+
+    /** The last notes and calls, each with its time. */
     List<String> history() {
-        return notes.stream()
-                .map(note -> String.format(Locale.ROOT, "%9.3f s  %s", note.nanos() / 1e9, note.text()))
+        return Stream.concat(notes.stream(), calls.stream())
+                .sorted(Comparator.comparingLong(Note::order))
+                .map(note -> String.format(
+                        Locale.ROOT,
+                        "%9.3f s  %s",
+                        note.nanos() / 1e9,
+                        note.text().get()))
                 .toList();
     }
 

@@ -4,6 +4,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
+import reactor.core.Disposables;
 import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
@@ -14,10 +15,11 @@ import reactor.core.scheduler.Schedulers;
 final class VirtualSchedulers implements Schedulers.Factory {
     private static final ThreadLocal<Timeline> OF_THREAD = new ThreadLocal<>();
 
-    /** The number of runs in progress on any thread. This field and {@link #before} are guarded by the class lock. */
+    /** The number of runs in progress on any thread. This field and the next two are guarded by the class lock. */
     private static int runs;
 
     private static Schedulers.@Nullable Snapshot before;
+    private static Disposable errorHooks = Disposables.disposed();
 
     static {
         // Make block() throw: it would deadlock the simulation's only thread.
@@ -46,6 +48,7 @@ final class VirtualSchedulers implements Schedulers.Factory {
             Schedulers.single();
             Schedulers.boundedElastic();
             factory.installing = false;
+            errorHooks = SwallowedErrors.reportTo(OF_THREAD);
         }
         runs++;
         OF_THREAD.set(timeline);
@@ -56,6 +59,7 @@ final class VirtualSchedulers implements Schedulers.Factory {
         OF_THREAD.remove();
         if (--runs == 0) {
             Schedulers.resetFrom(before);
+            errorHooks.dispose();
         }
     }
 

@@ -3,6 +3,7 @@ package io.fluxkeeper.client.recipe.config;
 import io.fluxkeeper.client.support.TypedCodec;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Arrays;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +18,14 @@ record SettingCodec<T>(ZnodePath path, TypedCodec<T> codec) {
     /** Encodes a changed value, and keeps the fields of the stored JSON that the type does not know. */
     byte[] rewrite(byte @Nullable [] stored, T changed) {
         byte[] plain = write(changed);
-        byte[] merged = stored == null ? null : UnknownFields.merge(stored, write(read(stored)), plain);
-        return merged != null && decodeAlike(merged, plain) ? merged : plain;
+        byte[] before = write(read(stored));
+        for (boolean dropsAliases : List.of(false, true)) {
+            byte[] merged = stored == null ? null : new UnknownFields(dropsAliases).merge(stored, before, plain);
+            if (merged != null && decodeAlike(merged, plain)) {
+                return merged;
+            }
+        }
+        return plain;
     }
 
     /** False if a field only seemed unknown, such as an alias, and would override the change. */

@@ -29,14 +29,19 @@ final class UnknownFields {
     /** Limits the search for each array element, which runs on the event loop. */
     private static final int SEARCH_MAX = 1_000;
 
-    private UnknownFields() {}
+    private final boolean dropsAliases;
+
+    /** @param dropsAliases whether to drop a field whose value the encoded form has under another name */
+    UnknownFields(boolean dropsAliases) {
+        this.dropsAliases = dropsAliases;
+    }
 
     /**
      * Returns {@code after} with the unknown fields; null if there are none, or the data is not JSON.
      *
      * @param before the stored value, decoded and encoded again
      */
-    static byte @Nullable [] merge(byte[] stored, byte[] before, byte[] after) {
+    byte @Nullable [] merge(byte[] stored, byte[] before, byte[] after) {
         try {
             JsonNode changed = EXACT.readTree(after);
             JsonNode merged = merge(EXACT.readTree(stored), EXACT.readTree(before), changed);
@@ -46,11 +51,11 @@ final class UnknownFields {
         }
     }
 
-    private static JsonNode merge(JsonNode stored, JsonNode before, JsonNode after) {
+    private JsonNode merge(JsonNode stored, JsonNode before, JsonNode after) {
         if (stored.isObject() && before.isObject() && after.isObject()) {
             ObjectNode merged = EXACT.createObjectNode();
             stored.fieldNames().forEachRemaining(name -> {
-                if (!before.has(name) || after.has(name)) {
+                if (after.has(name) || !before.has(name) && !isAlias(name, stored, before)) {
                     merged.set(name, stored.get(name));
                 }
             });
@@ -64,11 +69,18 @@ final class UnknownFields {
                 : after;
     }
 
+    private boolean isAlias(String name, JsonNode stored, JsonNode before) {
+        return dropsAliases
+                && before.properties().stream()
+                        .anyMatch(field ->
+                                !stored.has(field.getKey()) && field.getValue().equals(stored.get(name)));
+    }
+
     /**
      * An unchanged element keeps its unknown fields wherever it moves. A changed one keeps those of the element that it
      * replaces at the same index, provided that the two still agree on a field.
      */
-    private static JsonNode mergeElements(JsonNode stored, JsonNode before, JsonNode after) {
+    private JsonNode mergeElements(JsonNode stored, JsonNode before, JsonNode after) {
         if (before.equals(after)) {
             return stored;
         }

@@ -87,7 +87,7 @@ final class Acquisition implements Subscription {
                 .flatMap(opened -> {
                     FluxkeeperClient session = client.inSession(opened.session());
                     LeaseTimer leaseTimer = LeaseTimer.of(session, opened.session(), spec.notice());
-                    return LockNodeCreator.to(spec, session, Set.copyOf(withCurator))
+                    return LockNodeCreator.to(spec, client, session, Set.copyOf(withCurator))
                             .doOnNext(creator -> createNodes(creator, leaseTimer));
                 });
         follow(entering, () -> {});

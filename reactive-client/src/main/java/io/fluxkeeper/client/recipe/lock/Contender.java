@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.recipe.lock;
 
 import io.fluxkeeper.client.recipe.support.Children.Child;
+import io.fluxkeeper.core.SessionId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,7 +25,7 @@ public record Contender(String name, long number) {
         Map<LockNodeName, Contender> contenders = new LinkedHashMap<>();
         for (Child child : children) {
             LockNodeName nodeName = LockNodeName.of(child.name());
-            if (nodeName != null) {
+            if (nodeName != null && !child.stat().ephemeralOwner().equals(SessionId.NONE)) {
                 contenders.put(
                         nodeName,
                         new Contender(

@@ -1,13 +1,14 @@
 package io.fluxkeeper.client.recipe.lock;
 
+import io.fluxkeeper.client.BadRequestException;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.OutcomeUnknownException;
 import io.fluxkeeper.client.TreeEvent;
-import io.fluxkeeper.client.recipe.support.Directories;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.OperationResult;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -25,11 +26,14 @@ import reactor.core.publisher.Mono;
 
 /** Creates the lock nodes exactly once, and recovers them if the response is lost. */
 final class LockNodeCreator {
+    /** Not bound to the session, so that it can delete the directories after an expiry. */
+    private final FluxkeeperClient client;
+
     private final FluxkeeperClient session;
     private final LockSpec spec;
 
-    /** The czxid of each lock directory, in spec order. */
-    private final List<Zxid> directories;
+    /** The stat of each lock directory, in spec order. */
+    private final List<Stat> directories;
 
     /** The lock paths at which our nodes need extra znodes for Curator; see {@link CuratorNames}. */
     private final Set<ZnodePath> withCurator;
@@ -37,7 +41,12 @@ final class LockNodeCreator {
     private final byte[] data;
 
     private LockNodeCreator(
-            FluxkeeperClient session, LockSpec spec, List<Zxid> directories, Set<ZnodePath> withCurator) {
+            FluxkeeperClient client,
+            FluxkeeperClient session,
+            LockSpec spec,
+            List<Stat> directories,
+            Set<ZnodePath> withCurator) {
+        this.client = client;
         this.session = session;
         this.spec = spec;
         this.directories = directories;
@@ -46,11 +55,12 @@ final class LockNodeCreator {
     }
 
     /** Creates any missing lock directories. Creates no lock nodes yet, so it is safe to cancel. */
-    static Mono<LockNodeCreator> to(LockSpec spec, FluxkeeperClient session, Set<ZnodePath> withCurator) {
+    static Mono<LockNodeCreator> to(
+            LockSpec spec, FluxkeeperClient client, FluxkeeperClient session, Set<ZnodePath> withCurator) {
         return Flux.fromIterable(spec.parts())
-                .concatMap(part -> Directories.ensure(session, part.path()).map(Stat::czxid))
+                .concatMap(part -> LockDirectories.ensure(session, part.path()))
                 .collectList()
-                .map(directories -> new LockNodeCreator(session, spec, directories, withCurator));
+                .map(directories -> new LockNodeCreator(client, session, spec, directories, withCurator));
     }
 
     /**
@@ -66,21 +76,52 @@ final class LockNodeCreator {
                 creations.add(new Operation.Create(path, data, CreateMode.EPHEMERAL_SEQUENTIAL, null));
             }
         }
-        return session.raw()
-                .multi(creations)
-                .map(this::taken)
-                // The lock directory may be gone: Curator creates it as a container, which the service deletes when it
-                // is empty.
+        return createInSameDirectories(creations)
+                // The lock directory may have been deleted because it was empty.
                 .onErrorMap(NoNodeException.class, gone -> new WaitQueue.LockNodeGoneException(spec.toString()))
                 .onErrorResume(
                         OutcomeUnknownException.class,
                         unknown -> writeBarrier().then(find()).switchIfEmpty(Mono.defer(this::create)));
     }
 
+    /**
+     * A temporary directory may have been recreated since it was read. Its sequence numbers have then restarted, and a
+     * new node could get an earlier holder's name, which would revive that holder's fence.
+     */
+    private Mono<LockNodes> createInSameDirectories(List<Operation> creations) {
+        Mono<LockNodes> unchecked = session.raw().multi(creations).map(done -> taken(done.results(), done.zxid()));
+        List<Condition> same = temporaryDirectories();
+        return same.isEmpty()
+                ? unchecked
+                : session.raw()
+                        .when(same, creations, List.of())
+                        .filter(ServerReply.Chosen::held)
+                        .map(done -> taken(done.results(), done.zxid()))
+                        .switchIfEmpty(Mono.error(() -> new WaitQueue.LockNodeGoneException(spec.toString())))
+                        // An ensemble that does not support conditions yet also keeps its lock directories.
+                        .onErrorResume(BadRequestException.class, unsupported -> unchecked);
+    }
+
+    /** The path and czxid of each temporary directory. */
+    private List<Condition> temporaryDirectories() {
+        List<Condition> temporary = new ArrayList<>();
+        for (int i = 0; i < directories.size(); i++) {
+            if (LockDirectories.isTemporary(directories.get(i))) {
+                temporary.add(new Condition.Czxid(
+                        spec.parts().get(i).path(), directories.get(i).czxid()));
+            }
+        }
+        return temporary;
+    }
+
+    private void abandonDirectories() {
+        temporaryDirectories().forEach(directory -> LockDirectories.deleteWhenIdle(client, directory.path()));
+    }
+
     /** The name prefixes of the znodes for one lock path: one per permit, then any {@link CuratorNames#twins}. */
     private List<String> names(int index) {
         LockSpec.Part part = spec.parts().get(index);
-        Zxid directory = directories.get(index);
+        Zxid directory = directories.get(index).czxid();
         boolean twins = withCurator.contains(part.path());
         List<String> names = new ArrayList<>(
                 Collections.nCopies(part.permits(), LockNodeName.prefix(directory, part.kind(), twins)));
@@ -90,11 +131,11 @@ final class LockNodeCreator {
         return names;
     }
 
-    private LockNodes taken(ServerReply.MultiDone done) {
-        List<ZnodePath> paths = done.results().stream()
+    private LockNodes taken(List<OperationResult> results, Zxid zxid) {
+        List<ZnodePath> paths = results.stream()
                 .map(result -> ((OperationResult.Created) result).path())
                 .toList();
-        return lockNodesAt(paths, done.zxid());
+        return lockNodesAt(paths, zxid);
     }
 
     /**
@@ -117,10 +158,10 @@ final class LockNodeCreator {
                 }
                 nodeNames.add(nodeName);
             }
-            nodes.add(new LockNode(part, directories.get(i), List.copyOf(nodeNames), paths.subList(next, end)));
+            nodes.add(new LockNode(part, directories.get(i).czxid(), List.copyOf(nodeNames), paths.subList(next, end)));
             next = end;
         }
-        return new LockNodes(session, List.copyOf(nodes), data, zxid);
+        return new LockNodes(session, List.copyOf(nodes), data, zxid, this::abandonDirectories);
     }
 
     /**

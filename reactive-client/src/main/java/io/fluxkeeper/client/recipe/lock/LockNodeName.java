@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.recipe.lock;
 
 import io.fluxkeeper.core.Zxid;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,8 @@ record LockNodeName(String name, Kind kind, int number, boolean needsTwins) {
     }
 
     private static final String ANY_LOCK = "lock-";
+    private static final Pattern SEQUENCE_NUMBER = Pattern.compile("[0-9]{10}|-[0-9]{9,10}");
+    private static final Pattern KNOWN_PREFIX = Pattern.compile("in[0-9a-f]{9,}-|_c_");
 
     /**
      * Returns the name without the sequence number, which the service appends.
@@ -58,13 +61,20 @@ record LockNodeName(String name, Kind kind, int number, boolean needsTwins) {
                 : numbered(name, Kind.EXCLUSIVE, name.substring(at + ANY_LOCK.length()), false);
     }
 
-    /** Null if {@code number} is not an integer. */
+    /** Null if {@code number} is not a sequence number. */
     static @Nullable LockNodeName numbered(String name, Kind kind, String number, boolean needsTwins) {
         try {
-            return new LockNodeName(name, kind, Integer.parseInt(number), needsTwins);
+            return SEQUENCE_NUMBER.matcher(number).matches()
+                    ? new LockNodeName(name, kind, Integer.parseInt(number), needsTwins)
+                    : null;
         } catch (NumberFormatException other) {
             return null;
         }
+    }
+
+    /** Whether neither this library nor Curator chose the name, so that it may be an application's own znode. */
+    boolean isForeign() {
+        return !KNOWN_PREFIX.matcher(name).lookingAt();
     }
 
     /**

@@ -24,7 +24,7 @@ import reactor.util.retry.Retry;
  * @param data the data of each znode
  * @param taken the zxid of that transaction
  */
-record LockNodes(FluxkeeperClient session, List<LockNode> all, byte[] data, Zxid taken) {
+record LockNodes(FluxkeeperClient session, List<LockNode> all, byte[] data, Zxid taken, Runnable onDeleted) {
     private static final Duration RETRY_MIN = Duration.ofMillis(50);
     private static final Duration RETRY_MAX = Duration.ofSeconds(5);
 
@@ -63,7 +63,8 @@ record LockNodes(FluxkeeperClient session, List<LockNode> all, byte[] data, Zxid
                 .then()
                 .onErrorResume(RefusedException.class, oneIsGone -> deleteOneByOne(deletions))
                 .retryWhen(retryUntilAccepted())
-                .onErrorComplete(LockNodes::goesWithItsSession);
+                .onErrorComplete(LockNodes::goesWithItsSession)
+                .doOnSuccess(deleted -> onDeleted.run());
     }
 
     private static Retry retryUntilAccepted() {

@@ -4,15 +4,18 @@ import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NoNodeException;
+import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.client.recipe.lock.LockNodeName.Kind;
+import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -127,8 +130,28 @@ final class WaitQueue {
                 .doOnNext(this::requireSameDirectory)
                 .takeUntil(page -> node.part().kind() == Kind.PERMIT
                         && page.names().contains(node.last().name())) // successors are irrelevant
+                .concatMap(this::withoutPersistentChildren, 0)
                 .collect(() -> new QueueScan(node), QueueScan::add)
                 .flatMap(this::evaluate);
+    }
+
+    /** Drops the children that are only named like lock nodes, such as a persistent {@code block-0000000000}. */
+    private Mono<ServerReply.ChildNames> withoutPersistentChildren(ServerReply.ChildNames page) {
+        return Flux.fromIterable(page.names())
+                .filterWhen(this::mayBeLockNode)
+                .collectList()
+                .map(names -> new ServerReply.ChildNames(page.zxid(), names, page.more(), page.stat()));
+    }
+
+    private Mono<Boolean> mayBeLockNode(String child) {
+        LockNodeName name = LockNodeName.of(child);
+        return name == null || !name.isForeign()
+                ? Mono.just(name != null)
+                : client.at(path)
+                        .child(child)
+                        .stat()
+                        .map(stat -> !stat.ephemeralOwner().equals(SessionId.NONE))
+                        .onErrorReturn(RefusedException.class, true); // an unreadable child may hold the lock
     }
 
     /** Fails if the lock directory was recreated, because its sequence numbers have then restarted. */

@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.recipe.queue;
 
 import io.fluxkeeper.client.ChildrenSpec;
+import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
 import io.fluxkeeper.client.NodeExistsException;
@@ -158,16 +159,12 @@ final class QueueConsumer {
     private Mono<Void> makeReady(FluxkeeperClient session, String name) {
         String delayedPath = layout.delayed().child(name).value();
         String before = QueueLayout.nameBefore(name);
-        String ready = before == null
-                ? layout.readyPath(QueueLayout.priority(name))
-                : layout.ready().child(before).value();
-        CreateMode mode = before == null ? CreateMode.PERSISTENT_SEQUENTIAL : CreateMode.PERSISTENT;
-        return client.raw()
-                .get(delayedPath)
-                .flatMap(read -> session.multi()
-                        .delete(delayedPath, -1)
-                        .create(ready, read.data(), mode)
-                        .run())
+        Mono<CreateSpec> ready = before == null
+                ? ElementNumbers.next(session, layout.readyPath(QueueLayout.priority(name)))
+                : Mono.just(CreateSpec.of(layout.ready().child(before).value()));
+        return ready.zipWith(client.at(delayedPath).get(), (spec, element) -> spec.data(element.data()))
+                .flatMap(spec ->
+                        session.multi().delete(delayedPath, -1).create(spec).run())
                 .then()
                 .onErrorComplete(NoNodeException.class);
     }

@@ -10,7 +10,6 @@ import io.fluxkeeper.client.recipe.Work;
 import io.fluxkeeper.client.recipe.support.Directories;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.client.support.TypedCodec;
-import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.lang.reflect.Type;
@@ -107,11 +106,11 @@ public final class SharedQueue<T> {
             String elementPath = delay.isZero() || delay.isNegative()
                     ? layout.readyPath(priority)
                     : layout.delayedPath(QueueLayout.nowMillis() + delay.toMillis(), priority);
-            return Mono.zip(size(client), failedSize(client))
+            return Mono.zip(size(client), failedSize(client), ElementNumbers.next(client, elementPath))
                     .flatMap(sizes -> sizes.getT1() + sizes.getT2() < capacity
-                            ? client.raw().create(elementPath, data, CreateMode.PERSISTENT_SEQUENTIAL)
+                            ? client.raw().create(sizes.getT3().data(data))
                             : Mono.error(new QueueFullException(layout.path().value(), capacity, sizes.getT2())))
-                    .then();
+                    .flatMap(created -> ElementNumbers.check(client, elementPath, created.path()));
         });
     }
 
@@ -153,14 +152,13 @@ public final class SharedQueue<T> {
         return failed(client)
                 .concatMap(element -> {
                     ZnodePath elementPath = layout.failed().child(element.name());
-                    return client.multi()
-                            .delete(QueueLayout.reason(elementPath).value(), -1)
-                            .delete(elementPath.value(), -1)
-                            .create(
-                                    layout.readyPath(QueueLayout.readyPriority(element.name())),
-                                    element.data(),
-                                    CreateMode.PERSISTENT_SEQUENTIAL)
-                            .run()
+                    String ready = layout.readyPath(QueueLayout.readyPriority(element.name()));
+                    return ElementNumbers.next(client, ready)
+                            .flatMap(spec -> client.multi()
+                                    .delete(QueueLayout.reason(elementPath).value(), -1)
+                                    .delete(elementPath.value(), -1)
+                                    .create(spec.data(element.data()))
+                                    .run())
                             .onErrorComplete(NoNodeException.class); // another client requeued it first
                 })
                 .count();

@@ -117,10 +117,11 @@ class LockRoundsIT {
             String path = LockWorker.LOCKS + lock;
             await("nothing is left at " + path)
                     .atMost(SOON)
-                    .untilAsserted(() -> assertThat(client.raw()
-                                    .children(path, Freshness.linearizable())
-                                    .block(SOON)
-                                    .names())
+                    .untilAsserted(() -> assertThat(client.at(path)
+                                    .freshness(Freshness.linearizable())
+                                    .childNames()
+                                    .collectList()
+                                    .block(SOON))
                             .isEmpty());
         }
         long refused = said().lines().filter(LockWorker.REFUSED::equals).count();

@@ -47,10 +47,11 @@ final class RecipeFixture implements AutoCloseable {
 
     List<String> children(String path) {
         return clients.get(0)
-                .raw()
-                .children(path, Freshness.linearizable())
-                .block(SOON)
-                .names();
+                .at(path)
+                .freshness(Freshness.linearizable())
+                .childNames()
+                .collectList()
+                .block(SOON);
     }
 
     /** Polls, because lock nodes are deleted asynchronously. */

@@ -10,13 +10,19 @@ import io.fluxkeeper.client.BadVersionException;
 import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.ClientClosedException;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.FluxkeeperConnection;
 import io.fluxkeeper.client.ObserveSpec;
 import io.fluxkeeper.client.Outcome;
+import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.Znode;
 import io.fluxkeeper.client.ZnodeAcl;
+import io.fluxkeeper.client.ZnodeCache;
 import io.fluxkeeper.client.ZnodeHandle;
+import io.fluxkeeper.client.recipe.lock.DistributedLock;
+import io.fluxkeeper.client.recipe.lock.Lease;
 import io.fluxkeeper.client.recipe.member.Group;
+import io.fluxkeeper.client.recipe.member.Membership;
 import io.fluxkeeper.core.SemanticsVersion;
 import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.znode.Acl;
@@ -184,5 +190,41 @@ class ZnodeHandleTest {
                 .isEqualTo('"' + "€".repeat(66) + "\"... (300 bytes)");
         assertThat(ZnodeData.describe(new byte[] {'a', (byte) 0xe2})).isEqualTo("0x61e2");
         assertThat(ZnodeData.describe(new byte[17])).isEqualTo("0x" + "00".repeat(16) + "... (17 bytes)");
+    }
+
+    @Test
+    void resourcesAreReleasedAtTheEndOfTry() {
+        try (FluxkeeperConnection connection = FluxkeeperClient.builder()
+                .addresses(SCENE.server.clientAddress().toString())
+                .open()) {
+            FluxkeeperClient own = connection.client();
+            own.at("/try/own")
+                    .create("", spec -> spec.mode(CreateMode.EPHEMERAL).withParents())
+                    .block(SOON);
+            try (Lease lease = DistributedLock.of("/try").acquire(own).block(SOON);
+                    Membership member =
+                            Group.of("/try").join(own, "member", "up").block(SOON);
+                    ZnodeCache cache =
+                            own.cache(ObserveSpec.subtree("/try")).ready().block(SOON)) {
+                assertThat(cache.znodes()).hasSize(4);
+            }
+            assertThat(SCENE.children("/try")).containsExactly("own");
+        }
+        assertThat(SCENE.children("/try")).isEmpty();
+    }
+
+    @Test
+    void clientThatConnectsInTheBackgroundReportsAWrongUser() {
+        FluxkeeperClient refused = FluxkeeperClient.builder()
+                .addresses(SCENE.server.clientAddress().toString())
+                .authenticate("user", "nobody:secret")
+                .start();
+        try {
+            assertThatThrownBy(() -> refused.at("/a").get().block(SOON))
+                    .isInstanceOf(RefusedException.class)
+                    .hasMessageContaining("wrong user name");
+        } finally {
+            refused.close().block(SOON);
+        }
     }
 }

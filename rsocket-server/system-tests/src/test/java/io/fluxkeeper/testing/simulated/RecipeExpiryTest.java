@@ -47,6 +47,15 @@ class RecipeExpiryTest {
                 Named.of("group", (client, path, other) -> Group.of(path).join(client, "a", null)),
                 Named.of("barrier", (client, path, other) -> Barrier.of(path, 1).pass(client)),
                 Named.of("partitions", (client, path, other) -> firstPartition(client, path)),
+                Named.of(
+                        "deleted partitions",
+                        (client, path, other) -> Partitions.of(path, 1)
+                                .work(client, Worker.named("a"), holding -> Mono.just(1))
+                                .index()
+                                .concatMap(gain ->
+                                        gain.getT1() == 0 ? other.at(path).deleteSubtree() : Mono.just(0L))
+                                .take(2)),
+                Named.of("deleted queue", RecipeExpiryTest::elementOfARecreatedQueue),
                 Named.of("queue", RecipeExpiryTest::elementBehindAnUnreadableOne));
     }
 
@@ -54,6 +63,14 @@ class RecipeExpiryTest {
         return Partitions.of(path, 1)
                 .work(client, Worker.named("a"), holding -> Mono.just(holding.partition()))
                 .next();
+    }
+
+    private static Publisher<?> elementOfARecreatedQueue(FluxkeeperClient client, String path, FluxkeeperClient other) {
+        SharedQueue<Integer> queue = SharedQueue.of(path, Integer.class);
+        Mono<Long> pause = Mono.delay(Duration.ofSeconds(1));
+        return Mono.when(
+                queue.consume(client, 1, Mono::just).next(),
+                pause.then(other.at(path).deleteSubtree()).then(pause).then(queue.put(other, 1)));
     }
 
     /** The producer starts late, so that the consumer creates the queue. */

@@ -6,17 +6,22 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import example.Invoices;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.Znode;
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.znode.ZnodeData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -130,5 +135,50 @@ class SimulationTest {
 
         assertThat(Schedulers.parallel()).isSameAs(before);
         assertThat(timerThread.get()).startsWith("parallel");
+    }
+
+    static Stream<Named<Consumer<Mono<Znode>>>> swallowingCallbacks() {
+        Consumer<Znode> check = root -> assertThat(root).as("in a callback").isNull();
+        return Stream.of(
+                Named.of("subscriber", read -> read.subscribe(check)),
+                Named.of(
+                        "operator",
+                        read -> read.doOnNext(check).onErrorComplete().subscribe()),
+                Named.of(
+                        "exception",
+                        read -> read.subscribe(root -> {
+                            throw new IllegalStateException("in a callback");
+                        })));
+    }
+
+    @ParameterizedTest
+    @MethodSource("swallowingCallbacks")
+    void failureInACallbackFailsTheRun(Consumer<Mono<Znode>> subscribe) {
+        assertThatThrownBy(() -> ONCE.run(ensemble -> {
+                    subscribe.accept(ensemble.client().at("/").get());
+                    ensemble.runFor(Duration.ofSeconds(1));
+                }))
+                .hasMessageContaining("in a callback");
+    }
+
+    @Test
+    void historyExplainsALostUpdate() {
+        ONCE.run(ensemble -> {
+            ensemble.await(ensemble.client().at("/n").put(ZnodeData.text("0")));
+            for (String name : List.of("a", "b")) {
+                ensemble.start(
+                        name,
+                        client -> client.at("/n")
+                                .get()
+                                .delayElement(Duration.ofSeconds(1))
+                                .then(client.at("/n").set(ZnodeData.text("1"))));
+            }
+            ensemble.runFor(Duration.ofSeconds(2));
+            assertThat(String.join("\n", ensemble.history()))
+                    .contains(
+                            "a reads /n -> \"0\", version 0",
+                            "b reads /n -> \"0\", version 0",
+                            "sets /n to \"1\" -> version 2");
+        });
     }
 }

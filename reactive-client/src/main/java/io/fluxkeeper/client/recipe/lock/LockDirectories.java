@@ -1,0 +1,81 @@
+package io.fluxkeeper.client.recipe.lock;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.FluxkeeperException;
+import io.fluxkeeper.client.Znode;
+import io.fluxkeeper.client.recipe.support.Directories;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.Condition;
+import io.fluxkeeper.core.znode.CreateMode;
+import io.fluxkeeper.core.znode.Stat;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.time.Duration;
+import reactor.core.Disposable;
+import reactor.core.publisher.Mono;
+
+/**
+ * Creates lock directories, and deletes them once they are unused. They are not containers, because an application may
+ * keep data at the path that it locks, and the service would delete a container with its data.
+ *
+ * <p>A directory is marked as temporary by writing it once in the transaction that creates it. Any later change of its
+ * data or ACL removes that mark.
+ */
+final class LockDirectories {
+    /** How long a directory stays after a release, so that a busy lock does not keep recreating it. */
+    private static final Duration IDLE_MIN = Duration.ofSeconds(5);
+    /** Limits how long a deletion can delay closing the client. */
+    private static final Duration CLOSE_DELAY_MAX = Duration.ofSeconds(1);
+
+    private static final int TEMPORARY_VERSION = 1;
+
+    private LockDirectories() {}
+
+    /** Creates the directory and its missing parents. A top-level parent, such as {@code /locks}, is permanent. */
+    static Mono<Stat> ensure(FluxkeeperClient client, ZnodePath directory) {
+        return Directories.ensure(client, directory, path -> {
+            ZnodePath parent = path.parent();
+            return parent == null || parent.isRoot() && !path.equals(directory)
+                    ? client.at(path.value()).create(null).map(Znode::stat)
+                    : client.multi()
+                            .create(path.value(), null, CreateMode.PERSISTENT)
+                            .set(path.value(), null, 0)
+                            .run()
+                            .map(created -> created.stat(1));
+        });
+    }
+
+    static boolean isTemporary(Stat stat) {
+        return stat.version() == TEMPORARY_VERSION
+                && stat.mzxid().equals(stat.czxid())
+                && stat.dataLength() == 0
+                && stat.aversion() == 0;
+    }
+
+    /**
+     * Deletes the directory after {@link #IDLE_MIN}, or when the client closes, unless it has been used again. If that
+     * fails, the lock's next user tries again.
+     */
+    static void deleteWhenIdle(FluxkeeperClient client, ZnodePath directory) {
+        Zxid released = client.lastSeen();
+        Mono<Void> deletion = client.at(directory.value())
+                .stat()
+                .filter(stat -> !stat.pzxid().isAfter(released))
+                .flatMap(stat -> deleteUpwards(client, directory, stat))
+                .onErrorComplete(FluxkeeperException.class)
+                .cache();
+        Disposable atClose = client.beforeClose(deletion.timeout(CLOSE_DELAY_MAX, Mono.empty()));
+        Mono.delay(IDLE_MIN).then(deletion).doFinally(end -> atClose.dispose()).subscribe();
+    }
+
+    private static Mono<Void> deleteUpwards(FluxkeeperClient client, ZnodePath path, Stat stat) {
+        ZnodePath parent = path.parent();
+        if (parent == null || !isTemporary(stat) || stat.numChildren() > 0) {
+            return Mono.empty();
+        }
+        return client.when(Condition.czxid(path.value(), stat.czxid()))
+                .then(multi -> multi.delete(path.value(), TEMPORARY_VERSION))
+                .run()
+                .then(client.at(parent.value()).stat())
+                .flatMap(above -> deleteUpwards(client, parent, above));
+    }
+}
