@@ -96,8 +96,8 @@ public final class Fence {
     }
 
     /**
-     * The check operations to include in a {@link io.fluxkeeper.client.RawClient#multi} that you build yourself. Another
-     * process can use them too if its client has the same root. The checks fail with
+     * The check operations to include in a {@link io.fluxkeeper.client.RawClient#multi} that you build yourself.
+     * Another process can use them too if its client has the same root. The checks fail with
      * {@link io.fluxkeeper.client.NoNodeException} once the lock is no longer held.
      */
     public List<Operation> checks() {

@@ -41,7 +41,7 @@ final class ElementNumbers {
         return created.value().startsWith(prefix + "-") ? recordSwitch(client, prefix) : Mono.empty();
     }
 
-    /** The directory's data records the switch, since cversion wraps around too. The next put repeats a failed write. */
+    /** Uses the directory's data, since cversion wraps around too. The next put repeats a failed write. */
     private static Mono<Void> recordSwitch(FluxkeeperClient client, String prefix) {
         return directory(client, prefix)
                 .set("long sequence numbers")
