@@ -13,7 +13,7 @@ import reactor.core.publisher.Mono;
 import reactor.util.retry.Retry;
 
 /**
- * Lists and changes the ensemble's membership; obtained from {@link FluxkeeperClient#members}. A membership change
+ * Lists and changes the ensemble's membership; obtained from {@link FluxkeeperAdmin#members}. A membership change
  * records the desired members. The ensemble applies it as soon as it can and keeps serving in the meantime.
  */
 public final class EnsembleMembers {
@@ -34,7 +34,7 @@ public final class EnsembleMembers {
 
     /** Returns the members as known to the connected peer. */
     public Mono<ServerReply.Members> list() {
-        return client.listMembers();
+        return client.admin().listMembers();
     }
 
     /**
@@ -60,8 +60,8 @@ public final class EnsembleMembers {
                     byte[] data = changed(present, changes, all).toBytes();
                     Integer version = present.version();
                     return version == null
-                            ? client.create(MemberList.PATH, data).then()
-                            : client.set(MemberList.PATH, data, version).then();
+                            ? client.raw().create(MemberList.PATH, data).then()
+                            : client.raw().set(MemberList.PATH, data, version).then();
                 })
                 .retryWhen(Retry.max(RETRIES_MAX)
                         .filter(error -> error instanceof BadVersionException || error instanceof NodeExistsException)

@@ -24,7 +24,7 @@ import reactor.util.retry.Retry;
  * @param data the data of each znode
  * @param taken the zxid of that transaction
  */
-record LockNodes(FluxkeeperClient session, List<LockNode> all, byte[] data, Zxid taken) {
+record LockNodes(FluxkeeperClient session, List<LockNode> all, byte[] data, Zxid taken, Runnable onDeleted) {
     private static final Duration RETRY_MIN = Duration.ofMillis(50);
     private static final Duration RETRY_MAX = Duration.ofSeconds(5);
 
@@ -41,7 +41,8 @@ record LockNodes(FluxkeeperClient session, List<LockNode> all, byte[] data, Zxid
     void notifyNextWaiter() {
         for (LockNode node : all) {
             if (node.part().kind() == LockNodeName.Kind.PERMIT) {
-                session.set(node.pathOf(node.last()).value(), data)
+                session.raw()
+                        .set(node.pathOf(node.last()).value(), data)
                         .retryWhen(retryUntilAccepted())
                         .subscribe(updated -> {}, gone -> {}); // if the node is gone, the waiter sees its deletion
             }
@@ -57,11 +58,13 @@ record LockNodes(FluxkeeperClient session, List<LockNode> all, byte[] data, Zxid
         List<Operation> deletions = Stream.concat(paths().stream(), all.stream().flatMap(node -> node.twins().stream()))
                 .map(LockNodes::deletion)
                 .toList();
-        return session.multi(deletions)
+        return session.raw()
+                .multi(deletions)
                 .then()
                 .onErrorResume(RefusedException.class, oneIsGone -> deleteOneByOne(deletions))
                 .retryWhen(retryUntilAccepted())
-                .onErrorComplete(LockNodes::goesWithItsSession);
+                .onErrorComplete(LockNodes::goesWithItsSession)
+                .doOnSuccess(deleted -> onDeleted.run());
     }
 
     private static Retry retryUntilAccepted() {
@@ -72,7 +75,7 @@ record LockNodes(FluxkeeperClient session, List<LockNode> all, byte[] data, Zxid
 
     private Mono<Void> deleteOneByOne(List<Operation> deletions) {
         return Flux.fromIterable(deletions)
-                .concatMap(each -> session.multi(List.of(each)).onErrorComplete(RefusedException.class))
+                .concatMap(each -> session.raw().multi(List.of(each)).onErrorComplete(RefusedException.class))
                 .then();
     }
 

@@ -4,15 +4,18 @@ import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.Freshness;
 import io.fluxkeeper.client.NoNodeException;
+import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.client.recipe.lock.LockNodeName.Kind;
+import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
@@ -114,7 +117,7 @@ final class WaitQueue {
 
     /** Fast path for a free or just released lock: reads only the first child, regardless of the queue's length. */
     private Mono<Boolean> isFirstOfAll() {
-        return client.children(path, null, 1).map(page -> {
+        return client.raw().children(path, null, 1).map(page -> {
             requireSameDirectory(page);
             seen = page.zxid();
             return page.names().contains(node.first().name()) && (namesInOrder || !page.more());
@@ -122,12 +125,33 @@ final class WaitQueue {
     }
 
     private Mono<WatchSpec> scanQueue() {
-        return client.childPages(ChildrenSpec.of(path))
+        return client.raw()
+                .childPages(ChildrenSpec.of(path))
                 .doOnNext(this::requireSameDirectory)
                 .takeUntil(page -> node.part().kind() == Kind.PERMIT
                         && page.names().contains(node.last().name())) // successors are irrelevant
+                .concatMap(this::withoutPersistentChildren, 0)
                 .collect(() -> new QueueScan(node), QueueScan::add)
                 .flatMap(this::evaluate);
+    }
+
+    /** Drops the children that are only named like lock nodes, such as a persistent {@code block-0000000000}. */
+    private Mono<ServerReply.ChildNames> withoutPersistentChildren(ServerReply.ChildNames page) {
+        return Flux.fromIterable(page.names())
+                .filterWhen(this::mayBeLockNode)
+                .collectList()
+                .map(names -> new ServerReply.ChildNames(page.zxid(), names, page.more(), page.stat()));
+    }
+
+    private Mono<Boolean> mayBeLockNode(String child) {
+        LockNodeName name = LockNodeName.of(child);
+        return name == null || !name.isForeign()
+                ? Mono.just(name != null)
+                : client.at(path)
+                        .child(child)
+                        .stat()
+                        .map(stat -> !stat.ephemeralOwner().equals(SessionId.NONE))
+                        .onErrorReturn(RefusedException.class, true); // an unreadable child may hold the lock
     }
 
     /** Fails if the lock directory was recreated, because its sequence numbers have then restarted. */
@@ -162,7 +186,7 @@ final class WaitQueue {
      * predecessor, which is updated when it obtains permits or deleted when it gives up.
      */
     private Mono<WatchSpec> permitWatch(String before, Zxid scanZxid) {
-        return client.existence(before, Freshness.local()).map(there -> {
+        return client.raw().existence(before, Freshness.local()).map(there -> {
             Stat stat = there.stat();
             if (stat == null) {
                 return WatchSpec.znode(before)

@@ -74,7 +74,7 @@ class LockRoundsIT {
         Zxid last = Zxid.ZERO;
         for (String path :
                 List.of("", "/locks", "/work", "/work/mutex", "/work/shared", "/work/permits", "/work/office")) {
-            last = client.create("/recipes" + path, null).block(SOON).zxid();
+            last = client.raw().create("/recipes" + path, null).block(SOON).zxid();
         }
         return last;
     }
@@ -117,9 +117,11 @@ class LockRoundsIT {
             String path = LockWorker.LOCKS + lock;
             await("nothing is left at " + path)
                     .atMost(SOON)
-                    .untilAsserted(() -> assertThat(client.children(path, Freshness.linearizable())
-                                    .block(SOON)
-                                    .names())
+                    .untilAsserted(() -> assertThat(client.at(path)
+                                    .freshness(Freshness.linearizable())
+                                    .childNames()
+                                    .collectList()
+                                    .block(SOON))
                             .isEmpty());
         }
         long refused = said().lines().filter(LockWorker.REFUSED::equals).count();

@@ -6,17 +6,22 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import example.Invoices;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.Znode;
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.znode.ZnodeData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -70,13 +75,15 @@ class SimulationTest {
         return Stream.of(
                 mistake(
                         "use ensemble.await",
-                        ensemble -> ensemble.client().get("/").block()),
+                        ensemble -> ensemble.client().raw().get("/").block()),
                 mistake("timed out waiting for a result", ensemble -> ensemble.await(Mono.never())),
                 mistake("the peers are [1]", ensemble -> ensemble.kill(new PeerId(2))),
                 mistake("zero to 365 days", ensemble -> ensemble.runFor(Duration.ofSeconds(-1))),
                 mistake("is already in use", ensemble -> ensemble.start("peer 1", client -> Mono.empty())),
                 mistake("inside another", ensemble -> ONCE.run(inner -> {})),
-                mistake("the program of a has failed", ensemble -> run(ensemble, client -> client.get("/none"))),
+                mistake(
+                        "the program of a has failed",
+                        ensemble -> run(ensemble, client -> client.raw().get("/none"))),
                 mistake(
                         "only the scenario itself can wait",
                         ensemble -> run(ensemble, client -> Mono.just(ensemble.client()))),
@@ -128,5 +135,50 @@ class SimulationTest {
 
         assertThat(Schedulers.parallel()).isSameAs(before);
         assertThat(timerThread.get()).startsWith("parallel");
+    }
+
+    static Stream<Named<Consumer<Mono<Znode>>>> swallowingCallbacks() {
+        Consumer<Znode> check = root -> assertThat(root).as("in a callback").isNull();
+        return Stream.of(
+                Named.of("subscriber", read -> read.subscribe(check)),
+                Named.of(
+                        "operator",
+                        read -> read.doOnNext(check).onErrorComplete().subscribe()),
+                Named.of(
+                        "exception",
+                        read -> read.subscribe(root -> {
+                            throw new IllegalStateException("in a callback");
+                        })));
+    }
+
+    @ParameterizedTest
+    @MethodSource("swallowingCallbacks")
+    void failureInACallbackFailsTheRun(Consumer<Mono<Znode>> subscribe) {
+        assertThatThrownBy(() -> ONCE.run(ensemble -> {
+                    subscribe.accept(ensemble.client().at("/").get());
+                    ensemble.runFor(Duration.ofSeconds(1));
+                }))
+                .hasMessageContaining("in a callback");
+    }
+
+    @Test
+    void historyExplainsALostUpdate() {
+        ONCE.run(ensemble -> {
+            ensemble.await(ensemble.client().at("/n").put(ZnodeData.text("0")));
+            for (String name : List.of("a", "b")) {
+                ensemble.start(
+                        name,
+                        client -> client.at("/n")
+                                .get()
+                                .delayElement(Duration.ofSeconds(1))
+                                .then(client.at("/n").set(ZnodeData.text("1"))));
+            }
+            ensemble.runFor(Duration.ofSeconds(2));
+            assertThat(String.join("\n", ensemble.history()))
+                    .contains(
+                            "a reads /n -> \"0\", version 0",
+                            "b reads /n -> \"0\", version 0",
+                            "sets /n to \"1\" -> version 2");
+        });
     }
 }
