@@ -18,8 +18,12 @@
          versions. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.2.1</spring-boot-4.version>
-    <spring-cloud.version>4.3.3</spring-cloud.version>
+    <spring-cloud.version>2025.0.3</spring-cloud.version>
     <spring-cloud-zookeeper.version>4.3.0</spring-cloud-zookeeper.version>
+    <jackson-3.version>3.1.9</jackson-3.version>
+    <!-- Spring Boot's versions, because the parent's explicit entries override an import. -->
+    <logback.version>1.5.34</logback.version>
+    <slf4j.version>2.0.18</slf4j.version>
     <shedlock.version>6.10.0</shedlock.version>
     <shedlock-zookeeper.version>4.42.0</shedlock-zookeeper.version>
     <!-- Ignores all network interfaces; otherwise Spring Cloud would look up the machine's addresses in DNS. -->
@@ -27,8 +31,36 @@
     <test.phase>integration-test</test.phase>
     <!-- The starter handles no Netty buffers. -->
     <test.leakDetection>disabled</test.leakDetection>
-    <maven.test.dependency.excludes>org.springframework.boot:spring-boot-health</maven.test.dependency.excludes>
+    <maven.test.dependency.excludes>org.springframework.boot:spring-boot-health,tools.jackson.core:jackson-databind</maven.test.dependency.excludes>
+    <!-- Spring Boot 3 uses Netty 4.1. -->
+    <enforcer.skipRules>bannedDependencies</enforcer.skipRules>
+    <javadoc.api>io/**/*.java</javadoc.api>
   </properties>
+
+  <!-- The tests run with the library versions that an application gets. These imports precede the parent's. -->
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-dependencies</artifactId>
+        <version>${spring-boot.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.cloud</groupId>
+        <artifactId>spring-cloud-dependencies</artifactId>
+        <version>${spring-cloud.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.cloud</groupId>
+        <artifactId>spring-cloud-zookeeper-core</artifactId>
+        <version>${spring-cloud-zookeeper.version}</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -38,14 +70,12 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
-      <version>${spring-boot.version}</version>
     </dependency>
 
     <!-- Each of these dependencies enables a feature if the application has it on its class path. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-actuator</artifactId>
-      <version>${spring-boot.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -63,13 +93,22 @@
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-commons</artifactId>
-      <version>${spring-cloud.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework.cloud</groupId>
       <artifactId>spring-cloud-context</artifactId>
-      <version>${spring-cloud.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-loadbalancer</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson-3.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -83,7 +122,6 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-test-autoconfigure</artifactId>
-      <version>${spring-boot.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
@@ -106,13 +144,16 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-webflux</artifactId>
-      <version>${spring-boot.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework.cloud</groupId>
-      <artifactId>spring-cloud-loadbalancer</artifactId>
-      <version>${spring-cloud.version}</version>
+      <artifactId>spring-cloud-starter-gateway-server-webflux</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-starter-loadbalancer</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -174,31 +215,32 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Leaves out the Spring Boot 4 interface that is declared only for the compiler. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <excludes>
+            <exclude>org/**</exclude>
+          </excludes>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- With the goal surefire:test, runs the tests on Spring Boot 4 without recompiling the classes. -->
+    <!-- Runs the tests on Spring Boot 4, with the classes compiled for Spring Boot 3: see .ci/run. -->
     <profile>
       <id>spring-boot-4</id>
       <properties>
         <spring-boot.version>${spring-boot-4.version}</spring-boot.version>
-        <spring-cloud.version>5.1.1</spring-cloud.version>
-        <spring-cloud-zookeeper.version>${spring-cloud.version}</spring-cloud-zookeeper.version>
+        <spring-cloud.version>2026.0.1</spring-cloud.version>
+        <spring-cloud-zookeeper.version>5.1.1</spring-cloud-zookeeper.version>
+        <logback.version>1.6.8</logback.version>
+        <slf4j.version>2.0.20</slf4j.version>
         <shedlock.version>7.10.1</shedlock.version>
         <maven.test.dependency.excludes />
       </properties>
-      <dependencyManagement>
-        <dependencies>
-          <dependency>
-            <groupId>org.springframework.boot</groupId>
-            <artifactId>spring-boot-dependencies</artifactId>
-            <version>${spring-boot.version}</version>
-            <type>pom</type>
-            <scope>import</scope>
-          </dependency>
-        </dependencies>
-      </dependencyManagement>
     </profile>
   </profiles>
 </project>
