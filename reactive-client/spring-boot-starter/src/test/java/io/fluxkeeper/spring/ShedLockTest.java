@@ -66,6 +66,17 @@ class ShedLockTest {
     }
 
     @Test
+    void interruptedJobUnlocks() {
+        SimpleLock held = provider.lock(forAnHour("interrupted")).orElseThrow();
+
+        Thread.currentThread().interrupt();
+        held.unlock();
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(provider.lock(forAnHour("interrupted"))).isPresent();
+    }
+
+    @Test
     void oneOfManyGetsTheLock() {
         for (int round = 0; round < 10; round++) {
             List<SimpleLock> holders = Flux.range(0, 8)

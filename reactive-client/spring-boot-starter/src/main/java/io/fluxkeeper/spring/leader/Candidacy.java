@@ -3,8 +3,10 @@ package io.fluxkeeper.spring.leader;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.leader.Election;
 import io.fluxkeeper.client.recipe.leader.Term;
+import io.fluxkeeper.client.recipe.support.WorkScope;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +39,12 @@ final class Candidacy {
     void join() {
         joined = true;
         candidacy = Election.of(path.value())
-                .lead(client, term -> Mono.using(() -> begin(term), leaderTask -> Mono.never(), this::end))
+                .lead(
+                        client,
+                        term -> Mono.deferContextual(context -> Mono.using(
+                                () -> begin(term, Objects.requireNonNull(WorkScope.of(context))),
+                                leaderTask -> Mono.never(),
+                                this::end)))
                 .subscribe(
                         null,
                         failed -> LOG.error(
@@ -46,8 +53,8 @@ final class Candidacy {
                                 failed.getMessage()));
     }
 
-    private LeaderTask begin(Term term) {
-        LeaderTask leaderTask = new LeaderTask(term);
+    private LeaderTask begin(Term term, WorkScope scope) {
+        LeaderTask leaderTask = new LeaderTask(term, scope);
         latest = leaderTask;
         onChange.accept(true);
         return leaderTask;
@@ -70,18 +77,19 @@ final class Candidacy {
     }
 
     /**
-     * Interrupts any running {@link LeaderOnly} methods. Leaves the election once those methods have returned or the
-     * timeout has passed.
+     * Interrupts any running {@link LeaderOnly} methods. Leaves the election once those methods have returned, and
+     * waits for that at most for the timeout.
      */
     Mono<Void> withdraw(Duration timeout) {
         joined = false;
+        candidacy.dispose();
         return Mono.justOrEmpty(latest)
                 .doOnNext(LeaderTask::end)
                 .flatMap(LeaderTask::returned)
                 .timeout(
                         timeout,
                         Mono.fromRunnable(() -> LOG.warn(
-                                "Giving up leadership of {} although the interrupted work is still running", path)))
-                .doOnTerminate(candidacy::dispose);
+                                "Interrupted work still runs; keeping leadership of {} until it returns or the session ends",
+                                path)));
     }
 }

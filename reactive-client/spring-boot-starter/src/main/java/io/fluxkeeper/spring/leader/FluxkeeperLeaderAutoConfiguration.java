@@ -3,9 +3,12 @@ package io.fluxkeeper.spring.leader;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.spring.ConditionalOnFluxkeeper;
 import io.fluxkeeper.spring.FluxkeeperProperties;
+import java.time.Duration;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
@@ -32,6 +35,17 @@ public final class FluxkeeperLeaderAutoConfiguration {
             ApplicationContext context) {
         String name = context.getEnvironment().getProperty("spring.application.name");
         String path = leader.path() == null && name != null ? "/leaders/" + name : leader.path();
-        return new Leadership(client, path, service.shutdownTimeout(), context);
+        return new Leadership(client, path, service.shutdownTimeout(), gracePeriod(context.getEnvironment()), context);
+    }
+
+    /** With await-termination, Spring's executors wait for their tasks only after {@link Leadership} has stopped. */
+    private static Duration gracePeriod(Environment environment) {
+        Binder binder = Binder.get(environment);
+        return Stream.of("scheduling", "execution")
+                .map(executor -> "spring.task." + executor + ".shutdown.await-termination")
+                .filter(key -> binder.bind(key, Boolean.class).orElse(false))
+                .map(key -> binder.bind(key + "-period", Duration.class).orElse(Duration.ZERO))
+                .max(Duration::compareTo)
+                .orElse(Duration.ZERO);
     }
 }

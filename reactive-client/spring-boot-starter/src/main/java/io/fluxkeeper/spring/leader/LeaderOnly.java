@@ -8,7 +8,7 @@ import java.lang.annotation.Target;
 
 /**
  * Runs a bean's method only on the leader instance; on other instances, a call does nothing. Typically combined with
- * {@code @Scheduled}.
+ * {@code @Scheduled} or {@code @Async}.
  *
  * <p>Before another instance can become leader, a running {@code void} method is interrupted, and a {@code Mono} or
  * {@code Flux} is cancelled and fails with {@link java.util.concurrent.CancellationException}. As with

@@ -10,8 +10,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.reactivestreams.Publisher;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
+import org.springframework.aop.interceptor.AsyncExecutionInterceptor;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.ObjectProvider;
@@ -59,7 +62,25 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
                     this::register,
                     method -> !method.isBridge() && AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class));
         }
-        return super.postProcessAfterInitialization(bean, name);
+        Object proxy = super.postProcessAfterInitialization(bean, name);
+        Advisor guard = Objects.requireNonNull(advisor);
+        if (proxy instanceof Advised advised && advised.indexOf(guard) == 0) {
+            repeatGuard(advised, guard);
+        }
+        return proxy;
+    }
+
+    /**
+     * Any advisor may delay a call, repeat it or move it to another thread, so the guard is also the last advisor. It
+     * follows {@code @Async} too, so that it covers a whole transaction on the executor's thread.
+     */
+    private static void repeatGuard(Advised proxy, Advisor guard) {
+        Advisor[] chain = proxy.getAdvisors();
+        for (int i = chain.length - 1; i > 0; i--) {
+            if (i == chain.length - 1 || chain[i].getAdvice() instanceof AsyncExecutionInterceptor) {
+                proxy.addAdvisor(i + 1, guard);
+            }
+        }
     }
 
     private void register(Method method) {

@@ -1,14 +1,19 @@
 package io.fluxkeeper.spring.leader;
 
 import io.fluxkeeper.client.recipe.leader.Term;
+import io.fluxkeeper.client.recipe.support.WorkScope;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.util.ClassUtils;
+import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
@@ -18,8 +23,8 @@ final class LeaderTask {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderTask.class);
 
     private final Term term;
+    private final WorkScope scope;
     private final Sinks.Empty<Void> ended = Sinks.empty();
-    private final Sinks.Empty<Void> returned = Sinks.empty();
 
     /**
      * The threads that are running a blocking {@link LeaderOnly} method, with one entry per call. Guarded by this, so
@@ -29,8 +34,9 @@ final class LeaderTask {
 
     private volatile boolean over;
 
-    LeaderTask(Term term) {
+    LeaderTask(Term term, WorkScope scope) {
         this.term = term;
+        this.scope = scope;
     }
 
     Term term() {
@@ -41,32 +47,51 @@ final class LeaderTask {
         return over;
     }
 
-    /** Runs blocking work on this thread, which is interrupted if the term ends meanwhile. */
+    /**
+     * Runs blocking work on this thread, which is interrupted if the term ends meanwhile. Leadership is released only
+     * after the work has returned.
+     */
     void run(MethodInvocation work) throws Throwable {
-        if (!enter()) {
+        Disposable hold = enter();
+        if (hold == null) {
             return;
         }
         try {
             work.proceed();
         } finally {
-            if (over) {
+            if (leave()) {
+                Thread.interrupted(); // clear the interrupt, which was meant only for this work
                 LOG.warn(
                         "{} was interrupted because this instance is no longer the leader",
                         ClassUtils.getQualifiedMethodName(work.getMethod()));
             }
-            leave();
+            hold.dispose();
         }
     }
 
-    private synchronized boolean enter() {
-        return !over && working.add(Thread.currentThread());
+    private synchronized @Nullable Disposable enter() {
+        Disposable hold = over ? null : scope.hold();
+        if (hold != null) {
+            working.add(Thread.currentThread());
+        }
+        return hold;
     }
 
-    private synchronized void leave() {
+    /** Returns whether this thread has left its outermost call after an interrupt. */
+    private synchronized boolean leave() {
         working.remove(Thread.currentThread());
-        if (over && !working.contains(Thread.currentThread())) {
-            Thread.interrupted(); // clear the interrupt, which was meant only for this work
-            reportIfIdle();
+        notifyAll();
+        return over && !working.contains(Thread.currentThread());
+    }
+
+    /** Waits until no blocking work is running, or until the deadline in terms of {@link System#nanoTime}. */
+    synchronized void awaitIdle(long deadline) {
+        try {
+            while (!working.isEmpty() && deadline - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -76,7 +101,8 @@ final class LeaderTask {
      */
     <T> Flux<T> guard(Flux<T> work) {
         AtomicBoolean done = new AtomicBoolean();
-        return work.doOnComplete(() -> done.set(true))
+        return work.contextWrite(context -> context.put(WorkScope.class, scope))
+                .doOnComplete(() -> done.set(true))
                 .takeUntilOther(ended.asMono())
                 .concatWith(Mono.defer(() -> done.get()
                         ? Mono.empty()
@@ -91,20 +117,13 @@ final class LeaderTask {
                 return;
             }
             over = true;
-            working.forEach(Thread::interrupt);
-            reportIfIdle();
+            Set.copyOf(working).forEach(Thread::interrupt);
         }
         ended.tryEmitEmpty();
     }
 
-    private void reportIfIdle() {
-        if (working.isEmpty()) {
-            returned.tryEmitEmpty();
-        }
-    }
-
-    /** Completes when the term has ended and all blocking work has returned. */
+    /** Completes when the term has ended and all work has returned. */
     Mono<Void> returned() {
-        return returned.asMono();
+        return scope.stopped();
     }
 }

@@ -32,21 +32,27 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
     private final FluxkeeperClient client;
     private final @Nullable String path;
     private final Duration shutdownTimeout;
+    private final Duration gracePeriod;
     private final ApplicationEventPublisher events;
     private final Scheduler.Worker announcer = Schedulers.boundedElastic().createWorker();
     private final Map<String, Candidacy> offices = new ConcurrentSkipListMap<>();
     private final Sinks.Many<String> names = Sinks.many().replay().all();
     private volatile boolean running;
 
-    /** @param path the parent znode of the elections; null if neither a path nor an application name is configured */
+    /**
+     * @param path the parent znode of the elections; null if neither a path nor an application name is configured
+     * @param gracePeriod how long running methods may continue at shutdown before they are interrupted
+     */
     Leadership(
             FluxkeeperClient client,
             @Nullable String path,
             Duration shutdownTimeout,
+            Duration gracePeriod,
             ApplicationEventPublisher events) {
         this.client = client;
         this.path = path;
         this.shutdownTimeout = shutdownTimeout;
+        this.gracePeriod = gracePeriod;
         this.events = events;
     }
 
@@ -125,6 +131,8 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
         synchronized (this) {
             running = false;
         }
+        long deadline = System.nanoTime() + gracePeriod.toNanos();
+        offices.values().forEach(election -> election.currentTask().ifPresent(task -> task.awaitIdle(deadline)));
         Flux.fromIterable(offices.values())
                 .flatMap(election -> election.withdraw(shutdownTimeout))
                 .blockLast();

@@ -106,7 +106,15 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
 
         @Override
         protected void doUnlock() {
-            replace(znode, version, lockConfiguration.getUnlockTime()).block();
+            // An interrupted job, such as that of a former leader, must still unlock.
+            boolean interrupted = Thread.interrupted();
+            try {
+                replace(znode, version, lockConfiguration.getUnlockTime()).block();
+            } finally {
+                if (interrupted) {
+                    Thread.currentThread().interrupt();
+                }
+            }
         }
 
         @Override
