@@ -1,6 +1,9 @@
 package io.fluxkeeper.spring.config;
 
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.BeansException;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.scope.refresh.RefreshScope;
 import org.springframework.context.ApplicationContext;
@@ -13,6 +16,8 @@ import org.springframework.core.annotation.Order;
  * levels. Also handles refreshes that Spring Cloud starts itself.
  */
 final class CloudRefresh {
+    private static final Logger LOG = LoggerFactory.getLogger(CloudRefresh.class);
+
     private final ApplicationContext context;
     private final ImportFollower follower;
 
@@ -24,8 +29,15 @@ final class CloudRefresh {
     @EventListener
     @Order(Ordered.HIGHEST_PRECEDENCE)
     void onImportChanged(ConfigurationChangedEvent event) {
-        context.publishEvent(new ForwardedChangeEvent(context, event.keys()));
-        context.getBeanProvider(RefreshScope.class).ifAvailable(RefreshScope::refreshAll);
+        try {
+            context.publishEvent(new ForwardedChangeEvent(context, event.keys()));
+            context.getBeanProvider(RefreshScope.class).ifAvailable(RefreshScope::refreshAll);
+        } catch (BeansException wrong) { // the application's listeners must still get the event
+            LOG.warn(
+                    "Spring Cloud cannot refresh its beans after the change of {}: {}",
+                    event.keys(),
+                    wrong.getMostSpecificCause().getMessage());
+        }
     }
 
     /**

@@ -6,18 +6,28 @@ import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.DependencyDescriptor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Role;
 import org.springframework.context.annotation.Scope;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /** Refreshes imported configuration. With Fluxkeeper disabled, {@link LiveProperties} keep their local values. */
 @AutoConfiguration
 @EnableConfigurationProperties(ImportProperties.class)
 public final class FluxkeeperConfigAutoConfiguration {
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static ConfigurationPropertiesBindHandlerAdvisor fluxkeeperEmptyZnodeAdvisor() {
+        return EmptyZnodeHandler::new;
+    }
+
     @Bean
     PropertiesRebinder fluxkeeperPropertiesRebinder(ConfigurableApplicationContext context) {
         return new PropertiesRebinder(context);
@@ -46,6 +56,12 @@ public final class FluxkeeperConfigAutoConfiguration {
     @ConditionalOnClass(EnvironmentChangeEvent.class)
     static class WithSpringCloud {
         @Bean
+        CloudDecryption fluxkeeperCloudDecryption(ConfigurableEnvironment environment) {
+            return new CloudDecryption(environment);
+        }
+
+        @Bean
+        @ConditionalOnProperty(name = "spring.cloud.refresh.enabled", matchIfMissing = true)
         CloudRefresh fluxkeeperCloudRefresh(ApplicationContext context, ImportFollower follower) {
             return new CloudRefresh(context, follower);
         }

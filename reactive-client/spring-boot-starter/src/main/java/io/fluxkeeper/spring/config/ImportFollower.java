@@ -13,6 +13,7 @@ import org.springframework.context.SmartLifecycle;
 import reactor.core.Disposable;
 import reactor.core.Disposables;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
@@ -61,7 +62,10 @@ final class ImportFollower implements SmartLifecycle {
     }
 
     private Flux<ZnodePropertySource> wantedVersions(ZnodePropertySource source) {
-        Flux<ZnodePropertySource> versions = source.versions(client)
+        Flux<ZnodePropertySource> versions = source.versions(
+                        client,
+                        unusable -> Mono.fromRunnable(() -> LOG.warn(
+                                "Keeping the current values of {}: {}", source.getName(), unusable.getMessage())))
                 .retryWhen(Retry.backoff(Long.MAX_VALUE, PAUSE_MIN)
                         .maxBackoff(PAUSE_MAX)
                         .transientErrors(true)
@@ -83,10 +87,11 @@ final class ImportFollower implements SmartLifecycle {
         }
         LOG.info("Imported configuration {} has changed: {}", next.getName(), keys);
         try {
+            context.getBeanProvider(CloudDecryption.class).ifAvailable(CloudDecryption::update);
             rebinder.rebind();
             context.publishEvent(new ConfigurationChangedEvent(keys));
         } catch (RuntimeException failed) {
-            LOG.error("A listener failed to handle a change of the configuration properties {}", keys, failed);
+            LOG.error("Failed to apply a change of the configuration properties {}", keys, failed);
         }
     }
 

@@ -8,10 +8,12 @@ import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataLocationResolver;
 import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
 import org.springframework.boot.context.config.Profiles;
+import org.springframework.util.StringUtils;
 
 /**
  * Resolves an import location to znode paths. For example, {@code fluxkeeper:/config/app} resolves to
- * {@code /config/app}, plus {@code /config/app,PROFILE} for each active profile.
+ * {@code /config/app}, plus {@code /config/app,PROFILE} for each active profile. A document is named like a file:
+ * {@code /config/app.yml}, plus {@code /config/app-PROFILE.yml}.
  */
 final class ImportResolver implements ConfigDataLocationResolver<ImportedPath> {
     @Override
@@ -19,10 +21,7 @@ final class ImportResolver implements ConfigDataLocationResolver<ImportedPath> {
         return location.hasPrefix(ImportedPath.SCHEME);
     }
 
-    /**
-     * Returns no paths, because Spring Boot calls this method before the profiles are known, and a profile may
-     * configure a different ensemble. {@link #resolveProfileSpecific} returns all the paths later.
-     */
+    /** Returns no paths: {@link #resolveProfileSpecific} returns all of them once the profiles are known. */
     @Override
     public List<ImportedPath> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
         return List.of();
@@ -32,16 +31,26 @@ final class ImportResolver implements ConfigDataLocationResolver<ImportedPath> {
     public List<ImportedPath> resolveProfileSpecific(
             ConfigDataLocationResolverContext context, ConfigDataLocation location, Profiles profiles) {
         List<ImportedPath> paths = new ArrayList<>();
-        paths.add(new ImportedPath(pathOf(location, ""), location, false, context.getBinder()));
-        for (String profile : profiles.getAccepted()) {
-            paths.add(new ImportedPath(pathOf(location, "," + profile), location, true, context.getBinder()));
+        String path = location.getNonPrefixedValue(ImportedPath.SCHEME);
+        List<String> active = profiles.getAccepted();
+        paths.add(new ImportedPath(parse(path, location), location.isOptional(), false, active));
+        for (String profile : active) {
+            paths.add(
+                    new ImportedPath(parse(withProfile(path, profile), location), location.isOptional(), true, active));
         }
         return paths;
     }
 
-    private static ZnodePath pathOf(ConfigDataLocation location, String suffix) {
+    private static String withProfile(String path, String profile) {
+        return Documents.formatOfName(path) == null
+                ? path + "," + profile
+                : StringUtils.stripFilenameExtension(path) + "-" + profile + "."
+                        + StringUtils.getFilenameExtension(path);
+    }
+
+    private static ZnodePath parse(String path, ConfigDataLocation location) {
         try {
-            return ZnodePath.of(location.getNonPrefixedValue(ImportedPath.SCHEME) + suffix);
+            return ZnodePath.of(path);
         } catch (IllegalArgumentException wrong) {
             throw new SetupException(
                     location + " cannot be imported: " + wrong.getMessage(),

@@ -1,38 +1,49 @@
 package io.fluxkeeper.spring.config;
 
 import io.fluxkeeper.core.znode.ZnodePath;
-import io.fluxkeeper.spring.FluxkeeperProperties;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.context.config.ConfigDataLocation;
 import org.springframework.boot.context.config.ConfigDataResource;
-import org.springframework.boot.context.properties.bind.Binder;
 
-/**
- * A subtree to import, with its connection settings. Equality is by path, so that Spring Boot imports each subtree
- * once.
- */
+/** A subtree to import. Equality is by path, so that Spring Boot imports each subtree once. */
 final class ImportedPath extends ConfigDataResource {
     static final String SCHEME = "fluxkeeper:";
 
     final ZnodePath path;
 
-    /** The location as configured, without a profile suffix. */
-    final String location;
-
     final boolean optional;
     final boolean ofProfile;
-    final FluxkeeperProperties service;
-    final Duration timeout;
+    final List<String> activeProfiles;
+    final ImportProperties settings;
 
-    ImportedPath(ZnodePath path, ConfigDataLocation location, boolean ofProfile, Binder binder) {
+    /**
+     * The root used at startup. Later reads use it too, even if the application's client has another root. Null if
+     * the import was not read at startup.
+     */
+    final @Nullable ZnodePath root;
+
+    ImportedPath(ZnodePath path, boolean optional, boolean ofProfile, List<String> activeProfiles) {
+        this(path, optional, ofProfile, activeProfiles, new ImportProperties(Duration.ZERO, true), null);
+    }
+
+    private ImportedPath(
+            ZnodePath path,
+            boolean optional,
+            boolean ofProfile,
+            List<String> activeProfiles,
+            ImportProperties settings,
+            @Nullable ZnodePath root) {
         this.path = path;
-        this.location = location.getValue();
-        this.optional = location.isOptional();
+        this.optional = optional;
         this.ofProfile = ofProfile;
-        service = binder.bindOrCreate(FluxkeeperProperties.PREFIX, FluxkeeperProperties.class);
-        timeout = binder.bindOrCreate(ImportProperties.PREFIX, ImportProperties.class)
-                .timeout();
+        this.activeProfiles = activeProfiles;
+        this.settings = settings;
+        this.root = root;
+    }
+
+    ImportedPath with(ImportProperties settings, @Nullable ZnodePath root) {
+        return new ImportedPath(path, optional, ofProfile, activeProfiles, settings, root);
     }
 
     @Override

@@ -3,9 +3,14 @@ package io.fluxkeeper.spring.config;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.core.protocol.ChangePosition;
+import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.spring.SetupException;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
@@ -23,13 +28,17 @@ final class Subtree {
 
     private final ZnodePath path;
     private final Map<ZnodePath, String> texts = new TreeMap<>();
+
+    /** The znodes that have or had children. */
+    private final Set<ZnodePath> directories = new HashSet<>();
+
     private boolean complete;
 
     private Subtree(ZnodePath path) {
         this.path = path;
     }
 
-    static Flux<ZnodePropertySource> versions(FluxkeeperClient client, ZnodePath path) {
+    static Flux<Map<ZnodePath, String>> snapshots(FluxkeeperClient client, ZnodePath path) {
         return Flux.defer(() -> client.observe(path.value()).mapNotNull(new Subtree(path)::after))
                 .onBackpressureLatest();
     }
@@ -38,25 +47,41 @@ final class Subtree {
      * Applies the event and returns a snapshot of the subtree. Returns null if the local copy is not consistent yet,
      * because the full state is still arriving or the transaction has more events.
      */
-    private @Nullable ZnodePropertySource after(TreeEvent event) {
+    private @Nullable Map<ZnodePath, String> after(TreeEvent event) {
         if (event instanceof TreeEvent.OfZnode znode) {
             apply(znode);
         } else if (event instanceof TreeEvent.Reset) {
             texts.clear();
+            directories.clear();
             complete = false;
         } else {
             complete = true;
         }
         boolean settled = event instanceof TreeEvent.Exact
                 || ChangePosition.after(event.zxid()).equals(event.position());
-        return complete && settled ? ZnodePropertySource.of(path, texts) : null;
+        return complete && settled ? snapshot() : null;
+    }
+
+    /** Omits directories without data, so that a map does not turn into an empty string when it loses its last entry. */
+    private Map<ZnodePath, String> snapshot() {
+        Map<ZnodePath, String> copy = new LinkedHashMap<>(texts);
+        directories.stream()
+                .filter(directory -> !directory.equals(path))
+                .forEach(directory -> copy.remove(directory, ""));
+        return copy;
     }
 
     private void apply(TreeEvent.OfZnode znode) {
-        if (znode.stat() == null) {
+        Stat stat = znode.stat();
+        if (stat == null) {
             texts.remove(znode.path());
+            directories.remove(znode.path());
         } else {
-            texts.put(znode.path(), znode.text());
+            texts.put(znode.path(), znode.data() == null ? "" : znode.text());
+            directories.add(Objects.requireNonNullElse(znode.path().parent(), path));
+            if (stat.cversion() != 0) {
+                directories.add(znode.path());
+            }
         }
         if (texts.size() > ZNODES_MAX) {
             throw new SetupException(

@@ -1,18 +1,22 @@
 package io.fluxkeeper.spring.config;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.NoNodeException;
+import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.spring.SetupException;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.function.Function;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * The properties below an imported path, as of one transaction. Immutable: a change replaces the source in the
@@ -25,33 +29,17 @@ public final class ZnodePropertySource extends MapPropertySource {
         ZNODES
     }
 
-    private final ZnodePath path;
+    private final ImportedPath imported;
     private final Found found;
 
-    private ZnodePropertySource(ZnodePath path, Found found, Map<String, Object> properties) {
-        super(ImportedPath.SCHEME + path.value(), Collections.unmodifiableMap(properties));
-        this.path = path;
+    private ZnodePropertySource(ImportedPath imported, Found found, Map<String, Object> properties) {
+        super(imported.toString(), Collections.unmodifiableMap(properties));
+        this.imported = imported;
         this.found = found;
     }
 
-    static ZnodePropertySource unread(ZnodePath path) {
-        return new ZnodePropertySource(path, Found.NOT_YET, Map.of());
-    }
-
-    /**
-     * Converts znodes to properties. As in Spring Cloud ZooKeeper, slashes become dots, and an empty znode is a
-     * property only if it has no children.
-     */
-    static ZnodePropertySource of(ZnodePath path, Map<ZnodePath, String> texts) {
-        Set<ZnodePath> parents = texts.keySet().stream().map(ZnodePath::parent).collect(Collectors.toSet());
-        int nameStart = path.equals(ZnodePath.ROOT) ? 1 : path.value().length() + 1;
-        Map<String, Object> properties = new LinkedHashMap<>();
-        texts.forEach((znode, text) -> {
-            if (!znode.equals(path) && !(text.isEmpty() && parents.contains(znode))) {
-                properties.put(znode.value().substring(nameStart).replace('/', '.'), text);
-            }
-        });
-        return new ZnodePropertySource(path, texts.isEmpty() ? Found.NOTHING : Found.ZNODES, properties);
+    static ZnodePropertySource unread(ImportedPath imported) {
+        return new ZnodePropertySource(imported, Found.NOT_YET, Map.of());
     }
 
     /** Returns the environment's imports, highest precedence first. */
@@ -64,10 +52,43 @@ public final class ZnodePropertySource extends MapPropertySource {
 
     /**
      * Streams this import's current version, then a new one after each transaction that changes it. A slow subscriber
-     * gets the latest.
+     * gets the latest. Fails if the imported znode is unreadable or a document is invalid.
      */
     public Flux<ZnodePropertySource> versions(FluxkeeperClient client) {
-        return Subtree.versions(client, path);
+        return versions(client, Mono::error);
+    }
+
+    /** @param onUnusable supplies the substitute for a version that is unreadable or invalid */
+    Flux<ZnodePropertySource> versions(
+            FluxkeeperClient client, Function<Throwable, Mono<ZnodePropertySource>> onUnusable) {
+        ZnodePath top = Objects.requireNonNullElse(imported.root, client.root()).resolve(imported.path);
+        FluxkeeperClient absolute = client.withoutRoot();
+        return Subtree.snapshots(absolute, top)
+                .concatMap(texts -> (texts.isEmpty() ? confirmMissing(absolute, top) : parse(top, texts))
+                        .onErrorResume(
+                                failed -> failed instanceof SetupException || failed instanceof RefusedException,
+                                onUnusable));
+    }
+
+    /**
+     * An observation hides an unreadable znode, but a read is refused. If the read succeeds, the znode has appeared
+     * meanwhile and the observation is about to report it.
+     */
+    private Mono<ZnodePropertySource> confirmMissing(FluxkeeperClient client, ZnodePath top) {
+        return client.raw()
+                .get(top.value())
+                .then(Mono.<ZnodePropertySource>empty())
+                .onErrorReturn(NoNodeException.class, new ZnodePropertySource(imported, Found.NOTHING, Map.of()));
+    }
+
+    private Mono<ZnodePropertySource> parse(ZnodePath top, Map<ZnodePath, String> texts) {
+        return Mono.fromSupplier(() ->
+                        new ZnodePropertySource(imported, Found.ZNODES, PropertyLayout.read(imported, top, texts)))
+                .subscribeOn(Schedulers.boundedElastic());
+    }
+
+    ImportedPath imported() {
+        return imported;
     }
 
     boolean isRead() {

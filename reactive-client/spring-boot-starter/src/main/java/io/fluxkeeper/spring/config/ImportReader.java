@@ -1,0 +1,125 @@
+package io.fluxkeeper.spring.config;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.FluxkeeperException;
+import io.fluxkeeper.client.NotReachableException;
+import io.fluxkeeper.client.RefusedException;
+import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.spring.FluxkeeperProperties;
+import io.fluxkeeper.spring.SetupException;
+import java.time.Duration;
+import java.util.List;
+import org.apache.commons.logging.Log;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.logging.DeferredLogFactory;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.ConfigurableEnvironment;
+import reactor.core.publisher.Mono;
+
+/**
+ * Reads the imports at startup and on a Spring Cloud refresh, once all local configuration is loaded. An optional
+ * import that cannot be read stays empty until {@link ImportFollower} fills it.
+ */
+abstract class ImportReader implements Ordered {
+    /** Spring Boot 4 moved the interface, so each major version has an adapter. */
+    static final class Boot3 extends ImportReader implements org.springframework.boot.env.EnvironmentPostProcessor {
+        Boot3(DeferredLogFactory logs) {
+            super(logs);
+        }
+    }
+
+    static final class Boot4 extends ImportReader implements org.springframework.boot.EnvironmentPostProcessor {
+        Boot4(DeferredLogFactory logs) {
+            super(logs);
+        }
+    }
+
+    private final Log log;
+
+    /** Once set, the remaining optional imports are skipped, so that startup waits for the timeout only once. */
+    private boolean unreachable;
+
+    ImportReader(DeferredLogFactory logs) {
+        log = logs.getLog(ImportReader.class);
+    }
+
+    @Override
+    public int getOrder() {
+        return ConfigDataEnvironmentPostProcessor.ORDER + 1;
+    }
+
+    public void postProcessEnvironment(ConfigurableEnvironment environment, @Nullable SpringApplication application) {
+        // Early versions of Spring Boot 4 call both adapters.
+        List<ImportedPath> pending = ZnodePropertySource.allOf(environment).stream()
+                .map(ZnodePropertySource::imported)
+                .filter(imported -> imported.root == null)
+                .toList();
+        if (pending.isEmpty()) {
+            return;
+        }
+        Binder binder = Binder.get(environment);
+        FluxkeeperProperties service = binder.bindOrCreate(FluxkeeperProperties.PREFIX, FluxkeeperProperties.class);
+        ImportProperties settings = binder.bindOrCreate(ImportProperties.PREFIX, ImportProperties.class);
+        boolean deferred = !service.enabled() || settings.timeout().isZero();
+        try {
+            for (ImportedPath imported : pending) {
+                ZnodePropertySource source = deferred
+                        ? ZnodePropertySource.unread(imported.with(settings, null))
+                        : readIfPossible(imported.with(settings, ZnodePath.of(service.root())), service);
+                environment.getPropertySources().replace(source.getName(), source);
+            }
+        } catch (IllegalArgumentException wrong) {
+            throw SetupException.ofClient(wrong);
+        }
+    }
+
+    private ZnodePropertySource readIfPossible(ImportedPath imported, FluxkeeperProperties service) {
+        if (unreachable && imported.optional) {
+            return ZnodePropertySource.unread(imported);
+        }
+        try {
+            ZnodePropertySource source = read(imported, service);
+            if (source.isMissing() && !imported.optional && !imported.ofProfile) {
+                throw new SetupException(
+                        imported + " cannot be imported: there is no such znode",
+                        "Create the znode, or import optional:" + imported + " to start without it.");
+            }
+            return source;
+        } catch (FluxkeeperException failed) {
+            if (!imported.optional) {
+                throw new SetupException(
+                        imported + " cannot be imported: " + failed.getMessage(),
+                        failed instanceof RefusedException
+                                ? "Check fluxkeeper.username, fluxkeeper.password, fluxkeeper.auth-scheme and the znode's ACL."
+                                : "Check the ensemble and the fluxkeeper.* properties, or prefix the import with 'optional:'"
+                                        + " to start without it.",
+                        failed);
+            }
+            unreachable = failed instanceof NotReachableException;
+            log.warn("Starting without " + imported + "; it will be applied once it can be read: "
+                    + failed.getMessage());
+            return ZnodePropertySource.unread(imported);
+        }
+    }
+
+    private static ZnodePropertySource read(ImportedPath imported, FluxkeeperProperties service) {
+        Duration timeout = imported.settings.timeout();
+        Mono<ZnodePropertySource> tooLate = Mono.error(() -> new NotReachableException(
+                service + " did not return the configuration within " + timeout.toMillis() + " ms", null));
+        return Mono.usingWhen(
+                        service.clientBuilder()
+                                .withoutSession()
+                                .requestTimeout(timeout)
+                                .connect(),
+                        client -> ZnodePropertySource.unread(imported)
+                                .versions(client)
+                                .next()
+                                .timeout(timeout, tooLate),
+                        FluxkeeperClient::close)
+                .blockOptional()
+                .orElseThrow();
+    }
+}

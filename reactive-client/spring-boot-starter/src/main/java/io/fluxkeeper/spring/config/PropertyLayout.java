@@ -1,0 +1,79 @@
+package io.fluxkeeper.spring.config;
+
+import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.spring.config.ImportProperties.Format;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.util.StringUtils;
+
+/** Converts the znodes of an import to properties. Single values override documents. */
+final class PropertyLayout {
+    private static final Logger LOG = LoggerFactory.getLogger(PropertyLayout.class);
+    private static final Pattern SINGLE_LINE = Pattern.compile("([^\\r\\n]*+)\\r?\\n");
+    private static final Pattern LIST_ELEMENT = Pattern.compile("\\[\\d+].*");
+    private static final String BYTE_ORDER_MARK = "\uFEFF";
+
+    private PropertyLayout() {}
+
+    /** @throws SetupException if a document is invalid */
+    static Map<String, Object> read(ImportedPath imported, ZnodePath top, Map<ZnodePath, String> texts) {
+        int nameStart = top.isRoot() ? 1 : top.value().length() + 1;
+        Map<String, Object> properties = new LinkedHashMap<>();
+        Map<String, Object> values = new LinkedHashMap<>();
+        texts.forEach((znode, data) -> {
+            String text = data.startsWith(BYTE_ORDER_MARK) ? data.substring(1) : data;
+            String name = znode.equals(top) ? "" : znode.value().substring(nameStart);
+            Format format = name.isEmpty() ? formatOfTop(imported, text) : formatOfChild(imported.settings, name);
+            if (format != null) {
+                Documents.parse(znode, text, format, imported.activeProfiles)
+                        .forEach(document -> override(properties, document));
+            } else if (!name.isEmpty()) {
+                values.put(name.replace('/', '.'), withoutLineEnd(text));
+            } else if (!text.isBlank()) {
+                LOG.warn("Ignoring the data of {}, which is neither a YAML nor a properties document", znode);
+            }
+        });
+        override(properties, values);
+        return properties;
+    }
+
+    private static @Nullable Format formatOfTop(ImportedPath imported, String text) {
+        Format named = Documents.formatOfName(imported.path.value());
+        return named != null ? named : Documents.formatOfText(text);
+    }
+
+    private static @Nullable Format formatOfChild(ImportProperties settings, String name) {
+        if (name.equals(settings.dataKey()) && settings.format() != null) {
+            return settings.format();
+        }
+        return StringUtils.stripFilenameExtension(name).equals("application") ? Documents.formatOfName(name) : null;
+    }
+
+    /** Removes the line end that echo and editors add. Text of several lines, such as a certificate, is unchanged. */
+    private static String withoutLineEnd(String text) {
+        Matcher line = SINGLE_LINE.matcher(text);
+        return line.matches() ? line.group(1) : text;
+    }
+
+    /** Follows Spring's rules between property sources: names are relaxed, and a list is replaced as a whole. */
+    private static void override(Map<String, Object> properties, Map<String, Object> later) {
+        if (!properties.isEmpty()) {
+            Set<ConfigurationPropertyName> replaced =
+                    later.keySet().stream().map(PropertyLayout::withoutIndex).collect(Collectors.toSet());
+            properties.keySet().removeIf(name -> replaced.contains(withoutIndex(name)));
+        }
+        properties.putAll(later);
+    }
+
+    private static ConfigurationPropertyName withoutIndex(String name) {
+        return ConfigurationPropertyName.adapt(LIST_ELEMENT.matcher(name).replaceFirst(""), '.');
+    }
+}
