@@ -6,6 +6,7 @@ import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
+import reactor.core.publisher.Mono;
 
 /**
  * Registers this instance for service discovery in the last startup phase, once the web server is listening. Spring
@@ -45,6 +46,7 @@ final class AutoRegistration implements AutoServiceRegistration, SmartLifecycle 
     public void stop() {
         registered = false;
         registry.deregister(registration);
+        Mono.delay(properties.shutdownDelay()).block();
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.Assert;
 import reactor.core.publisher.Mono;
@@ -22,6 +23,7 @@ import reactor.core.publisher.Mono;
  * @param instancePort Port to advertise. Defaults to the web server's port.
  * @param secure Whether to advertise HTTPS. Defaults to true if server.ssl is configured.
  * @param metadata Additional metadata to publish for this instance.
+ * @param shutdownDelay How long this instance keeps serving after it has deregistered, so that callers can notice.
  */
 @ConfigurationProperties("fluxkeeper.discovery")
 public record DiscoveryProperties(
@@ -33,10 +35,38 @@ public record DiscoveryProperties(
         @Nullable String instanceHost,
         @Nullable Integer instancePort,
         @Nullable Boolean secure,
-        @DefaultValue Map<String, String> metadata) {
+        @DefaultValue Map<String, String> metadata,
+        @DefaultValue("1s") Duration shutdownDelay) {
     private static final int PORT_MAX = 65_535;
 
+    public DiscoveryProperties(
+            boolean enabled,
+            String path,
+            Duration timeout,
+            boolean register,
+            @Nullable String instanceId,
+            @Nullable String instanceHost,
+            @Nullable Integer instancePort,
+            @Nullable Boolean secure,
+            Map<String, String> metadata) {
+        this(
+                enabled,
+                path,
+                timeout,
+                register,
+                instanceId,
+                instanceHost,
+                instancePort,
+                secure,
+                metadata,
+                Duration.ofSeconds(1));
+    }
+
+    @ConstructorBinding
     public DiscoveryProperties {
+        Assert.isTrue(
+                !shutdownDelay.isNegative(),
+                "fluxkeeper.discovery.shutdown-delay must be 0 or more, not " + shutdownDelay);
         path = ZnodePath.of(path).value();
         Assert.isTrue(
                 timeout.compareTo(Duration.ZERO) > 0,

@@ -10,8 +10,10 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import org.springframework.cloud.client.serviceregistry.Registration;
+import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
 /** Discovery and registration, for applications that have Spring Cloud Commons. */
@@ -40,6 +42,12 @@ public final class FluxkeeperDiscoveryAutoConfiguration {
     }
 
     @Bean
+    HeartbeatPublisher fluxkeeperHeartbeatPublisher(
+            FluxkeeperReactiveDiscoveryClient discovery, ApplicationContext context) {
+        return new HeartbeatPublisher(discovery, context);
+    }
+
+    @Bean
     FluxkeeperServiceRegistry fluxkeeperServiceRegistry(
             FluxkeeperClient client, DiscoveryProperties properties, FluxkeeperProperties service) {
         return new FluxkeeperServiceRegistry(client, properties, service.shutdownTimeout());
@@ -59,5 +67,14 @@ public final class FluxkeeperDiscoveryAutoConfiguration {
             DiscoveryProperties properties,
             ApplicationContext context) {
         return new AutoRegistration(registry, registration, properties, context);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(LoadBalancerCacheManager.class)
+    static class WithLoadBalancer {
+        @Bean
+        LoadBalancerCacheEvictor fluxkeeperLoadBalancerCacheEvictor(ApplicationContext context) {
+            return new LoadBalancerCacheEvictor(context);
+        }
     }
 }

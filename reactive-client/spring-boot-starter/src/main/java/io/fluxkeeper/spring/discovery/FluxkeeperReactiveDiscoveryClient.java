@@ -1,9 +1,11 @@
 package io.fluxkeeper.spring.discovery;
 
-import io.fluxkeeper.client.ChildrenSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.NoNodeException;
+import io.fluxkeeper.client.ObserveSpec;
+import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.recipe.member.ServiceDirectory;
+import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
 import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
+import reactor.core.scheduler.Schedulers;
 
 /**
  * Discovers the available instances of services. The first lookup of a service starts a watch that caches its
@@ -28,6 +33,7 @@ public final class FluxkeeperReactiveDiscoveryClient implements ReactiveDiscover
     private final FluxkeeperClient client;
     private final DiscoveryProperties properties;
     private final Map<String, Flux<List<ServiceInstance>>> followed = new ConcurrentHashMap<>();
+    private final Sinks.Many<String> cacheUpdates = Sinks.many().multicast().directBestEffort();
 
     FluxkeeperReactiveDiscoveryClient(FluxkeeperClient client, DiscoveryProperties properties) {
         this.client = client;
@@ -51,6 +57,8 @@ public final class FluxkeeperReactiveDiscoveryClient implements ReactiveDiscover
         return followed.computeIfAbsent(
                 service,
                 name -> observe(name)
+                        .concatMap(list ->
+                                Mono.just(list).concatWith(Mono.fromRunnable(() -> cacheUpdates.tryEmitNext(name))))
                         .doFinally(end -> followed.remove(name))
                         .replay(1)
                         .refCount(1, IDLE_MAX));
@@ -67,8 +75,21 @@ public final class FluxkeeperReactiveDiscoveryClient implements ReactiveDiscover
 
     @Override
     public Flux<String> getServices() {
-        Flux<String> names =
-                client.raw().childNames(ChildrenSpec.of(properties.path())).onErrorComplete(NoNodeException.class);
-        return properties.inTime(names.collectList()).flatMapIterable(all -> all);
+        Flux<String> names = client.at(properties.path()).childNames().onErrorComplete(NoNodeException.class);
+        return properties
+                .inTime(names.collectList())
+                .publishOn(Schedulers.boundedElastic()) // keeps the gateway's route building off the event loop
+                .flatMapIterable(all -> all);
+    }
+
+    /**
+     * Emits whenever a lookup may have a new result. A cached service has a watch of its own, which can lag behind
+     * the watch of all services, so cache updates count too.
+     */
+    Flux<Object> changes() {
+        Flux<TreeEvent> registrations = RetryPolicy.observe(
+                        client, ObserveSpec.subtree(properties.path()).downTo(2))
+                .filter(event -> event.position() != null);
+        return Flux.merge(cacheUpdates.asFlux(), registrations);
     }
 }

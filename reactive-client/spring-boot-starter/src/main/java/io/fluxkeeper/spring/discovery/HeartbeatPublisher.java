@@ -1,0 +1,70 @@
+package io.fluxkeeper.spring.discovery;
+
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.SmartLifecycle;
+import reactor.core.Disposable;
+import reactor.core.Disposables;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/** Publishes a {@link HeartbeatEvent} when any service changes. Spring Cloud Gateway then rebuilds its routes. */
+final class HeartbeatPublisher implements SmartLifecycle {
+    private static final Logger LOG = LoggerFactory.getLogger(HeartbeatPublisher.class);
+
+    /**
+     * The gateway and the load balancer fill their caches asynchronously, so a lookup from before a change can
+     * overwrite one from after it. The last event is therefore repeated after this delay.
+     */
+    private static final Duration REPEAT_DELAY = Duration.ofMillis(500);
+
+    private final FluxkeeperReactiveDiscoveryClient discovery;
+    private final ApplicationEventPublisher events;
+    private final AtomicLong count = new AtomicLong();
+    private volatile Disposable publishing = Disposables.disposed();
+
+    HeartbeatPublisher(FluxkeeperReactiveDiscoveryClient discovery, ApplicationEventPublisher events) {
+        this.discovery = discovery;
+        this.events = events;
+    }
+
+    @Override
+    public void start() {
+        publishing = discovery
+                .changes()
+                .switchMap(change -> Mono.just(0L).concatWith(Mono.delay(REPEAT_DELAY)))
+                .onBackpressureLatest()
+                .publishOn(Schedulers.boundedElastic(), 1)
+                .subscribe(
+                        change -> publish(),
+                        failed -> LOG.warn("No longer watching the services: {}", failed.getMessage()));
+    }
+
+    private void publish() {
+        try {
+            events.publishEvent(new HeartbeatEvent(this, count.incrementAndGet()));
+        } catch (RuntimeException failed) {
+            LOG.error("A listener failed to handle a change of the services", failed);
+        }
+    }
+
+    @Override
+    public void stop() {
+        publishing.dispose();
+    }
+
+    @Override
+    public boolean isRunning() {
+        return !publishing.isDisposed();
+    }
+
+    /** Stops after the web server, whose last requests may still call other services. */
+    @Override
+    public int getPhase() {
+        return 0;
+    }
+}

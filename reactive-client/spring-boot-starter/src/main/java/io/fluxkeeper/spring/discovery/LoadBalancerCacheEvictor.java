@@ -1,0 +1,32 @@
+package io.fluxkeeper.spring.discovery;
+
+import java.util.Collection;
+import java.util.Objects;
+import org.springframework.cache.Cache;
+import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
+import org.springframework.cloud.loadbalancer.cache.LoadBalancerCacheManager;
+import org.springframework.cloud.loadbalancer.core.CachingServiceInstanceListSupplier;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.event.EventListener;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+
+/** Clears Spring Cloud LoadBalancer's cache after a change. It would otherwise keep a stopped instance for 35 s. */
+final class LoadBalancerCacheEvictor {
+    private final Collection<LoadBalancerCacheManager> managers;
+
+    LoadBalancerCacheEvictor(ApplicationContext context) {
+        managers = context.getBeansOfType(LoadBalancerCacheManager.class).values(); // not autowire candidates
+    }
+
+    @EventListener
+    @Order(Ordered.HIGHEST_PRECEDENCE)
+    void onHeartbeat(HeartbeatEvent event) {
+        if (event.getSource() instanceof HeartbeatPublisher) {
+            managers.stream()
+                    .map(manager -> manager.getCache(CachingServiceInstanceListSupplier.SERVICE_INSTANCE_CACHE_NAME))
+                    .filter(Objects::nonNull)
+                    .forEach(Cache::clear);
+        }
+    }
+}
