@@ -42,7 +42,7 @@ public final class ConnectionMonitor implements DisposableBean {
                 .subscribe(this::enter);
     }
 
-    private static State stateOf(SessionState session) {
+    static State stateOf(SessionState session) {
         if (session.isLast()) {
             return session instanceof SessionState.Expired ? State.EXPIRED : State.CLOSED;
         }

@@ -7,6 +7,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -26,13 +27,15 @@ public final class FluxkeeperAutoConfiguration {
         @Bean
         ClientOwner fluxkeeperClientOwner(
                 FluxkeeperProperties properties,
+                ApplicationContext context,
                 ObjectProvider<ObservationRegistry> observations,
                 ObjectProvider<FluxkeeperClientCustomizer> customizers) {
             try {
                 FluxkeeperClientBuilder builder = properties.clientBuilder().lasting();
                 observations.ifUnique(builder::observationRegistry);
+                ApplicationCodec.find(context).ifPresent(builder::codec);
                 customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
-                return new ClientOwner(builder, properties);
+                return new ClientOwner(builder, properties, context);
             } catch (IllegalArgumentException wrong) {
                 throw SetupException.ofClient(wrong);
             }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fluxkeeper.client.Codec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.znode.CreateMode;
 import java.io.IOException;
@@ -18,10 +19,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 
 /** Tests the client bean and its configuration properties. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -62,6 +65,42 @@ class ClientTest {
         application.close();
 
         assertThat(stage.client.raw().exists("/here").block()).isNull();
+    }
+
+    record Farewell(FluxkeeperClient client) implements DisposableBean {
+        @Override
+        public void destroy() {
+            client.at("/farewell").get().onErrorComplete().block();
+        }
+    }
+
+    @Test
+    void pendingCallsDoNotHoldUpShutdownDuringAnOutage() {
+        ConfigurableApplicationContext application =
+                stage.start(Farewell.class, "fluxkeeper.request-timeout=10m", "fluxkeeper.shutdown-timeout=50ms");
+        application.getBean(FluxkeeperClient.class).whoAmI().block();
+        stage.killService();
+
+        assertThat(CompletableFuture.runAsync(application::close)).succeedsWithin(PATIENCE);
+    }
+
+    static class OwnCodec {
+        @Bean
+        Codec codec() {
+            return Codec.jackson(new ObjectMapper());
+        }
+
+        @Bean
+        ObjectMapper mapper() {
+            return new ObjectMapper();
+        }
+    }
+
+    @Test
+    void codecBeanOverridesTheMapper() {
+        ApplicationContext application = stage.start(OwnCodec.class);
+
+        assertThat(application.getBean(FluxkeeperClient.class).codec()).isSameAs(application.getBean(Codec.class));
     }
 
     @ParameterizedTest
