@@ -34,6 +34,7 @@ class RootPathResponsesTest {
             ServerReply.ChildNames.class,
             ServerReply.ManyRead.class,
             ServerReply.Listed.class,
+            ServerReply.History.class,
             ServerReply.Access.class,
             ServerReply.WhoIs.class,
             ServerReply.Unpinned.class,

@@ -38,6 +38,7 @@ import io.fluxkeeper.core.replica.maintenance.FeatureVersionGate;
 import io.fluxkeeper.core.replica.maintenance.MembershipProcessor;
 import io.fluxkeeper.core.replica.maintenance.SpaceReclaimer;
 import io.fluxkeeper.core.replica.maintenance.TtlReaper;
+import io.fluxkeeper.core.replica.read.ChangeLogReads;
 import io.fluxkeeper.core.replica.read.ReadProcessor;
 import io.fluxkeeper.core.replica.read.ResponseBudget;
 import io.fluxkeeper.core.replica.session.Attachments;
@@ -75,6 +76,7 @@ public final class Replica {
     private final BlobLoader values;
     private final BlobRepair repair;
     private final ResponseBudget responseBudget;
+    private final ChangeLogReads changeLogReads;
     private final ReadProcessor reads;
     private final SessionProcessor sessions;
     private final PeerAdminProcessor peer;
@@ -139,7 +141,8 @@ public final class Replica {
         values = new BlobLoader(context, effect -> effects.add(effect));
         repair = new BlobRepair(context, effect -> effects.add(effect));
         responseBudget = new ResponseBudget(context, values);
-        reads = new ReadProcessor(context, responseBudget);
+        changeLogReads = new ChangeLogReads(effect -> effects.add(effect));
+        reads = new ReadProcessor(context, responseBudget, changeLogReads);
         sessions = new SessionProcessor(context, attachments, sequencer, reads);
         members = new MembershipProcessor(context, effect -> effects.add(effect));
         peer = new PeerAdminProcessor(context, attachments);
@@ -226,7 +229,10 @@ public final class Replica {
 
     /** Whether the host must run another batch even without input, because some work is spread over several batches. */
     public boolean hasMoreToDo() {
-        return applier.hasDueEntries() || watches.hasMoreToDo() || context.broadcast.hasMoreToDo();
+        return applier.hasDueEntries()
+                || watches.hasMoreToDo()
+                || reads.hasMoreToDo()
+                || context.broadcast.hasMoreToDo();
     }
 
     public long znodes() {
@@ -561,7 +567,7 @@ public final class Replica {
 
         @Override
         public void onChangesRead(ReplicaInput.ChangesRead input) {
-            watches.changesRead(input.rows());
+            changeLogReads.completed(input.rows());
         }
 
         @Override
@@ -811,7 +817,7 @@ public final class Replica {
 
         @Override
         public void readChanges(String fromKey, int bytesMax) {
-            effects.add(new ReplicaEffect.ReadChanges(fromKey, bytesMax));
+            changeLogReads.read(fromKey, bytesMax, watches::changesRead);
         }
     }
 }

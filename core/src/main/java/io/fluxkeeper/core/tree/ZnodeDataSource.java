@@ -74,10 +74,15 @@ public final class ZnodeDataSource {
     public byte @Nullable [] of(Znode znode, int from, int to) {
         BlobRef ref = znode.blobRef();
         if (ref != null) {
-            return lost.contains(ref) ? null : source.partOf(ref, from, to);
+            return of(ref, from, to);
         }
         byte[] data = znode.data();
         return data == null || to - from == data.length ? data : Arrays.copyOfRange(data, from, to);
+    }
+
+    /** Returns a range of the blob, or null if the blob is lost. */
+    public byte @Nullable [] of(BlobRef ref, int from, int to) {
+        return lost.contains(ref) ? null : source.partOf(ref, from, to);
     }
 
     /** Returns the blob's bytes, or null if the blob is lost. */

@@ -15,6 +15,7 @@ import io.fluxkeeper.core.znode.AclCodec;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.StatCodec;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -167,13 +168,13 @@ final class BlockReader {
 
     /** The data length of the current change, whether the data is inline or a blob. */
     int dataLength() {
-        BinaryReader in = atData();
+        BinaryReader in = atData(changeAt);
         BlobRef name = BlobRef.readIfMarked(in);
         return name == null ? Math.max(0, in.readInt()) : name.length();
     }
 
-    private BinaryReader atData() {
-        int at = pathAt() + pathLength() + (type() == ChangeType.DELETED ? 0 : StatCodec.BYTES);
+    private BinaryReader atData(int change) {
+        int at = change + 5 + intAt(change + 1) + (TYPES[bytes[change]] == ChangeType.DELETED ? 0 : StatCodec.BYTES);
         return new BinaryReader(bytes, at, length - at);
     }
 
@@ -181,7 +182,7 @@ final class BlockReader {
     void forEachBlobRef(Consumer<BlobRef> names) {
         while (nextTransaction()) {
             while (nextChange()) {
-                BlobRef name = BlobRef.readIfMarked(atData());
+                BlobRef name = BlobRef.readIfMarked(atData(changeAt));
                 if (name != null) {
                     names.accept(name);
                 }
@@ -223,6 +224,21 @@ final class BlockReader {
     private static byte @Nullable [] data(BinaryReader in, ZnodeDataSource values) {
         BlobRef name = BlobRef.readIfMarked(in);
         return name == null ? in.readNullableBytes() : values.of(name);
+    }
+
+    /**
+     * Returns a range of the data of any create or update in this block.
+     *
+     * @param at the offset returned by {@link #changeAt}
+     */
+    byte @Nullable [] dataRange(int at, ZnodeDataSource values, int from, int to) {
+        BinaryReader in = atData(at);
+        BlobRef name = BlobRef.readIfMarked(in);
+        if (name != null) {
+            return values.of(name, from, to);
+        }
+        byte[] data = in.readNullableBytes();
+        return data == null ? null : Arrays.copyOfRange(data, from, to);
     }
 
     /** Returns the history hash after the current transaction (see {@link HistoryHash#after}), without advancing. */

@@ -14,6 +14,7 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
@@ -444,7 +445,8 @@ public final class ChangeLog {
     }
 
     /** The history hash after the last transaction; null if unknown. */
-    @Nullable Integer history() {
+    @Nullable
+    Integer history() {
         return HistoryHash.toWire(history);
     }
 
@@ -454,13 +456,15 @@ public final class ChangeLog {
     }
 
     /** Returns the block with the last change at or before the position; null if it was evicted or never existed. */
-    @Nullable ChangeBlock blockUpTo(ChangePosition position) {
+    @Nullable
+    ChangeBlock blockUpTo(ChangePosition position) {
         Map.Entry<Zxid, ChangeBlock> at = blocks.floorEntry(position.zxid());
         return at == null ? null : at.getValue();
     }
 
     /** Returns the block with the first change after the position; null if there is no such change yet. */
-    @Nullable ChangeBlock blockAfter(ChangePosition position) {
+    @Nullable
+    ChangeBlock blockAfter(ChangePosition position) {
         Map.Entry<Zxid, ChangeBlock> at = blocks.floorEntry(position.zxid());
         if (at == null) {
             at = blocks.firstEntry();
@@ -470,8 +474,20 @@ public final class ChangeLog {
         return at == null ? null : at.getValue();
     }
 
+    /** Returns the blocks that begin at or before the transaction, newest first. */
+    Collection<ChangeBlock> blocksBackFrom(Zxid zxid) {
+        return blocks.headMap(zxid, true).descendingMap().values();
+    }
+
+    /** The first transaction in the log; null if the log is empty. */
+    @Nullable
+    Zxid first() {
+        return blocks.isEmpty() ? null : blocks.firstKey();
+    }
+
     /** Returns null if the block has been dropped from the log. */
-    @Nullable ChangeBlock block(String key) {
+    @Nullable
+    ChangeBlock block(String key) {
         return blocks.get(new Zxid(HexFormat.fromHexDigitsToLong(key)));
     }
 }

@@ -37,6 +37,11 @@ record WatchFilter(
         throw new IllegalArgumentException("unsupported stream request: " + request);
     }
 
+    /** Matches every change of one znode. */
+    static WatchFilter of(ZnodePath znode) {
+        return of(znode, WatchScope.ZNODE, null, null);
+    }
+
     private static WatchFilter of(
             ZnodePath path, WatchScope scope, @Nullable Integer depth, @Nullable Set<EventType> types) {
         byte[] prefix = path.isRoot() ? new byte[0] : path.value().getBytes(StandardCharsets.UTF_8);

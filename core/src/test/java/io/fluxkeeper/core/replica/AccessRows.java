@@ -141,6 +141,7 @@ final class AccessRows {
         read("exists", READS, ReadOperation.Exists::new);
         read("children", READS, ReadOperation.Children::new);
         read("get the ACL", List.of(READ | ADMIN), ReadOperation.GetAcl::new);
+        request("history", NONE, READS, s -> new ClientRequest.GetHistory(s.znode, null, null, 0, null, NOW));
         request(
                 "see the use of a quota",
                 NONE,

@@ -69,6 +69,12 @@ final class ResponseText {
                     + page.children().stream()
                             .map(child -> child.name() + Arrays.toString(child.data()) + child.stat())
                             .toList();
+        } else if (reply instanceof ServerReply.History page) {
+            return page.zxid() + " " + page.next()
+                    + page.entries().stream()
+                            .map(entry ->
+                                    entry.zxid() + " " + entry.type() + Arrays.toString(entry.data()) + entry.stat())
+                            .toList();
         } else if (reply instanceof ServerReply.AllRead all) {
             return all.replies().stream().map(ResponseText::wholly).toList().toString();
         } else if (reply instanceof ServerReply.SessionOpened opened) {

@@ -288,6 +288,7 @@ final class TwinServices {
                     new ReadOperation.Get(path), new ReadOperation.Children(path), new ReadOperation.GetAcl(other));
             ask(new ClientRequest.MultiRead(reads, ReadStamp.NONE));
             ask(new ClientRequest.ListChildren(path, null, null, true, ReadStamp.NONE));
+            ask(new ClientRequest.GetHistory(path, null, null, 0, null, ReadStamp.NONE));
         } else if (luck < 72) {
             ask(operations.read());
         } else if (luck < 80) {

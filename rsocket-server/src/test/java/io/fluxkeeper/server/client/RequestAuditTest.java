@@ -32,6 +32,7 @@ class RequestAuditTest {
                 .containsExactlyInAnyOrder(
                         Routes.SESSION_HEARTBEAT,
                         Routes.SESSION_ZNODES,
+                        Routes.ZNODE_HISTORY,
                         Routes.ZNODE_GET,
                         Routes.ZNODE_EXISTS,
                         Routes.ZNODE_CHILDREN,

@@ -119,7 +119,8 @@ public sealed interface ClientRequest {
          * The write's session and cxid; null for a write without a session. A write without a session is applied at
          * most once and cannot create ephemeral znodes.
          */
-        @Nullable WriteStamp stamp();
+        @Nullable
+        WriteStamp stamp();
     }
 
     /** A request that changes the tree. */
@@ -341,7 +342,8 @@ public sealed interface ClientRequest {
         ReadStamp stamp();
 
         /** The znode being read; null if the request has no single target. */
-        @Nullable ZnodePath subject();
+        @Nullable
+        ZnodePath subject();
 
         /** A bit mask of {@link Acl} permissions. The client needs at least one of them on {@link #subject()}. */
         default int permission() {
@@ -560,6 +562,49 @@ public sealed interface ClientRequest {
     }
 
     /**
+     * {@code znode.history}: reads one page of a znode's past values from the change log, newest first.
+     *
+     * @param path the znode, which need not exist any more
+     * @param at the newest transaction to include; null to start at the current state
+     * @param limit the maximum number of entries, 1 to 1,000; if omitted, 1,000
+     * @param offset the first byte to read of each value
+     * @param length the maximum number of bytes to read of each value; if omitted, as many as fit one reply
+     */
+    record GetHistory(
+            ZnodePath path,
+            @Nullable Zxid at,
+            @Nullable Integer limit,
+            int offset,
+            @Nullable Integer length,
+            ReadStamp stamp)
+            implements ReadRequest {
+        public static final int LIMIT_MAX = 1_000;
+
+        public GetHistory {
+            require(path, "path");
+            stamp = stamp == null ? ReadStamp.NONE : stamp; // absent in JSON
+            if (limit != null && (limit < 1 || limit > LIMIT_MAX)) {
+                throw new IllegalArgumentException(
+                        "field 'limit' (the page size) must be between 1 and " + LIMIT_MAX + ", not " + limit);
+            }
+            if (offset < 0 || length != null && length < 0) {
+                throw new IllegalArgumentException("fields 'offset' and 'length' must be at least 0");
+            }
+        }
+
+        @Override
+        public ZnodePath subject() {
+            return path;
+        }
+
+        /** A {@link Reader} sees only the current state, for which this request is an {@link Exists}. */
+        @Override
+        public <R> R readBy(Reader<R> reader, int bytesMax) {
+            return reader.onExists(new Exists(path, stamp), bytesMax);
+        }
+    }
+
+    /**
      * {@code session.znodes}: lists the ephemeral znodes of the session in {@code stamp} in path order, as many as fit
      * one reply.
      *
@@ -622,24 +667,28 @@ public sealed interface ClientRequest {
         ZnodePath path();
 
         /** The position to resume from; null to start now. */
-        @Nullable ChangePosition from();
+        @Nullable
+        ChangePosition from();
 
         /**
          * The last znode that the client received, if its previous stream ended while still sending the current state
          * (before {@link WatchItem.Exact}); otherwise null.
          */
-        @Nullable ZnodePath shown();
+        @Nullable
+        ZnodePath shown();
 
         /** Whether items include the data. */
         boolean data();
 
         /** The session that the stream belongs to, or null. */
-        @Nullable SessionId session();
+        @Nullable
+        SessionId session();
 
         /**
          * The highest zxid the client has seen, or null. The stream starts only once the peer has applied that zxid.
          */
-        @Nullable Zxid atLeast();
+        @Nullable
+        Zxid atLeast();
 
         @Override
         default <C> void handledBy(Handler<C> handler, C from) {

@@ -53,6 +53,8 @@ public final class Routes {
             response("znode.reads", ClientRequest.MultiRead.class, ServerReply.ManyRead.class);
     public static final Route<ClientRequest.ListChildren, ServerReply.Listed> ZNODE_LIST =
             response("znode.list", ClientRequest.ListChildren.class, ServerReply.Listed.class);
+    public static final Route<ClientRequest.GetHistory, ServerReply.History> ZNODE_HISTORY =
+            response("znode.history", ClientRequest.GetHistory.class, ServerReply.History.class);
     public static final Route<ClientRequest.Sync, ServerReply.Synced> ZNODE_SYNC =
             response("znode.sync", ClientRequest.Sync.class, ServerReply.Synced.class);
     public static final Route<ClientRequest.GetAcl, ServerReply.Access> ACL_GET =
@@ -104,6 +106,7 @@ public final class Routes {
             ZNODE_SYNC,
             ZNODE_MULTI_READ,
             ZNODE_LIST,
+            ZNODE_HISTORY,
             ACL_GET,
             ACL_SET,
             SUBTREE_DELETE,

@@ -169,6 +169,30 @@ public sealed interface ServerReply {
     }
 
     /**
+     * One page of a znode's history. A page covers a bounded part of the change log, so it may be empty although more
+     * entries follow.
+     *
+     * @param entries newest first
+     * @param next the {@code at} of the next page; null on the last page
+     * @param keptFrom the oldest transaction that the history covers; only the current value can be older
+     */
+    record History(
+            Zxid zxid, List<HistoryEntry> entries, @Nullable Zxid next, Zxid keptFrom) implements ServerReply {
+        /** The approximate size of an entry in JSON, without its data. */
+        public static final int ENTRY_BYTES = 300;
+
+        @Override
+        public long readBytes() {
+            long bytes = 0;
+            for (HistoryEntry entry : entries) {
+                byte[] data = entry.data();
+                bytes += ENTRY_BYTES + (data == null ? 0 : data.length);
+            }
+            return bytes;
+        }
+    }
+
+    /**
      * @param paths the sorted paths of the ephemeral znodes
      * @param more whether more paths follow
      */

@@ -116,6 +116,8 @@ class ApiCodecTest {
                 new ClientRequest.ListChildren(PATH, null, null, false, ReadStamp.NONE),
                 new ClientRequest.ListChildren(PATH, "b", 100, true, FRESH),
                 new ClientRequest.Unpin(Long.MAX_VALUE),
+                new ClientRequest.GetHistory(PATH, null, null, 0, null, ReadStamp.NONE),
+                new ClientRequest.GetHistory(PATH, ZXID, 10, 5, 100, FRESH),
                 new ClientRequest.ListOwned(PATH, FRESH),
                 new ClientRequest.ListOwned(null, FRESH),
                 new ClientRequest.Exists(PATH, new ReadStamp(SESSION, 9, ZXID, true)),
@@ -186,6 +188,13 @@ class ApiCodecTest {
                 new ServerReply.Listed(
                         ZXID, List.of(new ListedChild("a", DATA, STAT), new ListedChild("b", null, null)), true, STAT),
                 new ServerReply.Unpinned(ZXID),
+                new ServerReply.History(
+                        ZXID,
+                        List.of(
+                                new HistoryEntry(ZXID, EventType.DELETED, null, null),
+                                new HistoryEntry(ZXID, EventType.CREATED, STAT, new byte[] {1})),
+                        ZXID,
+                        ZXID),
                 new ServerReply.Owned(ZXID, List.of(PATH), true),
                 new ServerReply.Synced(ZXID),
                 new ServerReply.AclSet(ZXID, STAT),
@@ -509,6 +518,8 @@ class ApiCodecTest {
             SetData     | {"path":"/a","version":-2}                   | BAD_ARGUMENTS | the expected version must be -1 (any) or more, not -2
             Children    | {"path":"/a","limit":0}                      | BAD_ARGUMENTS | field 'limit' (the page size) must be between 1 and 10000, not 0
             Children    | {"path":"/a","limit":10001}                  | BAD_ARGUMENTS | field 'limit' (the page size) must be between 1 and 10000, not 10001
+            GetHistory | {"path":"/a","limit":1001}                    | BAD_ARGUMENTS | field 'limit' (the page size) must be between 1 and 1000, not 1001
+            GetHistory | {"path":"/a","offset":-1}                     | BAD_ARGUMENTS | fields 'offset' and 'length' must be at least 0
             ListChildren | {"path":"/a","limit":0}                     | BAD_ARGUMENTS | field 'limit' (the page size) must be between 1 and 10000, not 0
             MultiRead   | {"reads":[]}                                 | BAD_ARGUMENTS | a multi-read must have 1 to 1000 reads, not 0
             MultiRead   | {"reads":[{"read":"get"}]}                   | BAD_ARGUMENTS | required field 'path' is missing

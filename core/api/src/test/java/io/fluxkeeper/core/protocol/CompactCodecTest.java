@@ -61,6 +61,7 @@ class CompactCodecTest {
                 .containsExactlyInAnyOrder(
                         Routes.SESSION_OPEN,
                         Routes.SESSION_ZNODES,
+                        Routes.ZNODE_HISTORY,
                         Routes.AUTHENTICATE,
                         Routes.WHO_AM_I,
                         Routes.ENSEMBLE_STATUS,

@@ -156,7 +156,7 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** Read change log rows from the store, starting at that key, and report them as {@code ChangesRead}. */
+    /** Read change log rows from the store, starting at that key, and report them as {@code ChangesRead}, in request order. */
     record ReadChanges(String fromKey, int bytesMax) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {

@@ -50,6 +50,7 @@ public final class ReadProcessor implements ReplicaProcessor {
     private final ReplicaContext context;
     private final ResponseBudget responseBudget;
     private final PinnedListings pins;
+    private final HistoryReads history;
     private final WaitingReads waiting = new WaitingReads();
     private final Map<Long, AwaitingReadIndex> asked = new LinkedHashMap<>();
     private final Map<Long, ReadIndexRequester> requesters = new LinkedHashMap<>();
@@ -62,14 +63,25 @@ public final class ReadProcessor implements ReplicaProcessor {
 
     private long lastToken;
 
-    public ReadProcessor(ReplicaContext context, ResponseBudget responseBudget) {
+    public ReadProcessor(ReplicaContext context, ResponseBudget responseBudget, ChangeLogReads changeLogReads) {
         this.context = context;
         this.responseBudget = responseBudget;
         this.pins = new PinnedListings(context);
+        this.history = new HistoryReads(context, responseBudget, changeLogReads);
     }
 
     public int size() {
-        return waiting.size() + asked.size() + responseBudget.size();
+        return waiting.size() + asked.size() + responseBudget.size() + history.size();
+    }
+
+    /** Whether a history read is waiting for the next batch. */
+    public boolean hasMoreToDo() {
+        return history.hasMoreToDo();
+    }
+
+    @Override
+    public void endOfBatch() {
+        history.serveNext();
     }
 
     /** This peer's pinned listings. */
@@ -148,6 +160,7 @@ public final class ReadProcessor implements ReplicaProcessor {
         // Drop all of the connection's waiting reads. The host stops counting their memory when the connection closes,
         // so keeping them would use memory that no budget covers.
         waiting.connectionClosed(connection);
+        history.connectionClosed(connection);
         if (awaitingByConnection.remove(connection) != null) {
             asked.values().removeIf(read -> read.from().connection() == connection);
         }
@@ -260,7 +273,8 @@ public final class ReadProcessor implements ReplicaProcessor {
     private boolean mayWait(long connection) {
         int held = waiting.sizeOf(connection)
                 + awaitingByConnection.getOrDefault(connection, 0)
-                + responseBudget.sizeOf(connection);
+                + responseBudget.sizeOf(connection)
+                + history.sizeOf(connection);
         return FairShare.admits(context.config.bounds().waitingReadsMax(), size(), held, 1);
     }
 
@@ -291,7 +305,14 @@ public final class ReadProcessor implements ReplicaProcessor {
     }
 
     private void answer(Caller from, ReadRequest request) {
-        if (responseBudget.hasCapacityFor(from.connection()) || !responseBudget.mustWait(from.connection(), request)) {
+        if (request instanceof ClientRequest.GetHistory past) {
+            if (mayWait(from.connection())) {
+                history.add(from, past);
+            } else {
+                tooBusy(from.handle());
+            }
+        } else if (responseBudget.hasCapacityFor(from.connection())
+                || !responseBudget.mustWait(from.connection(), request)) {
             answerNow(from, request);
         } else if (!mayWait(from.connection())) {
             tooBusy(from.handle());

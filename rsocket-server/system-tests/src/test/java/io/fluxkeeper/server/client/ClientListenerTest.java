@@ -138,7 +138,7 @@ class ClientListenerTest {
                 request("znode.explode", "{}"),
                 ErrorCode.UNKNOWN_ROUTE,
                 "unknown route \"znode.explode\"; valid routes: session.(open, heartbeat, close, znodes), "
-                        + "znode.(create, get, set, delete, exists, children, unpin, multi, when, sync, reads, list), "
+                        + "znode.(create, get, set, delete, exists, children, unpin, multi, when, sync, reads, list, history), "
                         + "acl.(get, set), subtree.delete, auth, whoami, watch, observe, ensemble.(status, members, handover), "
                         + "settings.(list, change), peer.(clients, measure), pipeline, pipeline.compact");
         assertRefused(
@@ -147,7 +147,7 @@ class ClientListenerTest {
                 ErrorCode.UNKNOWN_ROUTE,
                 "unknown route \"znode?" + "x".repeat(30 - "znode?".length())
                         + "\"; valid routes: session.(open, heartbeat, close, znodes), "
-                        + "znode.(create, get, set, delete, exists, children, unpin, multi, when, sync, reads, list), "
+                        + "znode.(create, get, set, delete, exists, children, unpin, multi, when, sync, reads, list, history), "
                         + "acl.(get, set), subtree.delete, auth, whoami, watch, observe, ensemble.(status, members, handover), "
                         + "settings.(list, change), peer.(clients, measure), pipeline, pipeline.compact");
         assertRefused(

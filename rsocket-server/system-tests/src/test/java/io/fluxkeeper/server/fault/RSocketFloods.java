@@ -172,6 +172,9 @@ final class RSocketFloods {
                         "znode.list",
                         "longest name",
                         s -> "{'path':'/none','data':true,'after':'" + s.longestPath() + "'}"),
+                accepted("znode.history", "largest data", s -> at(BIG)).on(48),
+                accepted("znode.history", "longest scan", s -> at("/none")),
+                refused("znode.history", "no permission", s -> at(CLOSED)),
                 accepted("acl.get", "longest ACL", s -> at(LONG_ACL)).on(24),
                 refused("acl.get", "longest path", s -> at(s.longestPath())));
     }
