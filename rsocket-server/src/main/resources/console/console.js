@@ -101,6 +101,10 @@ function hear(event) {
 async function find(event) {
   event.preventDefault();
   $("sought-said").textContent = "";
+  if ($("sought").value.startsWith("/")) {
+    await znode.show($("sought").value); // also reaches the history of a deleted znode
+    return;
+  }
   try {
     const { items, complete } = await get("find", { name: $("sought").value });
     $("found").replaceChildren(...items.map(path => {

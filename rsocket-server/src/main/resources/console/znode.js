@@ -1,6 +1,7 @@
 // The znode editor. Writes are conditional on the version that was read; on a conflict, the user sees the newer value
 // and decides.
 
+import * as history from "./history.js";
 import { change, get } from "./peer.js";
 import { $, ask, describe, isPlain, laidOut, made, shown, shownInLines, time } from "./text.js";
 import { childOf, mark, parentOf } from "./tree.js";
@@ -21,6 +22,7 @@ export function start() {
   $("undo").addEventListener("click", undo);
   $("value").addEventListener("input", buttons);
   $("create").addEventListener("submit", event => act(event, $("create-said"), create));
+  history.start((event, path, zxid) => act(event, $("history-said"), () => restore(path, zxid)));
 }
 
 async function act(event, said, action) {
@@ -72,6 +74,7 @@ function empty(path, why) {
   $("path").textContent = shown(path);
   $("content").hidden = true;
   say(why);
+  history.show(path, null);
 }
 
 function undo() {
@@ -158,6 +161,7 @@ function fill(znode) {
   layOut(at.text);
   stat(znode);
   line(znode);
+  history.show(znode.path, znode.stat.mzxid);
 }
 
 function hint(znode, isText) {
@@ -248,6 +252,16 @@ async function save() {
     known = now;
   }
   await read(path);
+}
+
+async function restore(path, zxid) {
+  const known = at;
+  const value = await history.valueAt(path, zxid);
+  const question = known ? `Set ${path} to this value?` : `Create ${path} with this value? It will be persistent and open to everyone.`;
+  if (await ask(question, "Restore", history.textOf(value))) {
+    await (known ? change("PUT", "znode", exactly(known), value) : change("POST", "znode", { path, parents: 1 }, value));
+    await read(path);
+  }
 }
 
 async function remove() {

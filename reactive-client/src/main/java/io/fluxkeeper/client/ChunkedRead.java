@@ -18,7 +18,7 @@ final class ChunkedRead {
     /**
      * The maximum size of one part. Parts are kept small so that they do not delay other responses on the connection.
      */
-    private static final int PART_BYTES = 256 << 10;
+    static final int PART_BYTES = 256 << 10;
 
     /** If the value is replaced between two parts, the read starts over. It fails after this many restarts. */
     private static final int RETRIES_MAX = 4;
@@ -64,7 +64,7 @@ final class ChunkedRead {
                 Routes.ZNODE_GET, freshness, stamp -> new ClientRequest.GetData(path, offset, bytesMax, mzxid, stamp));
     }
 
-    private static Data joined(List<Data> parts) {
+    static Data joined(List<Data> parts) {
         Data last = parts.get(parts.size() - 1);
         if (parts.size() == 1) {
             return last;
@@ -81,7 +81,7 @@ final class ChunkedRead {
         return new Data(last.zxid(), end == whole.length ? whole : Arrays.copyOf(whole, end), last.stat());
     }
 
-    private static int length(Data part) {
+    static int length(Data part) {
         return part.data() == null ? 0 : part.data().length;
     }
 }

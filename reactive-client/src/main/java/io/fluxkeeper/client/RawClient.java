@@ -2,6 +2,7 @@ package io.fluxkeeper.client;
 
 import io.fluxkeeper.client.session.ClientSession;
 import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.binary.NullableBytes;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.Condition;
@@ -162,6 +163,15 @@ public final class RawClient {
             new ClientRequest.GetData(znode, 0, bytesMax, null, ReadStamp.NONE); // validates the arguments
             return ChunkedRead.of(session, znode, bytesMax, freshness);
         });
+    }
+
+    Mono<ZnodeHistory> history(ZnodePath path, @Nullable Zxid at, int limit, Freshness freshness) {
+        return root.checked(() -> new HistoryReader(session, root.resolve(path)).list(at, limit, freshness));
+    }
+
+    /** Like {@link ZnodeHandle#getAt}, but fails with {@link NoNodeException} if the znode was deleted. The reply has the zxid of the revision. */
+    public Mono<ServerReply.Data> getAt(String path, Zxid at) {
+        return root.checked(() -> new HistoryReader(session, root.resolve(path)).valueAt(at));
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.fluxkeeper.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Acl;
@@ -28,6 +29,8 @@ import reactor.util.retry.Retry;
 public final class ZnodeHandle {
     /** Maximum number of retries when {@link #put} races with other clients that create and delete the znode. */
     private static final int RACES_MAX = 10;
+
+    private static final int REVISIONS_DEFAULT = 100;
 
     private final FluxkeeperClient client;
     private final ZnodePath path;
@@ -73,6 +76,32 @@ public final class ZnodeHandle {
                 .get(path.value(), freshness)
                 .map(read -> new Znode(path, read.stat(), read.data()))
                 .onErrorComplete(NoNodeException.class);
+    }
+
+    /**
+     * Reads the value that the znode had at this zxid; empty if the {@link #history()} shows it as deleted then. Fails with
+     * {@link BadRequestException} if the history has no revision at or before the zxid, or the zxid is in the future.
+     */
+    public Mono<Znode> getAt(Zxid zxid) {
+        return client.raw()
+                .getAt(path.value(), zxid)
+                .map(read -> new Znode(path, read.stat(), read.data()))
+                .onErrorComplete(NoNodeException.class);
+    }
+
+    /** Lists the newest 100 revisions, even of a deleted znode. A peer of an older release fails this with {@link BadRequestException}. */
+    public Mono<ZnodeHistory> history() {
+        return history(null, REVISIONS_DEFAULT);
+    }
+
+    /**
+     * Like {@link #history()}, from a given zxid backwards.
+     *
+     * @param at the newest transaction to include, such as {@link ZnodeHistory#next}; null for now
+     * @param limit the maximum number of revisions, 1 to 1,000
+     */
+    public Mono<ZnodeHistory> history(@Nullable Zxid at, int limit) {
+        return client.raw().history(path, at, limit, freshness);
     }
 
     /** Reads the data as UTF-8; empty if the znode does not exist. */

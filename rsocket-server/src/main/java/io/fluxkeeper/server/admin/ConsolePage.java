@@ -30,6 +30,7 @@ public record ConsolePage(String type, byte[] file) implements AdminEndpoint {
     private static final Map<String, String> TYPES = Map.of(
             "console.css", "text/css; charset=utf-8",
             "console.js", SCRIPT,
+            "history.js", SCRIPT,
             "lists.js", SCRIPT,
             "peer.js", SCRIPT,
             "text.js", SCRIPT,

@@ -14,6 +14,7 @@ import io.fluxkeeper.server.admin.DisksPage;
 import io.fluxkeeper.server.admin.EnsemblePage;
 import io.fluxkeeper.server.admin.FindPage;
 import io.fluxkeeper.server.admin.HealthState;
+import io.fluxkeeper.server.admin.HistoryPage;
 import io.fluxkeeper.server.admin.HoldersPage;
 import io.fluxkeeper.server.admin.PeersByClient;
 import io.fluxkeeper.server.admin.PrometheusExporter;
@@ -113,6 +114,7 @@ final class AdminPort {
         pages.put("/connections", new ConnectionsPage(front.port()));
         pages.put("/znodes", new ZnodesPage(adminQuery));
         pages.put("/znode", new ZnodePage(adminQuery));
+        pages.put("/history", new HistoryPage(adminQuery));
         pages.put("/find", new FindPage(adminQuery));
         pages.put("/changes", new ChangesPage(adminQuery, all, front.operators().token()));
         pages.putAll(ConsolePage.all());

@@ -188,6 +188,36 @@ class ConsoleIT {
     }
 
     @Test
+    void anEarlierValueIsRestoredEvenAfterADelete() throws Exception {
+        String large = "rate=100 <b>€</b> ".repeat(15_000);
+        set("/pushed", large);
+        set("/pushed", "rate=0");
+        choose("/pushed");
+        awaitTyped("rate=0");
+        unfold("#history");
+        browser.awaitText("#reach", "The history begins at zxid");
+        browser.awaitText("#revisions li:nth-child(2)", "rate=100 <b>€</b>");
+        browser.photograph(PICTURES.resolve("history.png"));
+        browser.click("#revisions li:nth-child(2) button");
+        browser.awaitText("#asked", "Set /pushed");
+        browser.click("#agree");
+        browser.awaitText("#version", "version 3");
+        await().atMost(SOON).until(() -> value("/pushed").equals(large));
+
+        client.at("/pushed").delete().block(SOON);
+        browser.awaitText("#news", "has been deleted");
+        choose("/settings");
+        browser.type("#sought", "/pushed" + ENTER);
+        browser.awaitText("#revisions li:nth-child(1)", "deleted");
+        browser.awaitText("#revisions li:nth-child(3)", "rate=0");
+        browser.click("#revisions li:nth-child(3) button");
+        browser.awaitText("#asked", "Create /pushed");
+        browser.click("#agree");
+        awaitTyped("rate=0");
+        browser.click("#history summary");
+    }
+
+    @Test
     void aNewerVersionIsShownBeforeItIsOverwritten() throws Exception {
         set("/shared", "old");
         choose("/shared");

@@ -34,6 +34,7 @@ final class AdminFloods {
         rows.add(row("/holders", true, "GET ?path=" + WIDE));
         rows.add(row("/znodes", true, "GET ?path=" + WIDE));
         rows.add(row("/znode", true, "GET ?path=" + BIG).on(90));
+        rows.add(row("/history", true, "GET ?limit=1&path=" + BIG).on(90));
         rows.add(row("/find", true, "GET ?name=n"));
         rows.add(row("/changes", true, "GET ?path=/").on(40));
         rows.add(upload("largest value", true, "PUT ?path=" + TARGET));
@@ -41,7 +42,7 @@ final class AdminFloods {
         for (String page : List.of("/status", "/backup", "/changes")) {
             rows.add(row(page, false, FloodOverHttp.ANONYMOUS + "GET "));
         }
-        for (String page : List.of("/holders", "/znodes", "/znode", "/find", "/commands/")) {
+        for (String page : List.of("/holders", "/znodes", "/znode", "/history", "/find", "/commands/")) {
             rows.add(row(page, false, "GET ?unknown=" + LONG_PATH));
         }
         return rows;

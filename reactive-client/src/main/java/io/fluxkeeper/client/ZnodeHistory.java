@@ -1,0 +1,45 @@
+package io.fluxkeeper.client;
+
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.EventType;
+import io.fluxkeeper.core.znode.Stat;
+import io.fluxkeeper.core.znode.ZnodeData;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The values that a znode has had, as far as the change log keeps them and the client was allowed to read them.
+ *
+ * @param revisions newest first
+ * @param next the zxid at which to continue for older revisions; null if there are none
+ * @param keptFrom the oldest transaction that the history covers; only the current value can be older
+ */
+public record ZnodeHistory(
+        List<Revision> revisions, @Nullable Zxid next, Zxid keptFrom) {
+    /** The maximum length of a {@link Revision#preview}. */
+    public static final int PREVIEW_BYTES_MAX = 4 << 10;
+
+    public ZnodeHistory {
+        revisions = List.copyOf(revisions);
+    }
+
+    /**
+     * The result of one transaction. As in a watch, losing read access appears as a delete, and gaining it as a create.
+     *
+     * @param stat null for a delete
+     * @param preview the start of the data, or null if there is none; {@link ZnodeHandle#getAt} reads all of it
+     */
+    public record Revision(
+            Zxid zxid, EventType type, @Nullable Stat stat, byte @Nullable [] preview) {
+        /** Whether the preview is the whole value. */
+        public boolean isWhole() {
+            return stat == null || stat.dataLength() == (preview == null ? 0 : preview.length);
+        }
+
+        @Override
+        public String toString() {
+            return "Revision[zxid=" + zxid + ", type=" + type + ", stat=" + stat + ", preview="
+                    + ZnodeData.describe(preview) + "]";
+        }
+    }
+}

@@ -1,0 +1,102 @@
+// The past values of the selected znode. They are loaded only while the section is open, since that scans the change log.
+
+import { get } from "./peer.js";
+import { $, made, shown, time } from "./text.js";
+
+const ITEMS_PER_CLICK = 20;
+const PREVIEW_CHARACTERS = 200;
+const TYPES = { CREATED: "created", DATA_CHANGED: "changed", DELETED: "deleted" };
+
+let view = null; // the selected path, the mzxid of its current value, and the zxid of the next page
+let onRestore = null;
+
+export function start(restore) {
+  onRestore = restore;
+  $("history").addEventListener("toggle", reload);
+  $("older").addEventListener("click", load);
+}
+
+/** Selects a znode; mzxid is null if it does not exist. */
+export function show(path, mzxid) {
+  if (view?.path !== path || view.mzxid !== mzxid) {
+    view = { path, mzxid };
+    reload();
+  }
+}
+
+function reload() {
+  view &&= { ...view, next: null }; // a new object ends the load in progress
+  $("revisions").replaceChildren();
+  $("history-said").textContent = "";
+  if (view && $("history").open) {
+    load();
+  }
+}
+
+async function load() {
+  const loading = view;
+  const { path } = loading;
+  $("older").hidden = true;
+  $("reach").textContent = "Searching the change log …";
+  try {
+    let found = 0;
+    let page;
+    do {
+      page = await get("history", loading.next ? { path, at: loading.next } : { path });
+      if (view !== loading) {
+        return;
+      }
+      $("revisions").append(...page.items.map(item => revision(path, item)));
+      found += page.items.length;
+      loading.next = page.next;
+    } while (page.next && found < ITEMS_PER_CLICK);
+    $("older").hidden = !page.next;
+    $("reach").textContent = page.next ? "" : `The history begins at zxid ${page.keptFrom}. Earlier changes are not kept.`;
+  } catch (failed) {
+    if (view === loading) {
+      $("reach").textContent = shown(failed.message);
+    }
+  }
+}
+
+function revision(path, { zxid, type, stat, data }) {
+  const item = made("li");
+  const details = stat ? `, version ${stat.version}, ${stat.dataLength} bytes, ${time(stat.mtime)}` : "";
+  item.append(made("span", `${zxid} ${TYPES[type]}${details}`, { class: "hint" }));
+  if (stat) {
+    const text = textOf(bytesOf(data));
+    const restore = made("button", "Restore …", { type: "button" });
+    restore.addEventListener("click", event => onRestore(event, path, zxid));
+    item.append(
+      zxid === view.mzxid ? made("span", "current", { class: "hint" }) : restore,
+      made("code", text.length > PREVIEW_CHARACTERS ? text.slice(0, PREVIEW_CHARACTERS) + " …" : text));
+  }
+  return item;
+}
+
+const bytesOf = data => Uint8Array.from(atob(data ?? ""), byte => byte.charCodeAt(0));
+
+export function textOf(bytes) {
+  try {
+    return new TextDecoder("utf-8", { fatal: true }).decode(bytes, { stream: true }); // may end within a character
+  } catch (binary) {
+    return "(binary data)";
+  }
+}
+
+/** Reads the whole value that a transaction wrote, part by part. */
+export async function valueAt(path, zxid) {
+  let value = null;
+  let offset = 0;
+  do {
+    const [item] = (await get("history", { path, at: zxid, limit: 1, offset })).items;
+    if (item?.zxid !== zxid || !item.data && item.stat.dataLength > 0) {
+      throw new Error("This value is no longer available.");
+    }
+    const part = bytesOf(item.data);
+    value ??= new Uint8Array(item.stat.dataLength);
+    value.set(part, offset);
+    offset += part.length;
+  } while (offset < value.length);
+  return value;
+}
