@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Checks whether a certificate is valid for a host. Like browsers, it uses only subject alternative names, and never
  * reverse DNS.
  */
-final class HostnameMatcher {
+public final class HostnameMatcher {
     // Types of subject alternative names (RFC 5280, 4.2.1.6).
     private static final int DNS_NAME = 2;
     private static final int IP_ADDRESS = 7;
@@ -25,7 +25,7 @@ final class HostnameMatcher {
      *
      * @param host a host name or a textual IP address
      */
-    static boolean matches(X509Certificate certificate, String host) {
+    public static boolean matches(X509Certificate certificate, String host) {
         byte[] address = NetUtil.createByteArrayFromIpAddressString(host);
         for (List<?> name : names(certificate)) {
             Object kind = name.get(0);

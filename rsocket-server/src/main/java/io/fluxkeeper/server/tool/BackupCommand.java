@@ -4,26 +4,22 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.core.store.StateMeta;
-import io.fluxkeeper.link.tls.TlsFiles;
 import io.fluxkeeper.server.migration.AtomicNewFile;
 import io.fluxkeeper.server.migration.Tool;
-import io.netty.handler.ssl.JdkSslContext;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
-import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
-import javax.net.ssl.HttpsURLConnection;
-import org.jspecify.annotations.Nullable;
+import javax.net.ssl.SSLException;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code fluxkeeper backup FILE}: downloads the state of a running ensemble from one peer, and verifies it. */
@@ -40,31 +36,11 @@ import picocli.CommandLine.Parameters;
 final class BackupCommand extends Tool {
     static final String NAME = "backup";
 
-    private static final int CONNECT_MILLIS_MAX = 10_000;
-    private static final int READ_TIMEOUT_MILLIS = 60_000;
-
     @Parameters(index = "0", paramLabel = "FILE", description = "The backup file, which must not exist yet.")
     private Path file = Path.of("");
 
-    @Option(
-            names = "--admin",
-            required = true,
-            paramLabel = "HOST:PORT",
-            description = "The admin port of a peer, preferably a follower.")
-    private String admin = "";
-
-    @Option(
-            names = "--token-file",
-            paramLabel = "FILE",
-            description = "The token file: operator.token in the peer's data directory, or a file"
-                    + " with an operator's NAME:TOKEN.")
-    private @Nullable Path tokenFile;
-
-    @Option(names = "--ca", paramLabel = "FILE", description = "Connect by TLS, trusting these CA certificates (PEM).")
-    private @Nullable Path ca;
-
-    @Option(names = "--cert", paramLabel = "FILE", description = "The client certificate and its key (PEM).")
-    private @Nullable Path certificate;
+    @Mixin
+    private AdminPortOptions admin = new AdminPortOptions();
 
     /** The peer is unreachable, or the connection was lost. */
     static final class NotReachedException extends IOException {
@@ -89,10 +65,11 @@ final class BackupCommand extends Tool {
     }
 
     private void fetch(Path to) throws IOException {
-        HttpURLConnection connection = connection();
+        HttpURLConnection connection = admin.request("/backup");
         try {
+            admin.connect(connection);
             if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
-                throw new IOException(admin + " rejected the request: " + refusal(connection));
+                throw new IOException(admin.address() + " rejected the request: " + refusal(connection));
             }
             try (InputStream body = connection.getInputStream();
                     OutputStream written = Files.newOutputStream(to)) {
@@ -100,35 +77,17 @@ final class BackupCommand extends Tool {
             }
         } catch (SocketException | SocketTimeoutException | UnknownHostException unreachable) {
             throw new NotReachedException(
-                    "no response from " + admin + " (" + unreachable.getMessage()
+                    "no response from " + admin.address() + " (" + unreachable.getMessage()
                             + "); is it the admin port, and does it need --ca?",
                     unreachable);
+        } catch (SSLException handshake) {
+            throw new IOException(
+                    "TLS with " + admin.address() + " failed (" + handshake.getMessage()
+                            + "); check --ca or FLUXKEEPER_CA, or pass --ca '' if the port has no TLS",
+                    handshake);
         } finally {
             connection.disconnect();
         }
-    }
-
-    /** Uses HttpURLConnection because {@code java.net.http} has no read timeout for a response body. */
-    private HttpURLConnection connection() throws IOException {
-        boolean secure = ca != null || certificate != null;
-        URI page = URI.create((secure ? "https://" : "http://") + admin + "/backup");
-        if (page.getPort() < 0) {
-            throw new IOException("--admin must be HOST:PORT, not " + admin);
-        }
-        HttpURLConnection connection = (HttpURLConnection) page.toURL().openConnection();
-        connection.setConnectTimeout(CONNECT_MILLIS_MAX);
-        connection.setReadTimeout(READ_TIMEOUT_MILLIS);
-        connection.setInstanceFollowRedirects(false);
-        connection.setRequestProperty("Accept", "*/*");
-        if (connection instanceof HttpsURLConnection https
-                && new TlsFiles(certificate, certificate, ca).forClient() instanceof JdkSslContext tls) {
-            https.setSSLSocketFactory(tls.context().getSocketFactory());
-        }
-        if (tokenFile != null) {
-            connection.setRequestProperty(
-                    "Authorization", "Bearer " + Files.readString(tokenFile).strip());
-        }
-        return connection;
     }
 
     private static String refusal(HttpURLConnection connection) throws IOException {

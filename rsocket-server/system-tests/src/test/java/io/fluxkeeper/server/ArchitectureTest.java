@@ -34,6 +34,8 @@ class ArchitectureTest {
             .and()
             .doNotHaveFullyQualifiedName("io.fluxkeeper.server.admin.ChangesPage") // watches the tree as a client
             .and()
+            .doNotHaveFullyQualifiedName("io.fluxkeeper.server.tool.AdminPortOptions") // reads the user's contexts
+            .and()
             .doNotHaveFullyQualifiedName("io.fluxkeeper.server.EmbeddedEnsemble") // changes membership as an operator
             .should()
             .dependOnClassesThat(resideInAnyPackage("io.fluxkeeper.client.."));

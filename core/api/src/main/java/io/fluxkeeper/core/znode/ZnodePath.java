@@ -100,7 +100,7 @@ public record ZnodePath(@JsonValue String value) implements Comparable<ZnodePath
                 }
                 segmentStart = i + 1;
             } else if (isForbidden(c)) {
-                return String.format("character U+%04X at index %d is not allowed in a path", (int) c, i);
+                return String.format("character U+%04X at index %d is not allowed in a path", path.codePointAt(i), i);
             }
         }
         return null;

@@ -1,14 +1,13 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.client.options.Durations;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.math.BigDecimal;
 import java.time.Duration;
-import java.time.format.DateTimeParseException;
 import java.util.HexFormat;
-import java.util.Locale;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
@@ -16,12 +15,8 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Parses and validates command-line arguments before any request is sent. */
 final class Arguments {
-    private static final Pattern TIME = Pattern.compile(
-            "([0-9]{1,9}(?:\\.[0-9]{1,3})?) ?(ms|msecs?|millis|s|secs?|seconds?|m|mins?|minutes?|h|hours?|)",
-            Pattern.CASE_INSENSITIVE);
     private static final char NO_CHARACTER = '\uFFFD';
     private static final Pattern WINDOWS_PATH = Pattern.compile("[A-Za-z]:[/\\\\]");
-    private static final Duration TIME_MAX = Duration.ofHours(24);
     private static final Pattern EPOCH_AND_COUNTER = Pattern.compile("([0-9]{1,18}):([0-9]{1,18})");
     private static final Pattern PACKED = Pattern.compile("[0-9]{1,19}");
 
@@ -31,49 +26,7 @@ final class Arguments {
     static final class TimeConverter implements ITypeConverter<Duration> {
         @Override
         public Duration convert(String text) {
-            Duration time = text.startsWith("P") ? iso(text) : number(text);
-            if (time.isZero() || time.isNegative()) {
-                throw new TypeConversionException("a duration must be longer than zero, not '" + text + "'");
-            }
-            if (time.compareTo(TIME_MAX) > 0) {
-                throw new TypeConversionException("a duration must be at most 24h, not '" + text + "'");
-            }
-            return time;
-        }
-
-        private static Duration number(String text) {
-            Matcher matcher = TIME.matcher(text);
-            if (!matcher.matches()) {
-                throw wrong(text);
-            }
-            String unit = matcher.group(2).toLowerCase(Locale.ROOT);
-            if (unit.isEmpty()) {
-                String number = matcher.group(1);
-                throw new TypeConversionException(
-                        "a duration must have a unit: " + number + "s for seconds, " + number + "ms for milliseconds");
-            }
-            Duration one = unit.startsWith("ms") || unit.startsWith("mil")
-                    ? Duration.ofMillis(1)
-                    : unit.startsWith("s")
-                            ? Duration.ofSeconds(1)
-                            : unit.startsWith("m") ? Duration.ofMinutes(1) : Duration.ofHours(1);
-            return Duration.ofMillis(new BigDecimal(matcher.group(1))
-                    .multiply(BigDecimal.valueOf(one.toMillis()))
-                    .longValue());
-        }
-
-        /** Parses an ISO-8601 duration. */
-        private static Duration iso(String text) {
-            try {
-                return Duration.parse(text);
-            } catch (DateTimeParseException noDuration) {
-                throw wrong(text);
-            }
-        }
-
-        private static TypeConversionException wrong(String text) {
-            return new TypeConversionException(
-                    "a duration must be a number with a unit, such as 500ms, 10s or 2m, not '" + text + "'");
+            return duration(Durations::timeout, text);
         }
 
         /** Formats a duration so that {@link #convert} can parse it. */
@@ -83,6 +36,21 @@ final class Arguments {
                 return millis / 60_000 + "m";
             }
             return millis % 1_000 == 0 ? millis / 1_000 + "s" : millis + "ms";
+        }
+    }
+
+    static final class TtlConverter implements ITypeConverter<Duration> {
+        @Override
+        public Duration convert(String text) {
+            return duration(Durations::timeToLive, text);
+        }
+    }
+
+    private static Duration duration(Function<String, Duration> parser, String text) {
+        try {
+            return parser.apply(text);
+        } catch (IllegalArgumentException wrong) {
+            throw new TypeConversionException(wrong.getMessage());
         }
     }
 

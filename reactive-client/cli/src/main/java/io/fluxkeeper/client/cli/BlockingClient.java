@@ -314,10 +314,14 @@ final class BlockingClient implements AutoCloseable {
 
     /** Waits without a timeout. */
     <T> T awaitEnd(Mono<T> mono) throws InterruptedException {
+        var result = mono.toFuture();
         try {
-            return present(mono.toFuture().get());
+            return present(result.get());
         } catch (ExecutionException failed) {
             throw cause(failed);
+        } catch (InterruptedException interruption) {
+            result.cancel(true); // in the shell, the client outlives the command and would continue its work
+            throw interruption;
         }
     }
 

@@ -22,6 +22,9 @@ abstract class CommandEnvironment {
         return json;
     }
 
+    /** Returns the process's command line, which has the connection options. */
+    abstract RootCommand root();
+
     /** Returns the client, which connects on its first request. */
     abstract BlockingClient service();
 

@@ -1,5 +1,8 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.client.options.Context;
+import io.fluxkeeper.client.options.ContextException;
+import io.fluxkeeper.client.options.ContextFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,8 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.client.options.Context;
+import io.fluxkeeper.client.options.ContextException;
+import io.fluxkeeper.client.options.ContextFile;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -19,19 +22,6 @@ import picocli.CommandLine.Spec;
  * {@code --context}, environment variables, the current context.
  */
 final class ContextOptions {
-    /** The environment variable of each option that has one. */
-    private static final Map<String, String> VARIABLES = Map.of(
-            Context.CONNECT,
-            "FLUXKEEPER_CONNECT",
-            Context.AUTH,
-            "FLUXKEEPER_AUTH",
-            "ca",
-            "FLUXKEEPER_CA",
-            "cert",
-            "FLUXKEEPER_CERT",
-            "key",
-            "FLUXKEEPER_KEY");
-
     @Option(
             names = "--context",
             scope = ScopeType.INHERIT,
@@ -86,7 +76,7 @@ final class ContextOptions {
     }
 
     private static boolean isSet(Map<String, String> environment, String key) {
-        String variable = VARIABLES.get(key);
+        String variable = Context.VARIABLES.get(key);
         return variable != null && !environment.getOrDefault(variable, "").isEmpty();
     }
 

@@ -1,6 +1,8 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.options.ContextException;
+import io.fluxkeeper.client.options.ContextFile;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -100,7 +102,7 @@ final class CopyCommand extends ServiceCommand {
     }
 
     private BlockingClient other(TargetEnsemble where) {
-        RootCommand root = (RootCommand) environment();
+        RootCommand root = environment().root();
         try {
             return where.addresses != null
                     ? root.serviceAt(where.addresses)

@@ -69,9 +69,9 @@ final class CreateCommand extends ServiceCommand {
             names = "--ttl",
             order = 6,
             paramLabel = "TIME",
-            converter = Arguments.TimeConverter.class,
+            converter = Arguments.TtlConverter.class,
             description = "Delete the znode once it has no children and has not been modified for this long,"
-                    + " such as 30s or 10m.")
+                    + " such as 30s, 10m or 7d.")
     private @Nullable Duration timeToLive;
 
     @Option(
@@ -84,7 +84,7 @@ final class CreateCommand extends ServiceCommand {
     private @Nullable AclText acl;
 
     @Mixin
-    private DataOptions source = new DataOptions();
+    private ValueOptions source = new ValueOptions();
 
     @Parameters(
             index = "0",

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec.Target;
  * The source of the data to write: the command line, a file, or standard input. Data on the command line are stored as
  * typed, except for {@code -}, which stands for standard input.
  */
-final class DataOptions {
+class DataOptions {
     static final String STANDARD_INPUT = "-";
 
     /** The maximum size of a request. */
@@ -137,7 +137,7 @@ final class DataOptions {
         return data;
     }
 
-    private ParameterException usageError(String message) {
+    final ParameterException usageError(String message) {
         return new ParameterException(Objects.requireNonNull(command).commandLine(), message);
     }
 }

@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.NotEmptyException;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.Previous;
 import io.fluxkeeper.core.protocol.ServerReply;
@@ -63,6 +64,15 @@ final class DeleteCommand extends ServiceCommand {
         if (extent.recursive) {
             return deleteAll(service);
         }
+        try {
+            return deleteOne(service);
+        } catch (NotEmptyException parent) {
+            environment().console().printError(Failures.describe(parent) + "; use -r to delete its descendants too");
+            return Cli.REFUSED;
+        }
+    }
+
+    private int deleteOne(BlockingClient service) throws InterruptedException {
         FluxkeeperClient client = service.forWrites();
         ServerReply.Deleted reply = service.awaitWrite(
                 previous

@@ -1,7 +1,6 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.TreeEvent;
-import io.fluxkeeper.client.inspect.Text;
 import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.znode.Stat;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +32,7 @@ final class EventFormatter {
             line.append(" version ").append(stat.version());
             if (withData) {
                 byte[] data = znodeEvent.data();
-                line.append(' ').append(data == null ? "null" : quoted(data));
+                line.append(' ').append(data == null ? "null" : OutputFormat.quoted(data));
             }
         }
     }
@@ -64,11 +63,5 @@ final class EventFormatter {
             return changed.type().name();
         }
         return event instanceof TreeEvent.Present ? "PRESENT" : event instanceof TreeEvent.Reset ? "RESET" : "EXACT";
-    }
-
-    /** Quotes or base64-encodes the data so that it fits on one line. */
-    private static String quoted(byte[] data) {
-        String text = Text.of(data);
-        return text == null ? Text.BASE64 + Text.base64(data) : JsonLine.quote(text);
     }
 }

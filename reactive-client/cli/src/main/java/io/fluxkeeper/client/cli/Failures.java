@@ -44,7 +44,7 @@ final class Failures {
         return Cli.REFUSED;
     }
 
-    private static String describe(Throwable failure) {
+    static String describe(Throwable failure) {
         String message = failure.getMessage() == null ? failure.toString() : failure.getMessage();
         if (failure instanceof ListingEndedException ended && ended.after() != null) {
             return message + " (--after " + ended.after() + ")";

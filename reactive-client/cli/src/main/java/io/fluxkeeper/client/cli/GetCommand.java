@@ -1,5 +1,7 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.client.RawClient;
+import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Objects;
@@ -26,6 +28,14 @@ final class GetCommand extends ServiceCommand {
     @Option(names = "--raw", order = 2, description = "Print the raw bytes, without a newline.")
     private boolean raw;
 
+    @Option(
+            names = "--at",
+            order = 3,
+            paramLabel = "ZXID",
+            converter = Arguments.ZxidConverter.class,
+            description = "Print the data that the znode had at this zxid; see the history command.")
+    private @Nullable Zxid at;
+
     @ArgGroup
     private @Nullable FreshnessOptions freshness;
 
@@ -44,8 +54,9 @@ final class GetCommand extends ServiceCommand {
             throw new ParameterException(
                     Objects.requireNonNull(spec).commandLine(), "--raw cannot be combined with --json or --stat");
         }
-        ServerReply.Data reply =
-                service.await(service.forReads().raw().get(path.value(), FreshnessOptions.of(freshness)));
+        RawClient client = service.forReads().raw();
+        ServerReply.Data reply = service.await(
+                at == null ? client.get(path.value(), FreshnessOptions.of(freshness)) : client.getAt(path.value(), at));
         byte[] data = reply.data();
         if (!raw) {
             printData(data, () -> json(reply));

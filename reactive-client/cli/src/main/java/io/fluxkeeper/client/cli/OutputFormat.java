@@ -1,17 +1,20 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.TreeEvent;
+import io.fluxkeeper.client.inspect.Text;
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.core.znode.Stat;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Output formatting shared by several commands. */
 final class OutputFormat {
     private static final int NAME_WIDTH = 16;
+    private static final int PREVIEW_BYTES = 80;
     private static final String BETWEEN_COLUMNS = "  ";
 
     private OutputFormat() {}
@@ -62,6 +65,24 @@ final class OutputFormat {
             lines.add(line.toString().stripTrailing());
         }
         return lines;
+    }
+
+    /** Quotes or base64-encodes the data so that it fits on one line. */
+    static String quoted(byte[] data) {
+        String text = Text.of(data);
+        return text == null ? Text.BASE64 + Text.base64(data) : JsonLine.quote(text);
+    }
+
+    /** Like {@link #quoted}, but cuts long data at a character boundary and marks the cut. */
+    static String preview(byte[] data) {
+        if (data.length <= PREVIEW_BYTES) {
+            return quoted(data);
+        }
+        int end = PREVIEW_BYTES;
+        while (end > 0 && (data[end] & 0xc0) == 0x80) { // a UTF-8 continuation byte
+            end--;
+        }
+        return quoted(Arrays.copyOf(data, end)) + "...";
     }
 
     private static String field(String name, Object value) {

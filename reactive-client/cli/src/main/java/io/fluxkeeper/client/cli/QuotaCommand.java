@@ -110,7 +110,28 @@ final class QuotaCommand extends ServiceCommand {
             return Cli.REFUSED;
         }
         printLines(() -> table(quota), () -> json(quota));
+        if (limits != null) {
+            warnIfExceeded(
+                    "znodes",
+                    quota.use().count(),
+                    quota.limits().hardCount(),
+                    quota.limits().softCount());
+            warnIfExceeded(
+                    "bytes",
+                    quota.use().bytes(),
+                    quota.limits().hardBytes(),
+                    quota.limits().softBytes());
+        }
         return Cli.OK;
+    }
+
+    private void warnIfExceeded(String unit, long used, @Nullable Long hard, @Nullable Long soft) {
+        String usage = "warning: " + path + " already has " + used + " " + unit + ", above its ";
+        if (hard != null && used > hard) {
+            environment().console().printError(usage + "limit of " + hard + "; writes that add " + unit + " will fail");
+        } else if (soft != null && used > soft) {
+            environment().console().printError(usage + "soft limit of " + soft);
+        }
     }
 
     private static List<String> table(Quota quota) {

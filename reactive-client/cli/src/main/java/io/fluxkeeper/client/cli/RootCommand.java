@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.client.options.Context;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,10 +39,13 @@ import picocli.CommandLine.Spec;
             CreateCommand.class,
             GetCommand.class,
             SetCommand.class,
+            PutCommand.class,
             DeleteCommand.class,
             CopyCommand.class,
             MultiCommand.class,
             LsCommand.class,
+            TreeCommand.class,
+            HistoryCommand.class,
             StatCommand.class,
             CountCommand.class,
             BiggestCommand.class,
@@ -63,6 +67,7 @@ import picocli.CommandLine.Spec;
             EnsembleCommand.class,
             ExportCommand.class,
             ImportCommand.class,
+            CompletionCommand.class,
             ContextCommand.class,
             ShellCommand.class,
             HelpCommand.class,
@@ -166,6 +171,11 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
     @Override
     boolean outlivesCommand() {
         return false;
+    }
+
+    @Override
+    RootCommand root() {
+        return this;
     }
 
     private BlockingClient newService() {

@@ -5,16 +5,12 @@ import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.Previous;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(
         name = "set",
@@ -43,7 +39,7 @@ final class SetCommand extends ServiceCommand {
     private ZnodePath path = ZnodePath.ROOT;
 
     @Mixin
-    private DataOptions source = new DataOptions();
+    private ValueOptions source = new ValueOptions();
 
     @Parameters(
             index = "1",
@@ -53,16 +49,9 @@ final class SetCommand extends ServiceCommand {
             description = "The new data, stored as UTF-8. Use - to read standard input.")
     private @Nullable String data;
 
-    @Spec
-    private @Nullable CommandSpec spec;
-
     @Override
     int run(BlockingClient service) throws InterruptedException {
-        if (!source.isGiven(data)) {
-            throw new ParameterException(
-                    Objects.requireNonNull(spec).commandLine(), "Missing required parameter: 'DATA', or --file FILE");
-        }
-        byte[] value = source.bytes(data, environment());
+        byte[] value = source.requiredBytes(data, environment());
         service.begin(); // restart the timeout: reading the data must not count against it
         FluxkeeperClient client = service.forWrites();
         ServerReply.DataSet reply = service.awaitWrite(

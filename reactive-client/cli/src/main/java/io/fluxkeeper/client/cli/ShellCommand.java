@@ -29,14 +29,14 @@ final class ShellCommand extends ServiceCommand {
         service.forWrites(); // fails now if no peer can be reached
         Console console = environment().console();
         try {
-            return isTerminal(console) ? interactive(service, console) : piped(service, console);
+            return isTerminal(console) ? interactive(console) : piped(console);
         } catch (IOException broken) {
             console.printError("the shell cannot read its input: " + broken.getMessage());
             return Cli.USAGE;
         }
     }
 
-    private int interactive(BlockingClient service, Console console) throws IOException, InterruptedException {
+    private int interactive(Console console) throws IOException, InterruptedException {
         try (Terminal terminal = TerminalBuilder.builder()
                 .name("fluxkeeper")
                 .system(true)
@@ -45,7 +45,7 @@ final class ShellCommand extends ServiceCommand {
             LineReader reader = LineReaderBuilder.builder()
                     .terminal(terminal)
                     .appName("fluxkeeper")
-                    .completer(new ShellCompleter(service))
+                    .completer(new ShellCompleter(environment().root()))
                     .variable(LineReader.HISTORY_FILE, Path.of(System.getProperty("user.home"), HISTORY_FILE))
                     .variable(LineReader.HISTORY_IGNORE, "*addauth*") // never save addauth lines: they hold passwords
                     .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
@@ -53,7 +53,7 @@ final class ShellCommand extends ServiceCommand {
             // Ctrl-C ends the command, not the shell.
             Thread shell = Thread.currentThread();
             terminal.handle(Terminal.Signal.INT, signal -> shell.interrupt());
-            return run(() -> prompted(reader, console), service, console);
+            return run(() -> prompted(reader, console), console);
         }
     }
 
@@ -72,12 +72,12 @@ final class ShellCommand extends ServiceCommand {
     }
 
     /** Runs a script, without prompt and history. */
-    private int piped(BlockingClient service, Console console) throws IOException, InterruptedException {
-        return run(new PipedLines(console.in())::next, service, console);
+    private int piped(Console console) throws IOException, InterruptedException {
+        return run(new PipedLines(console.in())::next, console);
     }
 
     /** Runs the command lines until exit or end of input, and returns the exit code of the last command. */
-    private int run(Source lines, BlockingClient service, Console console) throws IOException, InterruptedException {
+    private int run(Source lines, Console console) throws IOException, InterruptedException {
         int code = Cli.OK;
         for (String line = lines.next(); line != null; line = lines.next()) {
             List<String> words;
@@ -92,7 +92,7 @@ final class ShellCommand extends ServiceCommand {
                 return code;
             }
             if (!words.isEmpty()) {
-                code = runLine(words, service, console);
+                code = runLine(words, console);
             }
             if (console.ending().get()) {
                 return Cli.INTERRUPTED; // the rest of the script must not run
@@ -104,12 +104,13 @@ final class ShellCommand extends ServiceCommand {
     /** A source of command lines: the terminal or a pipe. */
     private interface Source {
         /** @return the next line, or null at end of input */
-        @Nullable String next() throws IOException, InterruptedException;
+        @Nullable
+        String next() throws IOException, InterruptedException;
     }
 
-    private int runLine(List<String> words, BlockingClient service, Console console) {
+    private int runLine(List<String> words, Console console) {
         try {
-            ShellLine line = new ShellLine(console, service, environment().json());
+            ShellLine line = new ShellLine(environment().root());
             return Cli.execute(line, console, words.toArray(String[]::new));
         } finally {
             console.out().flush();

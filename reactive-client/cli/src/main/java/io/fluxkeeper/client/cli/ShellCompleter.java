@@ -5,65 +5,80 @@ import io.fluxkeeper.client.FluxkeeperException;
 import io.fluxkeeper.core.TerminalOutput;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jline.reader.Candidate;
 import org.jline.reader.Completer;
 import org.jline.reader.LineReader;
 import org.jline.reader.ParsedLine;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
 
-/** Completes the first word as a command, and words that start with a slash as paths. */
+/** Completes commands, options and znode paths, for the interactive shell and for Bash. */
 final class ShellCompleter implements Completer {
-    static final List<String> COMMANDS = List.of(
-            "addauth",
-            "biggest",
-            "count",
-            "create",
-            "delete",
-            "exit",
-            "get",
-            "getacl",
-            "help",
-            "ls",
-            "multi",
-            "observe",
-            "quota",
-            "set",
-            "setacl",
-            "settings",
-            "stat",
-            "status",
-            "users",
-            "version",
-            "watch",
-            "whoami");
-
     /** The maximum number of completions. */
     private static final int NAMES_MAX = 200;
 
-    private final BlockingClient service;
+    private static final Set<String> PATH_LABELS = Set.of("PATH", "FROM", "TO");
 
-    ShellCompleter(BlockingClient service) {
-        this.service = service;
+    private final RootCommand root;
+
+    ShellCompleter(RootCommand root) {
+        this.root = root;
     }
 
     @Override
     public void complete(LineReader reader, ParsedLine line, List<Candidate> candidates) {
-        if (line.wordIndex() == 0) {
-            COMMANDS.forEach(command -> candidates.add(new Candidate(command)));
-        } else if (line.word().startsWith("/")) {
-            paths(line.word())
-                    .forEach(path -> candidates.add(
-                            new Candidate(path, TerminalOutput.escape(path), null, null, null, null, false)));
+        for (String word : suggest(new ShellLine(root), line.words().subList(0, line.wordIndex()), line.word())) {
+            candidates.add(
+                    new Candidate(word, TerminalOutput.escape(word), null, null, null, null, !word.startsWith("/")));
         }
+    }
+
+    /**
+     * Returns the completions of a word.
+     *
+     * @param top the top-level command, which receives the options among the earlier words
+     */
+    List<String> suggest(CommandEnvironment top, List<String> before, String word) {
+        CommandLine parser = Cli.commandLine(top, top.console());
+        parser.getCommandSpec().parser().collectErrors(true);
+        parser.getSubcommands()
+                .values()
+                .forEach(each -> each.getCommandSpec().parser().collectErrors(true));
+        ParseResult parsed = parser.parseArgs(ArgumentFiles.escapeData(before.toArray(String[]::new)));
+        CommandSpec command = (parsed.hasSubcommand() ? parsed.subcommand() : parsed).commandSpec();
+        OptionSpec previous = before.isEmpty() ? null : command.optionsMap().get(before.get(before.size() - 1));
+        List<String> words = new ArrayList<>();
+        if (previous != null && previous.arity().min() > 0 || before.contains("--")) {
+            return words; // the value of an option, or a program to run
+        } else if (word.startsWith("-")) {
+            words.addAll(command.optionsMap().keySet());
+        } else if (!parsed.hasSubcommand() || command.helpCommand()) {
+            words.addAll(parser.getSubcommands().keySet());
+            words.addAll(top.outlivesCommand() ? List.of("exit") : List.of("server", "backup"));
+        } else if (expectsPath(command)) {
+            words.addAll(word.startsWith("/") ? paths(word) : List.of("/"));
+        }
+        return words.stream().filter(each -> each.startsWith(word)).sorted().toList();
+    }
+
+    private static boolean expectsPath(CommandSpec command) {
+        return command.positionalParameters().stream()
+                .anyMatch(parameter -> PATH_LABELS.contains(parameter.paramLabel())
+                        && parameter.originalStringValues().isEmpty());
     }
 
     /** Returns the existing paths that start with the typed text; empty if the service does not respond. */
     List<String> paths(String word) {
         int slash = word.lastIndexOf('/');
-        String parent = slash == 0 ? "/" : word.substring(0, slash);
+        String parent = slash <= 1 ? word.substring(0, slash + 1) : word.substring(0, slash);
         String prefix = word.substring(0, slash + 1);
         String begun = word.substring(slash + 1);
         try {
-            FluxkeeperClient client = service.forWrites();
+            BlockingClient service = root.service();
+            FluxkeeperClient client = service.forReads();
             List<String> names = new ArrayList<>();
             if (!begun.isEmpty() && service.awaitNullable(client.raw().exists(word)) != null) {
                 names.add(begun);

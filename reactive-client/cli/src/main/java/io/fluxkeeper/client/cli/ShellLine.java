@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.cli;
 
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
@@ -15,9 +16,13 @@ import picocli.CommandLine.ScopeType;
             CreateCommand.class,
             GetCommand.class,
             SetCommand.class,
+            PutCommand.class,
             DeleteCommand.class,
+            CopyCommand.class,
             MultiCommand.class,
             LsCommand.class,
+            TreeCommand.class,
+            HistoryCommand.class,
             StatCommand.class,
             CountCommand.class,
             BiggestCommand.class,
@@ -29,13 +34,32 @@ import picocli.CommandLine.ScopeType;
             WatchCommand.class,
             ObserveCommand.class,
             StatusCommand.class,
+            PeersCommand.class,
+            HandoverCommand.class,
+            ClientsCommand.class,
+            HoldersCommand.class,
             SettingsCommand.class,
+            UsersCommand.class,
+            EnsembleCommand.class,
+            ExportCommand.class,
+            ImportCommand.class,
             HelpCommand.class,
             VersionCommand.class
         })
 final class ShellLine extends CommandEnvironment {
-    private final BlockingClient service;
-    private final boolean alwaysJson;
+    private static final String NEEDS_SESSION = "its program needs the terminal, and its lock a separate session";
+
+    /** The commands that the shell lacks, each with the reason. */
+    static final Map<String, String> UNAVAILABLE = Map.of(
+            "lock", NEEDS_SESSION,
+            "lead", NEEDS_SESSION,
+            "context", "a running shell cannot change its connection options",
+            "shell", "shells cannot be nested",
+            "completion", "it sets up Bash",
+            "server", "it is a separate program",
+            "backup", "it uses the admin port");
+
+    private final RootCommand root;
 
     @Option(
             names = {"-h", "--help"},
@@ -46,15 +70,19 @@ final class ShellLine extends CommandEnvironment {
     @SuppressWarnings("UnusedVariable") // read by the parser
     private boolean help;
 
-    ShellLine(Console console, BlockingClient service, boolean alwaysJson) {
-        super(console);
-        this.service = service;
-        this.alwaysJson = alwaysJson;
+    ShellLine(RootCommand root) {
+        super(root.console());
+        this.root = root;
     }
 
     @Override
     BlockingClient service() {
-        return service;
+        return root.service();
+    }
+
+    @Override
+    RootCommand root() {
+        return root;
     }
 
     @Override
@@ -64,6 +92,6 @@ final class ShellLine extends CommandEnvironment {
 
     @Override
     boolean json() {
-        return alwaysJson || super.json();
+        return root.json() || super.json();
     }
 }

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.client.options.SpellingSuggester;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -33,7 +34,6 @@ final class UsageErrors {
             Map.entry("rm", "delete"),
             Map.entry("del", "delete"),
             Map.entry("remove", "delete"),
-            Map.entry("put", "set"),
             Map.entry("add", "create"),
             Map.entry("mkdir", "create"),
             Map.entry("touch", "create"),
@@ -74,6 +74,9 @@ final class UsageErrors {
      */
     static String describe(ParameterException wrong, String... typed) {
         CommandLine parser = wrong.getCommandLine();
+        if (typed.length > 0 && isUnavailableInShell(typed[0], parser)) {
+            return noSuchCommand(typed[0], parser);
+        }
         for (String word : typed) {
             if (word.equals("--")) {
                 break;
@@ -100,6 +103,10 @@ final class UsageErrors {
         if (ADDRESS.matcher(word).matches()) {
             return "there is no command '" + word + "'; separate addresses by commas, without blanks";
         }
+        if (isUnavailableInShell(word, at)) {
+            return "'" + word + "' is not available in the shell, because " + ShellLine.UNAVAILABLE.get(word)
+                    + "; run 'fluxkeeper " + word + "' outside it";
+        }
         if (word.equals("server") || word.equals("backup")) {
             return "the command '" + word + "' must be the first argument, as in 'fluxkeeper " + word + " --help'";
         }
@@ -111,9 +118,25 @@ final class UsageErrors {
                 + near.map(name -> "; did you mean " + name + "?").orElse("");
     }
 
+    private static boolean isUnavailableInShell(String command, CommandLine at) {
+        return at.getCommandSpec().root().userObject() instanceof ShellLine
+                && ShellLine.UNAVAILABLE.containsKey(command);
+    }
+
+    /** Whether the arguments name a program to run, whose options would be mistaken for those of the command. */
+    private static boolean hasProgram(CommandLine at) {
+        return at.getCommandSpec().positionalParameters().stream()
+                .anyMatch(parameter -> parameter.paramLabel().equals("COMMAND")
+                        && parameter.isMultiValue()
+                        && !parameter.originalStringValues().isEmpty());
+    }
+
     private static String noSuchOption(String typed, CommandLine at) {
         String name = typed.contains("=") ? typed.substring(0, typed.indexOf('=')) : typed;
         String message = "there is no option " + name;
+        if (hasProgram(at)) {
+            return message + "; if it belongs to the program to run, put -- before the program's name";
+        }
         String instead = OPTIONS.get(name);
         if (instead != null) {
             return message + "; " + instead;
@@ -152,6 +175,10 @@ final class UsageErrors {
             return null;
         }
         String host = words.get(0);
+        CommandLine at = helpTarget.commandSpec().commandLine();
+        if (isUnavailableInShell(host, at)) {
+            return noSuchCommand(host, at);
+        }
         int port = words.indexOf("-p");
         String address = port >= 0 && port + 1 < words.size() ? host + ":" + words.get(port + 1) : host + ":PORT";
         return "-h is for help; to name a peer, use -c " + address;

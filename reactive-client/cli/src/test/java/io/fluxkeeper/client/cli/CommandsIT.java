@@ -717,6 +717,19 @@ class CommandsIT {
     }
 
     @Test
+    void historyNamesAnOlderPeerAsTheCause() {
+        peer.on(
+                ClientRequest.GetHistory.class,
+                request -> ServerReply.Refused.of(AT, ErrorCode.UNKNOWN_ROUTE, "unknown route"));
+
+        assertThat(List.of(CliResult.of(atPeer("history", "/a")), CliResult.of(atPeer("get", "--at", "1:1", "/a"))))
+                .allSatisfy(run -> {
+                    assertThat(run.err()).contains("UNIMPLEMENTED: the connected peer runs an older release");
+                    assertThat(run.code()).isEqualTo(Cli.REFUSED);
+                });
+    }
+
+    @Test
     void shellRunsAllLinesInOneSessionAndExitsWithTheLastCode() {
         createAnswers("/a");
         getAnswers("x y".getBytes(StandardCharsets.UTF_8));
@@ -732,7 +745,7 @@ class CommandsIT {
                 .containsExactly(
                         "fluxkeeper: there is no option --bad (see get --help)",
                         "fluxkeeper: missing closing quote in command: set \"/a",
-                        "fluxkeeper: NOT_EMPTY: it has children (/a)");
+                        "fluxkeeper: NOT_EMPTY: it has children (/a); use -r to delete its descendants too");
         assertThat(run.code()).isEqualTo(Cli.REFUSED);
         assertThat(peer.received(ClientRequest.OpenSession.class)).hasSize(1);
         assertThat(new String(peer.received(ClientRequest.Create.class).get(0).data(), StandardCharsets.UTF_8))
@@ -994,7 +1007,7 @@ class CommandsIT {
         Console console = CliResult.console();
         try (RootCommand root = new RootCommand(console)) {
             Cli.commandLine(root, root.console()).parseArgs("-c", peer.address());
-            ShellCompleter completer = new ShellCompleter(root.service());
+            ShellCompleter completer = new ShellCompleter(root);
 
             assertThat(completer.paths("/")).containsExactly("/app", "/b");
             assertThat(completer.paths("/app/conf")).containsExactly("/app/conf", "/app/conf2");

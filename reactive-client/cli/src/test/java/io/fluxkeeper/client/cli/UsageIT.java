@@ -24,6 +24,13 @@ class UsageIT {
             create / | PATH: cannot create the root znode /: it always exists (see fluxkeeper create --help)
             create /a/ | PATH: a path must not end with /: "/a/"; did you mean /a? (see fluxkeeper create --help)
             lock /a | Missing required parameter: 'COMMAND' (see fluxkeeper lock --help)
+            lock /a ls -l | there is no option -l; if it belongs to the program to run, put -- before the program's name (see fluxkeeper lock --help)
+            lead /a mkdir -p x | there is no option -p; if it belongs to the program to run, put -- before the program's name (see fluxkeeper lead --help)
+            watch /a ls -l | there is no option -l; if it belongs to the program to run, put -- before the program's name (see fluxkeeper watch --help)
+            get /a\uD83D\uDE00 | PATH: character U+1F600 at index 2 is not allowed in a path (see fluxkeeper get --help)
+            create --ttl 99999d /a | --ttl: a TTL must be at most 12725d, not '99999d' (see fluxkeeper create --help)
+            put /a | Missing required parameter: 'DATA', or --file FILE (see fluxkeeper put --help)
+            completion fish | the shell must be bash, not 'fish' (see fluxkeeper completion --help)
             lock a -- true | PATH: a path must start with /: "a"; did you mean /a? (see fluxkeeper lock --help)
             lock -n -w 1s /a -- true | --try, --wait=TIME are mutually exclusive (specify only one) (see fluxkeeper lock --help)
             delete /a/ | PATH: a path must not end with /: "/a/"; did you mean /a? (see fluxkeeper delete --help)
@@ -124,6 +131,10 @@ class UsageIT {
                 "stat",
                 "count",
                 "biggest",
+                "put",
+                "tree",
+                "history",
+                "completion",
                 "watch",
                 "observe",
                 "lock",
@@ -163,6 +174,7 @@ class UsageIT {
         "5 seconds, 5000",
         "1.5s, 1500",
         "1h, 3600000",
+        "1d, 86400000",
         "3S, 3000",
         "PT10S, 10000",
         "1min, 60000",
@@ -202,11 +214,13 @@ class UsageIT {
 
     @Test
     void everyCommandOfAShellLineIsCompleted() {
-        assertThat(ShellCompleter.COMMANDS)
+        RootCommand root = new RootCommand(CliResult.console());
+
+        assertThat(new ShellCompleter(root).suggest(new ShellLine(root), List.of(), ""))
                 .contains("exit", "help")
-                .containsAll(Cli.commandLine(new ShellLine(CliResult.console(), null, false), CliResult.console())
+                .containsAll(Cli.commandLine(new ShellLine(root), root.console())
                         .getSubcommands()
                         .keySet())
-                .isEqualTo(List.copyOf(new java.util.TreeSet<>(ShellCompleter.COMMANDS)));
+                .isSorted();
     }
 }

@@ -1,10 +1,10 @@
-package io.fluxkeeper.client.cli;
+package io.fluxkeeper.client.options;
 
 /** A context or the contexts file is invalid. The message gives the location and the problem. */
-final class ContextException extends RuntimeException {
+public final class ContextException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    ContextException(String message) {
+    public ContextException(String message) {
         super(message);
     }
 }

@@ -1,4 +1,4 @@
-package io.fluxkeeper.client.cli;
+package io.fluxkeeper.client.options;
 
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;

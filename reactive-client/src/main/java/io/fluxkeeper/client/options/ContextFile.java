@@ -1,4 +1,4 @@
-package io.fluxkeeper.client.cli;
+package io.fluxkeeper.client.options;
 
 import io.fluxkeeper.core.binary.TextFileDecoder;
 import io.fluxkeeper.link.file.FileErrors;
@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  * connect = 10.0.0.1:7400,10.0.0.2:7400
  * </pre>
  */
-final class ContextFile {
+public final class ContextFile {
     /** The environment variable that overrides the file's default location. */
-    static final String VARIABLE = "FLUXKEEPER_CONTEXTS";
+    public static final String VARIABLE = "FLUXKEEPER_CONTEXTS";
 
     /** The size limit of a contexts file. A larger file is probably an unrelated file that was named by mistake. */
     private static final int BYTES_MAX = 1 << 20;
@@ -65,7 +65,7 @@ final class ContextFile {
     }
 
     /** Returns the location of the contexts file for the given environment. */
-    static Path location(Map<String, String> environment) {
+    public static Path location(Map<String, String> environment) {
         String named = environment.getOrDefault(VARIABLE, "");
         if (!named.isEmpty()) {
             return Path.of(named);
@@ -81,7 +81,7 @@ final class ContextFile {
      *
      * @throws ContextException with the problem and its line number
      */
-    static ContextFile read(Path file) {
+    public static ContextFile read(Path file) {
         ContextFile contexts = new ContextFile(file);
         try {
             if (Files.size(file) > BYTES_MAX) {
@@ -165,7 +165,7 @@ final class ContextFile {
     }
 
     /** Returns the context names in file order. */
-    List<String> names() {
+    public List<String> names() {
         return lines.stream()
                 .filter(line -> line.key == null && !line.value.isEmpty())
                 .map(ContextLine::value)
@@ -173,13 +173,13 @@ final class ContextFile {
     }
 
     /** Returns the name of the current context, or null if there is none. */
-    @Nullable String current() {
+    public @Nullable String current() {
         ContextLine use = find(null, USE);
         return use == null || use.value.isEmpty() ? null : use.value;
     }
 
     /** @throws ContextException if no context has that name */
-    Context get(String name) {
+    public Context get(String name) {
         if (!names().contains(name)) {
             throw new ContextException("there is no context '" + name + "' in " + file
                     + SpellingSuggester.of(name, names())
@@ -200,7 +200,7 @@ final class ContextFile {
      *
      * @param changes the new values by key; an empty value removes the key
      */
-    void set(String name, Map<String, String> changes) {
+    public void set(String name, Map<String, String> changes) {
         if (!NAME.matcher(name).matches()) {
             throw new ContextException(
                     "a context name must have at most 64 letters, digits, '.', '_' and '-', not '" + name + "'");
@@ -219,11 +219,11 @@ final class ContextFile {
      *
      * @param name null to use no context
      */
-    void use(@Nullable String name) {
+    public void use(@Nullable String name) {
         put(null, USE, name == null ? "" : get(name).name());
     }
 
-    void delete(String name) {
+    public void delete(String name) {
         get(name);
         if (name.equals(current())) {
             use(null);
@@ -263,7 +263,7 @@ final class ContextFile {
     }
 
     /** Replaces the file atomically. Only its owner can read the new file. */
-    void save() {
+    public void save() {
         try {
             boolean posix =
                     FileSystems.getDefault().supportedFileAttributeViews().contains("posix");

@@ -1,4 +1,4 @@
-package io.fluxkeeper.client.cli;
+package io.fluxkeeper.client.options;
 
 import io.fluxkeeper.core.binary.TextFileDecoder;
 import java.io.IOException;
@@ -16,33 +16,46 @@ import org.jspecify.annotations.Nullable;
  *
  * @param values the settings by key; they never contain a secret
  */
-record Context(String name, SortedMap<String, String> values) {
-    static final String CONNECT = "connect";
-    static final String AUTH = "auth";
-    static final String TOKEN_FILE = "token-file";
-    static final String PASSWORD_FILE = "password-file";
-    static final String PASSWORD_VARIABLE = "password-variable";
+public record Context(String name, SortedMap<String, String> values) {
+    public static final String CONNECT = "connect";
+    public static final String AUTH = "auth";
+    public static final String TOKEN_FILE = "token-file";
+    public static final String PASSWORD_FILE = "password-file";
+    public static final String PASSWORD_VARIABLE = "password-variable";
 
     /** All keys, in display order. */
-    static final List<String> KEYS = List.of(
+    public static final List<String> KEYS = List.of(
             CONNECT, "tls", "ca", "cert", "key", "server-name", AUTH, PASSWORD_FILE, PASSWORD_VARIABLE, TOKEN_FILE);
 
     /** The keys whose values are file names. */
-    static final List<String> FILES = List.of("ca", "cert", "key", PASSWORD_FILE, TOKEN_FILE);
+    public static final List<String> FILES = List.of("ca", "cert", "key", PASSWORD_FILE, TOKEN_FILE);
+
+    /** The environment variable of each option that has one. */
+    public static final Map<String, String> VARIABLES = Map.of(
+            CONNECT,
+            "FLUXKEEPER_CONNECT",
+            AUTH,
+            "FLUXKEEPER_AUTH",
+            "ca",
+            "FLUXKEEPER_CA",
+            "cert",
+            "FLUXKEEPER_CERT",
+            "key",
+            "FLUXKEEPER_KEY");
 
     /** The prefix that selects the {@code user} scheme instead of {@code digest}. */
-    private static final String USER = "user:";
+    public static final String USER = "user:";
 
-    Context {
+    public Context {
         values = Collections.unmodifiableSortedMap(new TreeMap<>(values));
     }
 
-    @Nullable String get(String key) {
+    public @Nullable String get(String key) {
         return values.get(key);
     }
 
     /** Returns the file that the key names, or null if it is not set. Expands a leading {@code ~/}. */
-    @Nullable Path file(String key) {
+    public @Nullable Path file(String key) {
         String text = values.get(key);
         if (text == null) {
             return null;
@@ -51,7 +64,7 @@ record Context(String name, SortedMap<String, String> values) {
     }
 
     /** Builds the {@code --auth} value, reading the password from its file or variable. Null if auth is not set. */
-    @Nullable String credential(Map<String, String> environment) {
+    public @Nullable String credential(Map<String, String> environment) {
         String auth = values.get(AUTH);
         if (auth == null) {
             return null;
@@ -83,7 +96,7 @@ record Context(String name, SortedMap<String, String> values) {
     }
 
     /** Returns an error message, or null if the value is valid. The message never echoes a possible password. */
-    static @Nullable String validate(String key, String value) {
+    public static @Nullable String validate(String key, String value) {
         if (key.equals(AUTH)) {
             String name = value.startsWith(USER) ? value.substring(USER.length()) : value;
             return name.isEmpty() || name.indexOf(':') >= 0

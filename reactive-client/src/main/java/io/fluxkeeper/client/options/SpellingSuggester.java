@@ -1,4 +1,4 @@
-package io.fluxkeeper.client.cli;
+package io.fluxkeeper.client.options;
 
 import io.fluxkeeper.core.EditDistance;
 import java.util.Collection;
@@ -6,13 +6,13 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /** Finds the known word closest to a misspelt one. */
-final class SpellingSuggester {
+public final class SpellingSuggester {
     /** A suggestion may differ from the typed word by one edit per this many characters. */
     private static final int CHARACTERS_PER_TYPO = 3;
 
     private SpellingSuggester() {}
 
-    static Optional<String> of(String typed, Collection<String> known) {
+    public static Optional<String> of(String typed, Collection<String> known) {
         int editsMax = Math.max(1, typed.length() / CHARACTERS_PER_TYPO);
         return known.stream()
                 .filter(word -> EditDistance.between(typed, word) <= editsMax)

@@ -1,0 +1,104 @@
+package io.fluxkeeper.client.cli;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
+
+@Command(
+        name = "completion",
+        sortOptions = false,
+        description = {
+            "Prints the Bash completion script for commands, options and znode paths.",
+            "To use it, add this line to ~/.bashrc: eval \"$(fluxkeeper completion bash)\"",
+            ""
+        })
+final class CompletionCommand implements Callable<Integer> {
+    private static final int LINE_BYTES_MAX = 64 << 10;
+
+    /** How long the Tab key waits for a peer, unless the line has a timeout. */
+    private static final String TIMEOUT = "--timeout=3s";
+
+    /** The line goes through standard input because it may hold a password. Names are quoted because any client can choose them. */
+    private static final String SCRIPT = """
+            _fluxkeeper() {
+              local program=${1/#\\~/$HOME} rest
+              COMPREPLY=()
+              if [[ $2 == -* && ${COMP_WORDS[1]} =~ ^(server|backup)$ ]]; then
+                [[ ${COMP_WORDS[2]} =~ ^(restore|extract|inspect|verify|import-zookeeper)$ ]] && rest=${COMP_WORDS[2]}
+                COMPREPLY=($(compgen -W "$("$program" "${COMP_WORDS[1]}" $rest --help | grep -o -- '--[a-z-]*')" -- "$2"))
+                return
+              fi
+              case ${COMP_WORDS[1]}:$COMP_CWORD in
+                server:2) COMPREPLY=($(compgen -W 'restore extract inspect verify import-zookeeper' -- "$2")); return ;;
+                server:* | backup:*) return ;;
+              esac
+              while IFS= read -r rest; do
+                [[ -z $rest ]] || printf -v rest %q "$rest"
+                COMPREPLY+=("$2$rest")
+              done < <(printf %s "${COMP_LINE:0:COMP_POINT}" | "$program" completion --suggest 2> /dev/null)
+              [[ ${COMPREPLY[0]-} != /* ]] || compopt -o nospace 2> /dev/null
+            }
+            complete -o default -F _fluxkeeper fluxkeeper""";
+
+    /** For the script: reads a command line, and prints the possible endings of its last word. */
+    @Option(names = "--suggest", hidden = true)
+    private boolean suggest;
+
+    @Parameters(arity = "0..1", paramLabel = "SHELL", description = "Only bash is supported.")
+    private String shell = "bash";
+
+    @ParentCommand
+    private @Nullable RootCommand root;
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException {
+        if (!shell.equals("bash")) {
+            throw new ParameterException(
+                    Objects.requireNonNull(spec).commandLine(), "the shell must be bash, not '" + shell + "'");
+        }
+        Console console = Objects.requireNonNull(root).console();
+        if (suggest) {
+            printEndings(new String(console.in().readNBytes(LINE_BYTES_MAX), StandardCharsets.UTF_8), console);
+        } else {
+            console.out().printlnVerbatim(SCRIPT);
+        }
+        return Cli.OK;
+    }
+
+    private static void printEndings(String line, Console console) {
+        List<String> words;
+        try {
+            words = ShellWords.of(line + "|"); // marks the cursor, so that an empty last word counts
+        } catch (IllegalArgumentException openQuote) {
+            return;
+        }
+        if (words.size() < 2) {
+            return;
+        }
+        String last = words.get(words.size() - 1);
+        String begun = last.substring(0, last.length() - 1);
+        List<String> before = new ArrayList<>(words.subList(1, words.size() - 1));
+        if (before.stream().noneMatch(word -> word.startsWith("--timeout"))) {
+            before.add(0, TIMEOUT);
+        }
+        try (RootCommand typed = new RootCommand(console)) {
+            new ShellCompleter(typed)
+                    .suggest(typed, before, begun)
+                    .forEach(word -> console.out().println(word.substring(begun.length())));
+        }
+    }
+}

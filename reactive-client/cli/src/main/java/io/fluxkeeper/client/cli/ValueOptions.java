@@ -1,0 +1,44 @@
+package io.fluxkeeper.client.cli;
+
+import io.fluxkeeper.client.inspect.Text;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The source of a znode's value. Adds the handling of the newline that {@code echo} and editors append. */
+final class ValueOptions extends DataOptions {
+    @Option(
+            names = {"-n", "--strip-newline"},
+            order = 5,
+            description = "Remove one trailing newline from the data, such as the one that echo adds.")
+    private boolean stripNewline;
+
+    /** Like {@link #bytes}, for a command that needs data. */
+    byte @Nullable [] requiredBytes(@Nullable String typed, CommandEnvironment environment)
+            throws InterruptedException {
+        if (!isGiven(typed)) {
+            throw usageError("Missing required parameter: 'DATA', or --file FILE");
+        }
+        return bytes(typed, environment);
+    }
+
+    @Override
+    byte @Nullable [] bytes(@Nullable String typed, CommandEnvironment environment) throws InterruptedException {
+        byte[] data = super.bytes(typed, environment);
+        if (data == null || data.length == 0 || data[data.length - 1] != '\n') {
+            return data;
+        }
+        if (stripNewline) {
+            boolean windows = data.length > 1 && data[data.length - 2] == '\r';
+            return Arrays.copyOf(data, data.length - (windows ? 2 : 1));
+        }
+        String piped = STANDARD_INPUT.equals(typed) ? Text.of(data) : null;
+        if (piped != null && piped.lines().count() == 1) {
+            environment
+                    .console()
+                    .printError("the value is stored with its trailing newline; use -n (--strip-newline) to remove it,"
+                            + " or --file - to keep it without this warning");
+        }
+        return data;
+    }
+}

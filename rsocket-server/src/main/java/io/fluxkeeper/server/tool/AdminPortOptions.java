@@ -1,0 +1,209 @@
+package io.fluxkeeper.server.tool;
+
+import io.fluxkeeper.client.options.Context;
+import io.fluxkeeper.client.options.ContextException;
+import io.fluxkeeper.client.options.ContextFile;
+import io.fluxkeeper.client.options.Durations;
+import io.fluxkeeper.link.tls.TlsFiles;
+import io.fluxkeeper.server.tls.HostnameMatcher;
+import io.netty.handler.ssl.JdkSslContext;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.Objects;
+import java.util.TreeMap;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/**
+ * The command line's connection options, applied to a peer's admin port. An option takes precedence over
+ * {@code --context}, and that over a variable. The default context is ignored, as whenever an option names the peer, so that its credentials are not sent to another ensemble.
+ */
+final class AdminPortOptions {
+    private static final int CONNECT_MILLIS_MAX = 10_000;
+
+    @Option(
+            names = "--admin",
+            required = true,
+            paramLabel = "HOST:PORT",
+            description = "The admin port of a peer, preferably a follower.")
+    private String address = "";
+
+    @Option(
+            names = {"-c", "--connect"},
+            paramLabel = "PEERS",
+            description = "Ignored, so that all commands can share their options: a backup needs --admin.")
+    @SuppressWarnings("UnusedVariable")
+    private @Nullable String clientPorts;
+
+    @Option(
+            names = "--context",
+            paramLabel = "NAME",
+            description = "Use the credentials and TLS options of this context.")
+    private @Nullable String contextName;
+
+    @Option(
+            names = "--auth",
+            paramLabel = "user:NAME:TOKEN",
+            description = "A token of a user in access.super. Default: FLUXKEEPER_AUTH")
+    private @Nullable String auth;
+
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            description = "The token file: operator.token in the peer's data directory, or a file"
+                    + " with an operator's NAME:TOKEN.")
+    private @Nullable Path tokenFile;
+
+    @Option(names = "--tls", description = "Connect over TLS, using Java's default trust store.")
+    private boolean tls;
+
+    @Option(
+            names = "--ca",
+            paramLabel = "FILE",
+            description = "Connect over TLS, trusting these CA certificates (PEM). Default: FLUXKEEPER_CA")
+    private @Nullable Path ca;
+
+    @Option(
+            names = "--cert",
+            paramLabel = "FILE",
+            description = "The client certificate (PEM). Default: FLUXKEEPER_CERT")
+    private @Nullable Path certificate;
+
+    @Option(
+            names = "--key",
+            paramLabel = "FILE",
+            description = "The certificate's private key. Default: FLUXKEEPER_KEY, or the --cert file")
+    private @Nullable Path key;
+
+    @Option(
+            names = "--server-name",
+            paramLabel = "NAME",
+            description = "The host name to verify in the peer's certificate.")
+    private @Nullable String serverName;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            description = "How long the peer may be silent. Default: ${DEFAULT-VALUE}")
+    private String timeout = "60s";
+
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec command;
+
+    private Context context = new Context("", new TreeMap<>());
+
+    String address() {
+        return address;
+    }
+
+    /** Prepares a request. Uses HttpURLConnection because {@code java.net.http} has no read timeout for a response body. */
+    HttpURLConnection request(String path) throws IOException {
+        int timeoutMillis;
+        String token;
+        try {
+            if (contextName != null) {
+                context =
+                        ContextFile.read(ContextFile.location(System.getenv())).get(contextName);
+            }
+            timeoutMillis = (int) Math.max(1, Durations.timeout(timeout).toMillis());
+            token = token();
+        } catch (ContextException | IllegalArgumentException wrong) {
+            throw new ParameterException(
+                    Objects.requireNonNull(command).commandLine(), String.valueOf(wrong.getMessage()), wrong);
+        }
+        TlsFiles files = tlsFiles();
+        URI page = URI.create((files == null ? "http://" : "https://") + address + path);
+        if (page.getPort() < 0) {
+            throw new IOException("--admin must be HOST:PORT, not " + address);
+        }
+        HttpURLConnection connection = (HttpURLConnection) page.toURL().openConnection();
+        connection.setConnectTimeout(Math.min(CONNECT_MILLIS_MAX, timeoutMillis));
+        connection.setReadTimeout(timeoutMillis);
+        connection.setInstanceFollowRedirects(false);
+        connection.setRequestProperty("Accept", "*/*");
+        if (files != null
+                && connection instanceof HttpsURLConnection https
+                && files.forClient() instanceof JdkSslContext jdk) {
+            https.setSSLSocketFactory(jdk.context().getSocketFactory());
+        }
+        if (token != null) {
+            connection.setRequestProperty("Authorization", "Bearer " + token);
+        }
+        return connection;
+    }
+
+    /** Connects and verifies the server name, without sending the request yet. */
+    void connect(HttpURLConnection connection) throws IOException {
+        String name = serverName();
+        if (name == null || !(connection instanceof HttpsURLConnection https)) {
+            connection.connect();
+            return;
+        }
+        https.setHostnameVerifier((host, session) -> isValidFor(session, name));
+        https.connect();
+        // The JDK skips the verifier if the certificate is valid for the address.
+        if (!HostnameMatcher.matches((X509Certificate) https.getServerCertificates()[0], name)) {
+            throw new IOException("the certificate of " + address + " is not valid for " + name + " (--server-name)");
+        }
+    }
+
+    private static boolean isValidFor(SSLSession session, String name) {
+        try {
+            return HostnameMatcher.matches((X509Certificate) session.getPeerCertificates()[0], name);
+        } catch (SSLPeerUnverifiedException noCertificate) {
+            return false;
+        }
+    }
+
+    private @Nullable String serverName() {
+        return serverName == null ? context.get("server-name") : serverName;
+    }
+
+    /** Returns null for a connection without TLS. */
+    private @Nullable TlsFiles tlsFiles() {
+        Path trusted = file("ca", ca);
+        Path own = file("cert", certificate);
+        boolean secure = tls
+                || Boolean.parseBoolean(context.get("tls"))
+                || trusted != null
+                || own != null
+                || serverName() != null;
+        return secure
+                ? new TlsFiles(own, own == null ? null : Objects.requireNonNullElse(file("key", key), own), trusted)
+                : null;
+    }
+
+    private @Nullable String token() throws IOException {
+        Path file = auth == null ? file(Context.TOKEN_FILE, tokenFile) : tokenFile;
+        if (file != null) {
+            return Files.readString(file).strip();
+        }
+        if (auth != null && !auth.isEmpty() && !auth.startsWith(Context.USER)) {
+            throw new IllegalArgumentException("--auth must be user:NAME:TOKEN: the admin port accepts no passwords");
+        }
+        String credential = Objects.requireNonNullElse(
+                auth == null ? context.credential(System.getenv()) : auth, variable(Context.AUTH));
+        return credential.startsWith(Context.USER) ? credential.substring(Context.USER.length()) : null;
+    }
+
+    /** An empty name counts as no file. */
+    private @Nullable Path file(String option, @Nullable Path given) {
+        Path file = Objects.requireNonNullElse(given == null ? context.file(option) : given, Path.of(variable(option)));
+        return file.toString().isEmpty() ? null : file;
+    }
+
+    private static String variable(String option) {
+        String name = Context.VARIABLES.get(option);
+        return name == null ? "" : System.getenv().getOrDefault(name, "");
+    }
+}
