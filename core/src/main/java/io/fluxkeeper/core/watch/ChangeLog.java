@@ -14,6 +14,7 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
@@ -475,6 +476,17 @@ public final class ChangeLog {
             at = blocks.higherEntry(at.getKey());
         }
         return at == null ? null : at.getValue();
+    }
+
+    /** Returns the blocks that begin at or before the transaction, newest first. */
+    Collection<ChangeBlock> blocksBackFrom(Zxid zxid) {
+        return blocks.headMap(zxid, true).descendingMap().values();
+    }
+
+    /** The first transaction in the log; null if the log is empty. */
+    @Nullable
+    Zxid first() {
+        return blocks.isEmpty() ? null : blocks.firstKey();
     }
 
     /** Returns null if the block has been dropped from the log. */

@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.cli;
 
+import io.fluxkeeper.client.options.Context;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,10 +42,13 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
             CreateCommand.class,
             GetCommand.class,
             SetCommand.class,
+            PutCommand.class,
             DeleteCommand.class,
             CopyCommand.class,
             MultiCommand.class,
             LsCommand.class,
+            TreeCommand.class,
+            HistoryCommand.class,
             StatCommand.class,
             CountCommand.class,
             BiggestCommand.class,
@@ -66,6 +70,7 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
             EnsembleCommand.class,
             ExportCommand.class,
             ImportCommand.class,
+            CompletionCommand.class,
             ContextCommand.class,
             ShellCommand.class,
             HelpCommand.class,
@@ -168,6 +173,11 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
     @Override
     boolean outlivesCommand() {
         return false;
+    }
+
+    @Override
+    RootCommand root() {
+        return this;
     }
 
     private BlockingClient newService() {
