@@ -168,11 +168,12 @@ final class MvStateStore implements StateStore {
 
     @Override
     public void load(StateVisitor visitor) throws IOException {
-        try {
+        file.readAhead(true);
+try {
             visitAll(visitor);
         } catch (UncheckedIOException unreadable) {
             throw unreadable.getCause();
-        }
+        } finally { file.readAhead(false); }
     }
 
     private void visitAll(StateVisitor visitor) throws DamagedStateException {

@@ -63,6 +63,7 @@ final class StateFile extends RandomAccessStore {
     private final FileSystemPort.OpenFile file;
     private int bufferBytes = 1 << 20;
     private @Nullable WriteBuffer reusableBuffer;
+private @Nullable ReadAhead readAhead;
 
     /** Wraps an open file, and closes it when this object is closed. */
     StateFile(String name, FileSystemPort.OpenFile file) throws IOException {
@@ -76,7 +77,10 @@ final class StateFile extends RandomAccessStore {
         }
     }
 
-    /** Returns a read-only view, for opening a second store on the same file. */
+    /** Nothing may be written while reading ahead. */
+void readAhead(boolean enabled) { readAhead = enabled ? new ReadAhead(file) : null; }
+
+/** Returns a read-only view, for opening a second store on the same file. */
     FileSystemPort.OpenFile readOnly() {
         return new ReadOnlyFile(file);
     }
@@ -84,7 +88,7 @@ final class StateFile extends RandomAccessStore {
     @Override
     public ByteBuffer readFully(@Nullable SFChunk chunk, long position, int length) {
         try {
-            byte[] bytes = file.read(position, length);
+            byte[] bytes = readAhead == null ? file.read(position, length) : readAhead.read(position, length);
             if (bytes.length < length) {
                 throw new EOFException("the file ends at byte " + (position + bytes.length));
             }
