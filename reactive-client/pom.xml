@@ -26,6 +26,12 @@
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-api</artifactId>
     </dependency>
+    <!-- The default codec finds this module, which maps Instant, Duration and the other java.time types. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.datatype</groupId>
+      <artifactId>jackson-datatype-jsr310</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <dependency>
       <groupId>io.fluxkeeper</groupId>
       <artifactId>fluxkeeper-link</artifactId>

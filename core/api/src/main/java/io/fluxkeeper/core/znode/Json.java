@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 /** Converts values of one type to and from JSON. Unknown fields are ignored, as a newer version may have added them. */
 public record Json<T>(JavaType type) {
     private static final ObjectMapper MAPPER = new ObjectMapper()
-            .registerModule(new IsoTimeModule()) // first, so that modules on the class path override it
             .findAndRegisterModules()
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
