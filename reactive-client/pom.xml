@@ -188,6 +188,7 @@
                     <include>io.netty:netty-resolver-dns-classes-macos</include>
                     <include>io.netty:netty-resolver-dns-native-macos</include>
                     <include>com.fasterxml.jackson.core:*</include>
+                    <include>com.fasterxml.jackson.datatype:jackson-datatype-jsr310</include>
                     <include>com.fasterxml.jackson.dataformat:jackson-dataformat-cbor</include>
                     <include>org.jspecify:jspecify</include>
                     <include>org.slf4j:slf4j-api</include>

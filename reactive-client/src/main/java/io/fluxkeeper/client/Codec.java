@@ -17,8 +17,7 @@ public interface Codec {
     byte[] encode(Object value, Type type) throws IOException;
 
     /** Returns an instance of the type. Any exception marks the data as invalid. */
-    @Nullable
-    Object decode(byte[] data, Type type) throws IOException;
+    @Nullable Object decode(byte[] data, Type type) throws IOException;
 
     /** The default codec: JSON with the Jackson modules on the class path. It ignores unknown fields. */
     static Codec json() {

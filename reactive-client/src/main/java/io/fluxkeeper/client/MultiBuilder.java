@@ -120,8 +120,7 @@ public final class MultiBuilder {
     }
 
     /** The validation error of the first invalid operation, or null. */
-    @Nullable
-    IllegalArgumentException validationError() {
+    @Nullable IllegalArgumentException validationError() {
         return validationError;
     }
 

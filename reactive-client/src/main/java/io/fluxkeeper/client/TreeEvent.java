@@ -39,8 +39,7 @@ public sealed interface TreeEvent {
      * The position from which a watch resumes after this event without a gap; store it to resume after a restart. Null
      * while the full state is being sent, because an interrupted transfer must start over.
      */
-    @Nullable
-    ChangePosition position();
+    @Nullable ChangePosition position();
 
     /**
      * The event type, as written to the JSON field {@code item}. It is a regular property rather than only a Jackson
@@ -56,8 +55,7 @@ public sealed interface TreeEvent {
         ZnodePath path();
 
         /** Null if not requested, or if the znode was deleted. */
-        @Nullable
-        Stat stat();
+        @Nullable Stat stat();
 
         /** Null if not requested, if the znode was deleted, or if the data is null. */
         @Override
@@ -137,8 +135,7 @@ public sealed interface TreeEvent {
     record Exact(
             Zxid zxid,
 
-            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
-            Integer history) implements TreeEvent {
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer history) implements TreeEvent {
         /** Creates the event without a {@link ChangePosition#history} hash. */
         public Exact(Zxid zxid) {
             this(zxid, null);

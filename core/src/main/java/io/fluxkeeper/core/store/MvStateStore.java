@@ -169,11 +169,13 @@ final class MvStateStore implements StateStore {
     @Override
     public void load(StateVisitor visitor) throws IOException {
         file.readAhead(true);
-try {
+        try {
             visitAll(visitor);
         } catch (UncheckedIOException unreadable) {
             throw unreadable.getCause();
-        } finally { file.readAhead(false); }
+        } finally {
+            file.readAhead(false);
+        }
     }
 
     private void visitAll(StateVisitor visitor) throws DamagedStateException {

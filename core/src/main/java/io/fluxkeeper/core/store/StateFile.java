@@ -63,7 +63,7 @@ final class StateFile extends RandomAccessStore {
     private final FileSystemPort.OpenFile file;
     private int bufferBytes = 1 << 20;
     private @Nullable WriteBuffer reusableBuffer;
-private @Nullable ReadAhead readAhead;
+    private @Nullable ReadAhead readAhead;
 
     /** Wraps an open file, and closes it when this object is closed. */
     StateFile(String name, FileSystemPort.OpenFile file) throws IOException {
@@ -78,9 +78,11 @@ private @Nullable ReadAhead readAhead;
     }
 
     /** Nothing may be written while reading ahead. */
-void readAhead(boolean enabled) { readAhead = enabled ? new ReadAhead(file) : null; }
+    void readAhead(boolean enabled) {
+        readAhead = enabled ? new ReadAhead(file) : null;
+    }
 
-/** Returns a read-only view, for opening a second store on the same file. */
+    /** Returns a read-only view, for opening a second store on the same file. */
     FileSystemPort.OpenFile readOnly() {
         return new ReadOnlyFile(file);
     }

@@ -24,8 +24,7 @@ final class ShapeCheck {
     private @Nullable String miscounted;
 
     /** Returns an error message if the znode has no parent, otherwise null. */
-    @Nullable
-    String add(String path, Znode znode) {
+    @Nullable String add(String path, Znode znode) {
         if (path.length() > 1) {
             String parentPath = ZnodeTree.parentOf(path);
             while (!ancestors.isEmpty() && !ancestors.element().path.equals(parentPath)) {
@@ -42,8 +41,7 @@ final class ShapeCheck {
     }
 
     /** Call after the last znode. Returns an error message if a child count is wrong, otherwise null. */
-    @Nullable
-    String finish() {
+    @Nullable String finish() {
         while (!ancestors.isEmpty()) {
             close(ancestors.pop());
         }

@@ -147,8 +147,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
         replica.audit();
     }
 
-    @Nullable
-    String membershipWarning() {
+    @Nullable String membershipWarning() {
         return replica.membershipWarning();
     }
 
@@ -165,8 +164,7 @@ final class SimulatedPeer implements SimulatedNetwork.Endpoint {
     }
 
     /** Returns null while the peer is down. */
-    @Nullable
-    SimulatedStoreThread transfers() {
+    @Nullable SimulatedStoreThread transfers() {
         return transfers;
     }
 

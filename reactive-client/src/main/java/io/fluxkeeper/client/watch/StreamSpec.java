@@ -16,8 +16,7 @@ public sealed interface StreamSpec {
     Routes.Route<? extends ClientRequest, WatchItem> route();
 
     /** The start position; null to start now, or with the current state. */
-    @Nullable
-    ChangePosition from();
+    @Nullable ChangePosition from();
 
     /** Whether newer events may replace older ones of the same path. */
     boolean conflated();

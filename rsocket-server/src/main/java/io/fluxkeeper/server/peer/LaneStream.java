@@ -84,8 +84,7 @@ final class LaneStream implements CoreSubscriber<Payload> {
     }
 
     /** Null until the dialler's hello has arrived. */
-    @Nullable
-    Lane lane() {
+    @Nullable Lane lane() {
         return lane;
     }
 

@@ -77,8 +77,7 @@ record PeerHandshake(int peer, int target, long ensembleId, String consensus, lo
     }
 
     /** Returns why this peer rejects the link, or null if it is acceptable. Does not check the ensemble id. */
-    @Nullable
-    String rejectionReason(PeerId us, Set<PeerId> others, String ourConsensus) {
+    @Nullable String rejectionReason(PeerId us, Set<PeerId> others, String ourConsensus) {
         int self = us.value();
         if (target != self) {
             return "peer " + peer + " tried to connect to peer " + target + ", but this is peer " + self;

@@ -417,8 +417,7 @@ final class PeerLink implements LiveConnection.Listener {
     }
 
     /** Null until the connection is established. Call on the event loop. */
-    @Nullable
-    RSocket requester() {
+    @Nullable RSocket requester() {
         return rsocket;
     }
 

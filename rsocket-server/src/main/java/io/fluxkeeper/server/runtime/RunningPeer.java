@@ -562,8 +562,7 @@ public final class RunningPeer implements ReplicaListener {
     }
 
     /** Null unless the peer stopped for a restart. */
-    @Nullable
-    Restart requestedRestart() {
+    @Nullable Restart requestedRestart() {
         return restart;
     }
 

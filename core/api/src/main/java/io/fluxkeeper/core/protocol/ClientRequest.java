@@ -119,8 +119,7 @@ public sealed interface ClientRequest {
          * The write's session and cxid; null for a write without a session. A write without a session is applied at
          * most once and cannot create ephemeral znodes.
          */
-        @Nullable
-        WriteStamp stamp();
+        @Nullable WriteStamp stamp();
     }
 
     /** A request that changes the tree. */
@@ -342,8 +341,7 @@ public sealed interface ClientRequest {
         ReadStamp stamp();
 
         /** The znode being read; null if the request has no single target. */
-        @Nullable
-        ZnodePath subject();
+        @Nullable ZnodePath subject();
 
         /** A bit mask of {@link Acl} permissions. The client needs at least one of them on {@link #subject()}. */
         default int permission() {
@@ -667,28 +665,24 @@ public sealed interface ClientRequest {
         ZnodePath path();
 
         /** The position to resume from; null to start now. */
-        @Nullable
-        ChangePosition from();
+        @Nullable ChangePosition from();
 
         /**
          * The last znode that the client received, if its previous stream ended while still sending the current state
          * (before {@link WatchItem.Exact}); otherwise null.
          */
-        @Nullable
-        ZnodePath shown();
+        @Nullable ZnodePath shown();
 
         /** Whether items include the data. */
         boolean data();
 
         /** The session that the stream belongs to, or null. */
-        @Nullable
-        SessionId session();
+        @Nullable SessionId session();
 
         /**
          * The highest zxid the client has seen, or null. The stream starts only once the peer has applied that zxid.
          */
-        @Nullable
-        Zxid atLeast();
+        @Nullable Zxid atLeast();
 
         @Override
         default <C> void handledBy(Handler<C> handler, C from) {

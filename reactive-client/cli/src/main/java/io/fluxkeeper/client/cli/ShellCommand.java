@@ -104,8 +104,7 @@ final class ShellCommand extends ServiceCommand {
     /** A source of command lines: the terminal or a pipe. */
     private interface Source {
         /** @return the next line, or null at end of input */
-        @Nullable
-        String next() throws IOException, InterruptedException;
+        @Nullable String next() throws IOException, InterruptedException;
     }
 
     private int runLine(List<String> words, Console console) {

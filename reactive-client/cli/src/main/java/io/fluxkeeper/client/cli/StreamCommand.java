@@ -19,8 +19,7 @@ abstract class StreamCommand extends ServiceCommand {
             paramLabel = "N",
             converter = Arguments.CountConverter.class,
             description = "Exit after this many events.")
-    @Nullable
-    Long count;
+    @Nullable Long count;
 
     @Parameters(
             index = "0",

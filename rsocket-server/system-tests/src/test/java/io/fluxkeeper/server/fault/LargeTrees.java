@@ -74,7 +74,7 @@ class LargeTrees {
             Flux.range(0, (int) accepted / ClickHouseZnodes.PER_TABLE - 1)
                     .concatMapIterable(table -> ClickHouseZnodes.table(table).entrySet())
                     .filter(znode -> znode.getKey().hashCode() % 50 == 0)
-                    .flatMap(znode -> client.set(znode.getKey(), znode.getValue()))
+                    .flatMap(znode -> client.raw().set(znode.getKey(), znode.getValue()))
                     .blockLast(PATIENCE);
             client.close().block(PATIENCE);
 
@@ -97,13 +97,13 @@ class LargeTrees {
             long epoch = awaitServing(leader).epoch();
             ServerProcess third = ensemble.peer(3);
             FluxkeeperClient client = connect(leader);
-            client.create(PacedWrites.TOP, null).block(PATIENCE);
+            client.raw().create(PacedWrites.TOP, null).block(PATIENCE);
 
             try (PacedWrites writes = new PacedWrites(client, WRITES_A_SECOND, 1)) {
                 transferTo(third, "an empty peer", writes);
                 third.kill();
                 Flux.range(0, MISSED_WRITES)
-                        .concatMap(i -> client.set(PacedWrites.TOP, new byte[1_000_000]))
+                        .concatMap(i -> client.raw().set(PacedWrites.TOP, new byte[1_000_000]))
                         .blockLast(PATIENCE);
                 transferTo(third, "a peer with an older tree", writes);
             }

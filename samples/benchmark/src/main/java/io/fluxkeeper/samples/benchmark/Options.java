@@ -90,8 +90,7 @@ final class Options {
             names = "--ca",
             paramLabel = "FILE",
             description = "Use TLS for the --connect peers, trusting these CA certificates (PEM).")
-    @Nullable
-    Path ca;
+    @Nullable Path ca;
 
     @Option(
             names = "--against",
@@ -101,16 +100,14 @@ final class Options {
                         + " PATH); tls (this build with TLS for clients and peers); directories of other Fluxkeeper builds."
                         + " Starts an ensemble for each."
             })
-    @Nullable
-    String against;
+    @Nullable String against;
 
     @Option(
             names = "--plan",
             paramLabel = "FILE",
             description = "With --against, run several workloads in sequence on the same ensembles. Each line holds"
                     + " the options of one workload, from --workload to --warmup-seconds.")
-    @Nullable
-    Path plan;
+    @Nullable Path plan;
 
     @Option(
             names = "--launches",
