@@ -67,7 +67,7 @@ class LargeTrees {
             assertThatThrownBy(() -> Flux.range(0, Integer.MAX_VALUE)
                             .concatMapIterable(ClickHouseZnodes::creates)
                             .buffer(500)
-                            .concatMap(client::multi)
+                            .concatMap(client.raw()::multi)
                             .blockLast(PATIENCE))
                     .hasMessageStartingWith("TREE_FULL");
             long accepted = awaitServing(peer).znodes();
