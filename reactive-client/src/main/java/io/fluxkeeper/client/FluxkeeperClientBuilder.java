@@ -7,6 +7,7 @@ import io.fluxkeeper.client.connection.Timer;
 import io.fluxkeeper.client.session.CallObserver;
 import io.fluxkeeper.client.session.ClientSession;
 import io.fluxkeeper.client.session.StatusRequest;
+import io.fluxkeeper.core.binary.JacksonModules;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.link.tls.ClientTls;
@@ -22,6 +23,7 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 /** Configures a client. Only the addresses are required; the defaults suit an ensemble in one location. */
 public final class FluxkeeperClientBuilder {
@@ -57,7 +59,11 @@ public final class FluxkeeperClientBuilder {
     private @Nullable Timer timer;
     private @Nullable Random random;
 
-    FluxkeeperClientBuilder() {}
+    FluxkeeperClientBuilder() {
+        if (!Schedulers.isInNonBlockingThread()) {
+            JacksonModules.find();
+        }
+    }
 
     /**
      * Adds peer addresses of the form {@code HOST:PORT}. Each argument is one address or a comma-separated list. List

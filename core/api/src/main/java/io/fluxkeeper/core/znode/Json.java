@@ -7,16 +7,18 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonMappingException.Reference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fluxkeeper.core.binary.JacksonModules;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.List;
+import java.util.ServiceLoader.Provider;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Converts values of one type to and from JSON. Unknown fields are ignored, as a newer version may have added them. */
 public record Json<T>(JavaType type) {
     private static final ObjectMapper MAPPER = new ObjectMapper()
-            .findAndRegisterModules()
+            .registerModules(JacksonModules.find().stream().map(Provider::get).toList())
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 

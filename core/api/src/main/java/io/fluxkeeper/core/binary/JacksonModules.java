@@ -1,0 +1,26 @@
+package io.fluxkeeper.core.binary;
+
+import com.fasterxml.jackson.databind.Module;
+import java.util.List;
+import java.util.ServiceLoader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the Jackson modules on the class path. The search reads files, so a client does it in advance: the first value
+ * is usually converted on an event loop. Creating the modules and the mapper can wait, and most commands never need it.
+ */
+public final class JacksonModules {
+    private static volatile @Nullable List<ServiceLoader.Provider<Module>> found;
+
+    private JacksonModules() {}
+
+    /** Blocks only the first time. */
+    public static List<ServiceLoader.Provider<Module>> find() {
+        List<ServiceLoader.Provider<Module>> providers = found;
+        if (providers == null) {
+            providers = ServiceLoader.load(Module.class).stream().toList();
+            found = providers;
+        }
+        return providers;
+    }
+}
