@@ -25,7 +25,7 @@ class LongMessagesTest {
 
     @Test
     void consecutiveMessagesAreReassembledAtTheirLastPart() {
-        for (int size : new int[] {3 << 20, (2 << 20) + 1}) {
+        for (int size : new int[] {3 * LaneStream.FRAME_BYTES, 2 * LaneStream.FRAME_BYTES + 1}) {
             byte[] message = new byte[size];
             new SplittableRandom(size).nextBytes(message);
             List<BinaryReader> frames = framesOf(message);
