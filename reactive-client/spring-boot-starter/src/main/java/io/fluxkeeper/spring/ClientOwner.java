@@ -57,7 +57,8 @@ final class ClientOwner implements ApplicationListener<ContextClosedEvent>, Disp
     @Override
     public void destroy() {
         Mono<Void> unconfirmed = Mono.fromRunnable(() ->
-                LOG.warn("Fluxkeeper did not confirm the session close; the session will expire after its timeout"));
+                LOG.warn("Fluxkeeper did not confirm the session close; the session will expire after its timeout."
+                        + " Either no peer is reachable, or work under a lock outlasted fluxkeeper.shutdown-timeout"));
         client.close().timeout(shutdownTimeout, unconfirmed).block();
     }
 }

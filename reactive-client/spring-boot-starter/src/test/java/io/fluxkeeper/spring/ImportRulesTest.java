@@ -9,6 +9,7 @@ import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.spring.config.LiveProperties;
+import io.fluxkeeper.spring.config.PropertiesRebinder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,6 +83,28 @@ class ImportRulesTest {
         assertThat(menu.get().name()).isEqualTo("first");
         stage.put("/prod/rooted/menu/name", "second");
         eventually(() -> assertThat(menu.get().name()).isEqualTo("second"));
+    }
+
+    @Test
+    void rootInTheAddressAppliesToImports() {
+        stage.put("/staged/menu/name", "outside");
+        stage.put("/staging/staged/menu/name", "inside");
+
+        LiveProperties<Menu> menu = start(IMPORT + "/staged", "fluxkeeper.addresses=" + stage.address() + "/staging");
+
+        assertThat(menu.get().name()).isEqualTo("inside");
+    }
+
+    @Test
+    void invalidDocumentIsCountedUntilItIsCorrected() {
+        stage.put("/counted.yml", "a: 1");
+        PropertiesRebinder rebinder = stage.start(IMPORT + "/counted.yml").getBean(PropertiesRebinder.class);
+
+        stage.put("/counted.yml", "a: [");
+        eventually(() -> assertThat(rebinder.invalidCount()).isOne());
+
+        stage.put("/counted.yml", "a: 1");
+        eventually(() -> assertThat(rebinder.invalidCount()).isZero());
     }
 
     @Test

@@ -45,8 +45,10 @@ final class CloseSteps {
             all = List.copyOf(steps);
         }
         Mono<Void> overdue = Mono.delay(waitMax)
-                .doOnNext(late ->
-                        LOG.warn("closing the client although its work did not stop within {} ms", waitMax.toMillis()))
+                .doOnNext(late -> LOG.warn(
+                        "closing the client although its work did not stop within the session timeout ({} ms);"
+                                + " raise that timeout if the cleanup needs longer",
+                        waitMax.toMillis()))
                 .then();
         Mono.firstWithSignal(Mono.when(all), overdue).subscribe(null, noScheduler -> close.run(), close);
     }

@@ -52,17 +52,18 @@ final class UsageErrors {
             Map.entry("cli", "shell"));
 
     /** Maps the options of other tools to a hint on the equivalent here. */
-    private static final Map<String, String> OPTIONS = Map.of(
-            "-server", SERVICE,
-            "--server", SERVICE,
-            "--host", SERVICE,
-            "-H", SERVICE,
-            "-p", SERVICE,
-            "--port", SERVICE,
-            "--endpoints", SERVICE,
-            "-w", "use the watch command",
-            "-s", "use the stat command",
-            "-t", "use --timeout TIME");
+    private static final Map<String, String> OPTIONS = Map.ofEntries(
+            Map.entry("-server", SERVICE),
+            Map.entry("--server", SERVICE),
+            Map.entry("--host", SERVICE),
+            Map.entry("-H", SERVICE),
+            Map.entry("-p", SERVICE),
+            Map.entry("--port", SERVICE),
+            Map.entry("--endpoints", SERVICE),
+            Map.entry("-w", "use the watch command"),
+            Map.entry("-s", "use the stat command"),
+            Map.entry("-t", "use --timeout TIME"),
+            Map.entry("--ttl", "use the create command"));
 
     private UsageErrors() {}
 

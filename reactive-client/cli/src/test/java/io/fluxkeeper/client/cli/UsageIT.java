@@ -34,6 +34,7 @@ class UsageIT {
             lock a -- true | PATH: a path must start with /: "a"; did you mean /a? (see fluxkeeper lock --help)
             lock -n -w 1s /a -- true | --try, --wait=TIME are mutually exclusive (specify only one) (see fluxkeeper lock --help)
             delete /a/ | PATH: a path must not end with /: "/a/"; did you mean /a? (see fluxkeeper delete --help)
+            put --ttl 1d /a x | there is no option --ttl; use the create command (see fluxkeeper put --help)
             get --bad /a | there is no option --bad (see fluxkeeper get --help)
             get /a /b | unexpected extra argument '/b' (see fluxkeeper get --help)
             fetch /a | there is no command 'fetch' (see fluxkeeper --help)

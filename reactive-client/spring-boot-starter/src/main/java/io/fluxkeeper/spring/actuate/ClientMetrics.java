@@ -32,7 +32,7 @@ record ClientMetrics(ConnectionMonitor connection, Leadership leadership, Proper
                 .description("Sessions that have expired")
                 .register(registry);
         Gauge.builder("fluxkeeper.client.config.invalid", rebinder::invalidCount)
-                .description("LiveProperties objects that keep their previous value because the new one is invalid")
+                .description("Imports and LiveProperties that keep their previous value because the new one is invalid")
                 .register(registry);
         leadership
                 .offices()

@@ -64,8 +64,11 @@ final class ImportFollower implements SmartLifecycle {
     private Flux<ZnodePropertySource> wantedVersions(ZnodePropertySource source) {
         Flux<ZnodePropertySource> versions = source.versions(
                         client,
-                        unusable -> Mono.fromRunnable(() -> LOG.warn(
-                                "Keeping the current values of {}: {}", source.getName(), unusable.getMessage())))
+                        unusable -> Mono.fromRunnable(() -> {
+                            rebinder.importFailed(source.getName());
+                            LOG.warn("Keeping the current values of {}: {}", source.getName(), unusable.getMessage());
+                        }))
+                .doOnNext(read -> rebinder.importRead(source.getName()))
                 .retryWhen(Retry.backoff(Long.MAX_VALUE, PAUSE_MIN)
                         .maxBackoff(PAUSE_MAX)
                         .transientErrors(true)

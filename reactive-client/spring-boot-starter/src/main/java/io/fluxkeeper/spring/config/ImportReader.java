@@ -4,7 +4,6 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperException;
 import io.fluxkeeper.client.NotReachableException;
 import io.fluxkeeper.client.RefusedException;
-import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.spring.FluxkeeperProperties;
 import io.fluxkeeper.spring.SetupException;
 import java.time.Duration;
@@ -68,7 +67,8 @@ abstract class ImportReader implements Ordered {
             for (ImportedPath imported : pending) {
                 ZnodePropertySource source = deferred
                         ? ZnodePropertySource.unread(imported.with(settings, null))
-                        : readIfPossible(imported.with(settings, ZnodePath.of(service.root())), service);
+                        : readIfPossible(
+                                imported.with(settings, service.clientBuilder().root()), service);
                 environment.getPropertySources().replace(source.getName(), source);
             }
         } catch (IllegalArgumentException wrong) {

@@ -3,6 +3,7 @@ package io.fluxkeeper.spring.config;
 import io.fluxkeeper.spring.SetupException;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
@@ -20,6 +21,7 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 public final class PropertiesRebinder implements ApplicationListener<ContextClosedEvent> {
     private final ConfigurableApplicationContext context;
     private final Map<Class<?>, LiveProperties<?>> live = new ConcurrentHashMap<>();
+    private final Set<String> unusableImports = ConcurrentHashMap.newKeySet();
     private volatile boolean changedSinceStart;
 
     PropertiesRebinder(ConfigurableApplicationContext context) {
@@ -62,14 +64,20 @@ public final class PropertiesRebinder implements ApplicationListener<ContextClos
         live.values().forEach(LiveProperties::rebind);
     }
 
-    /**
-     * The number of {@link LiveProperties} objects that still hold their last valid value because the current
-     * configuration is invalid.
-     */
+    void importFailed(String name) {
+        unusableImports.add(name);
+    }
+
+    void importRead(String name) {
+        unusableImports.remove(name);
+    }
+
+    /** The number of imports and {@link LiveProperties} objects that keep an older value because the new one is unusable. */
     public long invalidCount() {
-        return live.values().stream()
-                .filter(properties -> !properties.isValid())
-                .count();
+        return unusableImports.size()
+                + live.values().stream()
+                        .filter(properties -> !properties.isValid())
+                        .count();
     }
 
     /**
