@@ -24,7 +24,11 @@ public final class ShortWaits implements BlockHoundIntegration {
         // ZooKeeper's client reads its certificates in this method.
         builder.allowBlockingCallsInside(
                 "org.apache.zookeeper.ClientCnxnSocketNetty$ZKClientPipelineFactory", "initSSL");
-        builder.blockingMethodCallback(ShortWaits::refuse);
+        // The Reactive Streams TCK's subscriber passes each signal to the test thread through a queue with a lock.
+builder.allowBlockingCallsInside("org.reactivestreams.tck.TestEnvironment$Receptacle", "add");
+builder.allowBlockingCallsInside("org.reactivestreams.tck.TestEnvironment$Receptacle", "complete");
+builder.allowBlockingCallsInside("org.reactivestreams.tck.TestEnvironment$Promise", "complete");
+builder.blockingMethodCallback(ShortWaits::refuse);
     }
 
     /**
