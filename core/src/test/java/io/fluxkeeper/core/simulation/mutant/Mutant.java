@@ -7,7 +7,7 @@ import java.util.List;
  * One deliberate bug.
  *
  * @param name describes the broken rule
- * @param checkers the checkers that may be the first to catch it
+ * @param checkers the checkers of which one must catch it
  * @param edits the source changes
  * @param firstSeed the first seed to try
  */

@@ -64,16 +64,17 @@ public final class MutantRun {
                 : List.of(outcome);
     }
 
-    /** Runs seeds until the first violation. */
+    /** Runs seeds until one of the mutant's checkers reports it. Another checker may see a side effect at an earlier seed. */
     static Outcome run(String consensus, Mutant mutant, long seeds) {
         BiFunction<String, Long, @Nullable String> probe = MutantLoader.probe(mutant);
-        for (long seed = mutant.firstSeed(); seed < mutant.firstSeed() + seeds; seed++) {
+        Outcome outcome = new Outcome(mutant, 0, "", "");
+for (long seed = mutant.firstSeed(); seed < mutant.firstSeed() + seeds && !outcome.isCaught(); seed++) {
             String caught = probe.apply(consensus, seed);
             if (caught != null) {
                 int end = caught.indexOf('\n');
-                return new Outcome(mutant, seed, caught.substring(0, end), caught.substring(end + 1));
+                outcome = new Outcome(mutant, seed, caught.substring(0, end), caught.substring(end + 1));
             }
         }
-        return new Outcome(mutant, 0, "", "");
+        return outcome;
     }
 }
