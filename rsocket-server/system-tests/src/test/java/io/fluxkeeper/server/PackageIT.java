@@ -70,21 +70,27 @@ class PackageIT {
     @Tag("slow")
     @Timeout(300)
     void launcherUsesTheClassDataSharingArchive() throws Exception {
-        assertThat(run(command(temporary, unpacked.resolve("bin/archive-classes"))))
+Path withoutSpace = temporary.resolve("without-space");
+run(Launcher.command("cp", "-pR", unpacked, withoutSpace));
+
+assertArchived(withoutSpace, ".Main");
+assertArchived(unpacked, "java.lang.Object"); // Java 17 archives no jar that has a space in its path
+}
+
+private void assertArchived(Path home, String className) throws Exception { assertThat(run(command(temporary, home.resolve("bin/archive-classes"))))
                 .isEmpty();
 
         for (String[] command : new String[][] {{"--version"}, {"server", "--version"}}) {
-            Launcher strict = command(temporary, launcher, List.of(command));
+            Launcher strict = command(temporary, home.resolve("bin/fluxkeeper"), List.of(command));
             for (String options : List.of("FLUXKEEPER_OPTS", "FLUXKEEPER_SERVER_OPTS")) {
                 strict.environment(options, "-Xmx512m -Xshare:on -Xlog:class+load:file=classes.log");
             }
             assertThat(run(strict)).startsWith("fluxkeeper ").hasLineCount(1);
             assertThat(temporary.resolve("classes.log"))
                     .content()
-                    .contains("picocli.CommandLine source: shared objects file");
+                    .contains(className + " source: shared objects file");
         }
-        try (Stream<Path> archives = Files.list(unpacked.resolve("lib"))) {
-            assertThat(archives.filter(file -> file.toString().endsWith(".jsa")))
+        try (Stream<Path> archives = Files.list(home.resolve("lib"))) { assertThat(archives.filter(file -> file.toString().endsWith(".jsa")))
                     .hasSize(2);
         }
     }
