@@ -25,10 +25,10 @@ public final class ShortWaits implements BlockHoundIntegration {
         builder.allowBlockingCallsInside(
                 "org.apache.zookeeper.ClientCnxnSocketNetty$ZKClientPipelineFactory", "initSSL");
         // The Reactive Streams TCK's subscriber passes each signal to the test thread through a queue with a lock.
-builder.allowBlockingCallsInside("org.reactivestreams.tck.TestEnvironment$Receptacle", "add");
-builder.allowBlockingCallsInside("org.reactivestreams.tck.TestEnvironment$Receptacle", "complete");
-builder.allowBlockingCallsInside("org.reactivestreams.tck.TestEnvironment$Promise", "complete");
-builder.blockingMethodCallback(ShortWaits::refuse);
+        builder.allowBlockingCallsInside("org.reactivestreams.tck.TestEnvironment$Receptacle", "add");
+        builder.allowBlockingCallsInside("org.reactivestreams.tck.TestEnvironment$Receptacle", "complete");
+        builder.allowBlockingCallsInside("org.reactivestreams.tck.TestEnvironment$Promise", "complete");
+        builder.blockingMethodCallback(ShortWaits::refuse);
     }
 
     /**

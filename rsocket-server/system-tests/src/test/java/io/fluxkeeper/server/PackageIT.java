@@ -70,15 +70,15 @@ class PackageIT {
     @Tag("slow")
     @Timeout(300)
     void launcherUsesTheClassDataSharingArchive() throws Exception {
-Path withoutSpace = temporary.resolve("without-space");
-run(Launcher.command("cp", "-pR", unpacked, withoutSpace));
+        Path withoutSpace = temporary.resolve("without-space");
+        run(Launcher.command("cp", "-pR", unpacked, withoutSpace));
 
-assertArchived(withoutSpace, ".Main");
-assertArchived(unpacked, "java.lang.Object"); // Java 17 archives no jar that has a space in its path
-}
+        assertArchived(withoutSpace, ".Main");
+        assertArchived(unpacked, "java.lang.Object"); // Java 17 archives no jar that has a space in its path
+    }
 
-private void assertArchived(Path home, String className) throws Exception { assertThat(run(command(temporary, home.resolve("bin/archive-classes"))))
-                .isEmpty();
+    private void assertArchived(Path home, String className) throws Exception {
+        assertThat(run(command(temporary, home.resolve("bin/archive-classes")))).isEmpty();
 
         for (String[] command : new String[][] {{"--version"}, {"server", "--version"}}) {
             Launcher strict = command(temporary, home.resolve("bin/fluxkeeper"), List.of(command));
@@ -86,11 +86,10 @@ private void assertArchived(Path home, String className) throws Exception { asse
                 strict.environment(options, "-Xmx512m -Xshare:on -Xlog:class+load:file=classes.log");
             }
             assertThat(run(strict)).startsWith("fluxkeeper ").hasLineCount(1);
-            assertThat(temporary.resolve("classes.log"))
-                    .content()
-                    .contains(className + " source: shared objects file");
+            assertThat(temporary.resolve("classes.log")).content().contains(className + " source: shared objects file");
         }
-        try (Stream<Path> archives = Files.list(home.resolve("lib"))) { assertThat(archives.filter(file -> file.toString().endsWith(".jsa")))
+        try (Stream<Path> archives = Files.list(home.resolve("lib"))) {
+            assertThat(archives.filter(file -> file.toString().endsWith(".jsa")))
                     .hasSize(2);
         }
     }

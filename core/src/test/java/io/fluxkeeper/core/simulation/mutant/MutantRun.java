@@ -68,7 +68,7 @@ public final class MutantRun {
     static Outcome run(String consensus, Mutant mutant, long seeds) {
         BiFunction<String, Long, @Nullable String> probe = MutantLoader.probe(mutant);
         Outcome outcome = new Outcome(mutant, 0, "", "");
-for (long seed = mutant.firstSeed(); seed < mutant.firstSeed() + seeds && !outcome.isCaught(); seed++) {
+        for (long seed = mutant.firstSeed(); seed < mutant.firstSeed() + seeds && !outcome.isCaught(); seed++) {
             String caught = probe.apply(consensus, seed);
             if (caught != null) {
                 int end = caught.indexOf('\n');
