@@ -33,6 +33,9 @@ public final class InMemoryLog {
      */
     private static final int BLOB_SIZE_DIVISOR = 8;
 
+    /** Blob references may take this fraction of the retention limit even while entries in flight use all of it. */
+    private static final int REFERENCES_DIVISOR = 16;
+
     /** The position before the first entry. */
     private Cursor base;
 
@@ -222,11 +225,22 @@ public final class InMemoryLog {
     public void trim(Zxid position, int entriesKept, long bytesKept) {
         pack(indexAfter(position), entriesKept, bytesKept, true);
         while (!packed.isEmpty()
-                && (packed.count() + entries.size() > entriesKept || bytes() > bytesKept)
+                && (packed.count() + entries.size() > entriesKept || exceeds(bytesKept))
                 && !packed.firstEnd().zxid.isAfter(position)) {
             base = packed.firstEnd();
             packed.removeFirst();
         }
+    }
+
+    /**
+     * Large entries in flight can fill the limit by themselves. Dropping blob references for them would free almost no
+     * heap, but would cost a follower that lags by a fraction of a second a snapshot transfer.
+     */
+    private boolean exceeds(long bytesKept) {
+        boolean mostlyReferences =
+                packed.blobBytesAfter(base.zxid) > 0 && packed.heapBytes() <= bytesKept / REFERENCES_DIVISOR;
+        long unpacked = endOffset() - packed.end(base).endOffset;
+        return bytes() - (mostlyReferences ? unpacked : 0) > bytesKept;
     }
 
     /**

@@ -32,6 +32,7 @@ final class PackedEntries {
 
     private final ArrayList<Block> blocks = new ArrayList<>();
     private int count;
+    private long heapBytes;
 
     private BlobSource journal = BlobSource.NONE;
 
@@ -57,6 +58,11 @@ final class PackedEntries {
 
     boolean isEmpty() {
         return blocks.isEmpty();
+    }
+
+    /** The size of the blocks, without the blobs that they refer to. */
+    long heapBytes() {
+        return heapBytes;
     }
 
     int count() {
@@ -123,6 +129,7 @@ final class PackedEntries {
         }
         blocks.add(new Block(entries.get(0).previous(), end, entries.size(), out.array(), out.size(), blobBytesBefore));
         count += entries.size();
+        heapBytes += out.size();
     }
 
     private boolean isBlob(ReplicatedEntry entry) {
@@ -175,7 +182,9 @@ final class PackedEntries {
                     .forEach(entry -> kept.add(entry.unpacked(BlobSource.NONE)));
         }
         while (blocks.size() > from) {
-            count -= blocks.remove(blocks.size() - 1).count;
+            Block gone = blocks.remove(blocks.size() - 1);
+            count -= gone.count;
+            heapBytes -= gone.length;
         }
         return kept;
     }
@@ -188,11 +197,13 @@ final class PackedEntries {
     void removeFirst() {
         Block gone = blocks.remove(0);
         count -= gone.count;
+        heapBytes -= gone.length;
         spare.release(gone.bytes);
     }
 
     void clear() {
         blocks.clear();
+        heapBytes = 0;
         count = 0;
     }
 

@@ -3,6 +3,7 @@ package io.fluxkeeper.core.consensus.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.value.BlobSource;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -143,5 +144,19 @@ class InMemoryLogTest {
         for (int i = 1; i <= count; i++) {
             history.append(Zxid.of(1, i), new byte[PAYLOAD_BYTES]);
         }
+    }
+
+    @Test
+    void largeEntriesInFlightDoNotDisplaceBlobReferences() {
+        InMemoryLog blobs = new InMemoryLog(Zxid.ZERO, ChainHash.EMPTY, List.of());
+        blobs.keepBlobsIn(BlobSource.NONE);
+        for (int counter = 1; counter <= 120; counter++) {
+            blobs.append(Zxid.of(1, counter), new byte[100_000]);
+        }
+
+        blobs.trim(Zxid.of(1, 100), 1_000, 1_000_000);
+
+        // A reference counts an eighth of its payload and 48 bytes, so 79 fit.
+        assertThat(blobs.base()).isEqualTo(Zxid.of(1, 21));
     }
 }
