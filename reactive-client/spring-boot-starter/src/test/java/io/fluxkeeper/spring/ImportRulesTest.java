@@ -209,10 +209,11 @@ class ImportRulesTest {
                 .setAcl(List.of(new Acl(Acl.ADMIN, Identity.ANYONE)))
                 .block();
 
+        // Wait first: Spring Boot discards all log output while another application begins to start.
+        eventually(() -> assertThat(log).contains("Keeping the current values of fluxkeeper:/secret"));
         assertThatThrownBy(() -> start(IMPORT + "/secret"))
                 .isInstanceOf(SetupException.class)
                 .hasMessageContaining("READ");
-        eventually(() -> assertThat(log).contains("Keeping the current values of fluxkeeper:/secret"));
         assertThat(menu.get().name()).isEqualTo("first");
     }
 
