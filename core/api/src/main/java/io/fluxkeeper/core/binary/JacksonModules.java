@@ -2,6 +2,7 @@ package io.fluxkeeper.core.binary;
 
 import com.fasterxml.jackson.databind.Module;
 import java.util.List;
+import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +19,19 @@ public final class JacksonModules {
     public static List<ServiceLoader.Provider<Module>> find() {
         List<ServiceLoader.Provider<Module>> providers = found;
         if (providers == null) {
-            providers = ServiceLoader.load(Module.class).stream().toList();
+            providers = search();
             found = providers;
         }
         return providers;
+    }
+
+    private static List<ServiceLoader.Provider<Module>> search() {
+        try {
+            return ServiceLoader.load(Module.class).stream().toList();
+        } catch (ServiceConfigurationError foreignModule) {
+            // The thread's context class loader has a different copy of Jackson, as the host of a plugin may.
+            return ServiceLoader.load(Module.class, JacksonModules.class.getClassLoader()).stream()
+                    .toList();
+        }
     }
 }
