@@ -1,20 +1,22 @@
 package io.fluxkeeper.core.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.fluxkeeper.core.simulation.SimulationRun.Totals;
 import io.fluxkeeper.core.simulation.mutant.MutantRun;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
  * The entry point of {@code mvn -q -B -pl core -am verify -Psimulate}. {@code -Dsim.seeds=N} runs N seeds, starting at
- * 1 or at {@code -Dsim.from}. {@code -Dsim.seed=N} runs one seed and prints its trace. {@code -Dsim.mutants} runs
- * {@code all} mutants, or those whose name contains the given text. {@code -Dsim.consensus} selects the algorithm: Zab
- * by default, {@code paxos} for Multi-Paxos.
+ * 1 or at each number of {@code -Dsim.from=A,B}. {@code -Dsim.seed=N} runs one seed and prints its trace.
+ * {@code -Dsim.mutants} runs {@code all} mutants, or those whose name contains the given text. {@code -Dsim.consensus}
+ * selects the algorithm: Zab by default, {@code paxos} for Multi-Paxos.
  */
 @Timeout(value = 7, unit = TimeUnit.DAYS)
 class SimulateCommand {
@@ -33,17 +35,20 @@ class SimulateCommand {
         } else if (seed != null) {
             out.println(new Simulation(consensus, seed, true, out::println).run());
         } else {
-            long from = Long.getLong("sim.from", 1);
-            Totals totals = new SimulationRun(consensus, false, this::progress)
-                    .run(from, from + Long.getLong("sim.seeds", 2_000) - 1);
-            out.println("damaged disks: " + totals.damages() + ", all healed");
-            out.println("simulation: consensus=" + consensus + " seeds=" + totals.seeds() + " steps=" + totals.steps()
-                    + " crashes=" + totals.crashes() + " partitions=" + totals.partitions() + " memberSets="
-                    + totals.memberSets()
-                    + " restored=" + totals.restored() + " wentAlone=" + totals.wentAlone() + " denied="
-                    + totals.denied()
-                    + " expired=" + totals.expired() + " violations=0");
+            assertAll(Stream.of(System.getProperty("sim.from", "1").split(",", -1))
+                    .map(from -> () -> seeds(Long.parseLong(from))));
         }
+    }
+
+    private void seeds(long from) throws InterruptedException {
+        Totals totals = new SimulationRun(consensus, false, this::progress)
+                .run(from, from + Long.getLong("sim.seeds", 2_000) - 1);
+        out.println("damaged disks: " + totals.damages() + ", all healed");
+        out.println("simulation: consensus=" + consensus + " from=" + from + " seeds=" + totals.seeds()
+                + " steps=" + totals.steps() + " crashes=" + totals.crashes() + " partitions=" + totals.partitions()
+                + " memberSets=" + totals.memberSets() + " restored=" + totals.restored()
+                + " wentAlone=" + totals.wentAlone() + " denied=" + totals.denied()
+                + " expired=" + totals.expired() + " violations=0");
     }
 
     private void progress(Totals totals) {
