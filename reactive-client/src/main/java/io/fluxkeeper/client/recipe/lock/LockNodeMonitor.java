@@ -8,6 +8,7 @@ import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.EventType;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,6 +21,9 @@ import reactor.core.publisher.Mono;
  * another client can then acquire the lock although the holder's session is alive.
  */
 final class LockNodeMonitor {
+    /** A lock that is held only briefly needs no watch. A late watch misses nothing: it starts at {@link #seen}. */
+    private static final Duration WATCH_DELAY = Duration.ofMillis(20);
+
     private final FluxkeeperClient session;
     private final LockNode node;
     private final Set<ZnodePath> znodes;
@@ -37,6 +41,7 @@ final class LockNodeMonitor {
     /** Completes when any of the lock nodes is gone. Uses one watch per lock path. */
     static Mono<Void> awaitDeletion(FluxkeeperClient session, List<WaitQueue> queues) {
         return Flux.fromIterable(queues)
+                .delaySubscription(WATCH_DELAY)
                 .flatMap(
                         queue -> new LockNodeMonitor(session, queue)
                                 .awaitDeletion()

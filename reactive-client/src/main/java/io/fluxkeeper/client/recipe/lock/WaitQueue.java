@@ -109,18 +109,18 @@ final class WaitQueue {
     /** Returns the change to wait for before checking again; empty if this node holds the lock. */
     private Mono<WatchSpec> nextWatch() {
         Mono<WatchSpec> thorough = Mono.defer(this::scanQueue);
-        Mono<WatchSpec> obstacle = node.part().kind() == Kind.EXCLUSIVE
+        Mono<WatchSpec> obstacle = namesInOrder && node.part().kind() == Kind.EXCLUSIVE
                 ? isFirstOfAll().flatMap(first -> first ? Mono.empty() : thorough)
                 : thorough;
         return obstacle.onErrorMap(NoNodeException.class, gone -> new LockNodeGoneException(path));
     }
 
-    /** Fast path for a free or just released lock: reads only the first child, regardless of the queue's length. */
+    /** Fast path for a lock that was just released: reads only the first child, regardless of the queue's length. */
     private Mono<Boolean> isFirstOfAll() {
         return client.raw().children(path, null, 1).map(page -> {
             requireSameDirectory(page);
             seen = page.zxid();
-            return page.names().contains(node.first().name()) && (namesInOrder || !page.more());
+            return page.names().contains(node.first().name());
         });
     }
 
