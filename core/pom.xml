@@ -15,7 +15,8 @@
   <properties>
     <javadoc.api>**/Algorithm.java,**/Membership.java,**/Role.java</javadoc.api>
     <test.forks>2</test.forks>
-    <!-- The simulation needs the optimizing compiler. -->
+    <!-- The unit tests finish before the optimizing compiler pays off, but the simulation needs it. -->
+    <test.unitArgLine>-XX:TieredStopAtLevel=1</test.unitArgLine>
     <test.tiers>4</test.tiers>
     <maven.test.dependency.excludes>io.projectreactor.tools:blockhound-junit-platform</maven.test.dependency.excludes>
   </properties>
@@ -74,6 +75,9 @@
          core/docs/internals/testing.md. -->
     <profile>
       <id>simulate</id>
+      <properties>
+        <test.unitArgLine />
+      </properties>
       <build>
         <plugins>
           <plugin>
