@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -86,7 +87,8 @@ final class BlockingClient implements AutoCloseable {
      */
     private long deadlineNanos = NEVER;
 
-    private final long startNanos = System.nanoTime();
+    private final LongSupplier nanoTime;
+    private final long startNanos;
     private @Nullable FluxkeeperClient client;
 
     /**
@@ -101,7 +103,10 @@ final class BlockingClient implements AutoCloseable {
             Duration timeout,
             Map<String, String> credentials,
             Consumer<FluxkeeperClientBuilder> tls,
-            Console console) {
+            Console console,
+            LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+        this.startNanos = nanoTime.getAsLong();
         this.addresses = formatAddresses(addresses);
         this.timeout = timeout;
         this.console = console;
@@ -335,13 +340,13 @@ final class BlockingClient implements AutoCloseable {
     /** Waits until the deadline, and prints a notice if the response is slow. */
     private <T> @Nullable T awaitWithDeadline(Mono<T> mono) throws InterruptedException, TimeoutException {
         var answer = mono.toFuture();
+        long deadline = deadlineNanos;
+        deadlineNanos = NEVER; // each further request of the command gets the full timeout
         long pause = console.noticeDelay().toNanos();
         while (true) {
-            long left = deadlineNanos == NEVER ? NEVER : deadlineNanos - sinceStart();
+            long left = deadline == NEVER ? NEVER : deadline - sinceStart();
             try {
-                T response = answer.get(Math.min(left, pause), TimeUnit.NANOSECONDS);
-                deadlineNanos = NEVER; // each further request of the command gets the full timeout
-                return response;
+                return answer.get(Math.min(left, pause), TimeUnit.NANOSECONDS);
             } catch (ExecutionException failed) {
                 throw cause(failed);
             } catch (TimeoutException notYet) {
@@ -376,7 +381,7 @@ final class BlockingClient implements AutoCloseable {
     }
 
     private long sinceStart() {
-        return System.nanoTime() - startNanos;
+        return nanoTime.getAsLong() - startNanos;
     }
 
     /**

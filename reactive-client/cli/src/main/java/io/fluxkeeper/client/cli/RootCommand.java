@@ -183,7 +183,7 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
     private BlockingClient newService() {
         try {
             context.apply(this);
-            return new BlockingClient(addresses, timeout, credentials(), tls, console());
+            return new BlockingClient(addresses, timeout, credentials(), tls, console(), System::nanoTime);
         } catch (IllegalArgumentException wrong) {
             if (spec == null) {
                 throw wrong;
@@ -201,7 +201,7 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
      */
     BlockingClient serviceAt(String... to) {
         service(); // fills in unset options from the selected context (connection profile)
-        return new BlockingClient(to, timeout, credentials(), tls, console());
+        return new BlockingClient(to, timeout, credentials(), tls, console(), System::nanoTime);
     }
 
     /**
@@ -213,7 +213,8 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
         options.spec = spec;
         options.timeout = timeout;
         options.context.applyAll(other, options);
-        return new BlockingClient(options.addresses, timeout, options.credentials(), options.tls, console());
+        return new BlockingClient(
+                options.addresses, timeout, options.credentials(), options.tls, console(), System::nanoTime);
     }
 
     ContextOptions contextChoice() {
