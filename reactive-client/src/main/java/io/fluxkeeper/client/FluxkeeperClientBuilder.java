@@ -337,7 +337,7 @@ public final class FluxkeeperClientBuilder {
      * Returns a client immediately, for applications that must start while the service is unavailable. The client keeps
      * trying to connect until it is closed, and logs why it cannot. Until it is connected, calls wait up to their
      * {@code requestTimeout}, watches and recipes wait, and {@link FluxkeeperClient#sessionStates} emits nothing.
-     * While the peers reject its credentials, calls fail with that {@link RefusedException} instead of waiting.
+     * While the peers reject its credentials, calls and new watches fail with that {@link RefusedException}.
      *
      * @throws IllegalArgumentException if an option is invalid
      */

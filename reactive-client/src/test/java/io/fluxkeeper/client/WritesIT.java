@@ -13,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ClientRequest.CloseSession;
 import io.fluxkeeper.core.protocol.ClientRequest.Create;
 import io.fluxkeeper.core.protocol.ClientRequest.EnsembleStatus;
@@ -417,5 +418,24 @@ class WritesIT {
                 .isInstanceOf(BadRequestException.class)
                 .hasMessageMatching("TOO_LARGE: a " + route
                         + " request of 157[0-9]{5} bytes was not sent: the maximum request size is 15727616");
+    }
+
+    @Test
+    void closeWaitsLongerThanTheConnectTimeoutForAWriteInFlight() {
+        FluxkeeperClient client = scene.connect(scene.builder().connectTimeout(Duration.ofSeconds(3)), 10);
+        CompletableFuture<?> write = client.at("/a").set("last").toFuture();
+        scene.server.expect(ClientRequest.SetData.class);
+        client.close().subscribe();
+        scene.server.expect(ClientRequest.CloseSession.class);
+
+        scene.timer.advance(Duration.ofSeconds(2));
+        scene.server.drop();
+        scene.timer.fire(ClientFixture.RETRY_MIN);
+        TestServer.Received<ClientRequest.OpenSession> attach = scene.server.expect(ClientRequest.OpenSession.class);
+        scene.timer.advance(Duration.ofSeconds(2));
+        attach.reply(ClientFixture.opened(zxid(2), 0, 10));
+
+        scene.server.expect(ClientRequest.SetData.class).reply(ClientFixture.dataSet(3));
+        ClientFixture.get(write);
     }
 }

@@ -31,6 +31,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -400,15 +401,24 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
                     failOpening(ErrorResponses.exceptionOf(refused, 0));
                     return false;
                 }
-                if (session == null && refused.code() == ErrorCode.NO_AUTH) {
-                    // Waiting would only hide the reason. The client keeps trying, since an operator may add the user.
-                    writes.failAll(() -> ErrorResponses.exceptionOf(refused, 0));
-                    reads.failAll(() -> ErrorResponses.exceptionOf(refused, 0));
-                }
             }
             case RETRY_LATER, RETRY_ELSEWHERE, OUTCOME_UNKNOWN -> {}
         }
         return true;
+    }
+
+    /**
+     * Fails the calls and new watches that wait for a connection, unless the lease still lasts. Waiting would only hide
+     * the reason. The client keeps trying, and running watches resume, since an operator may restore the user.
+     */
+    @Override
+    public void onCredentialsRejected(ServerReply.Refused refused) {
+        if (heartbeats.leaseLeft(null).isZero() && !closing) {
+            Supplier<Throwable> why = () -> ErrorResponses.exceptionOf(refused, 0);
+            writes.failQueued(why);
+            reads.failAll(why);
+            List.copyOf(watches).stream().filter(watch -> !watch.hasBegun()).forEach(watch -> watch.end(why.get()));
+        }
     }
 
     private void lost(Link closedLink) {
@@ -501,7 +511,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         }
         Duration closeWait = options.requestTimeout().isZero() ? options.sessionTimeout() : options.requestTimeout();
         closeTimers.add(loop.after(closeWait, () -> end(new SessionState.Closed()))); // leave the session to expire
-        abandonIfUnreachable(pendingWrites.isEmpty() ? options.connectTimeout() : timeout());
+        abandonIfUnreachable(writes.isEmpty() ? options.connectTimeout() : timeout());
         WritePipeline.Write<ServerReply.SessionClosed> close =
                 writes.new Write<>(Routes.SESSION_CLOSE, null, ClientRequest.CloseSession::new, new Closing());
         close.request(1);

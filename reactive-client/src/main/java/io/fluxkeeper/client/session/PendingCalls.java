@@ -29,8 +29,4 @@ final class PendingCalls {
     void remove() {
         count.decrementAndGet();
     }
-
-    boolean isEmpty() {
-        return count.get() == 0;
-    }
 }

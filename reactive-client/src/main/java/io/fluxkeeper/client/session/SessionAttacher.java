@@ -10,6 +10,7 @@ import io.fluxkeeper.client.connection.Link;
 import io.fluxkeeper.client.connection.ReplyHandler;
 import io.fluxkeeper.client.connection.StreamErrors;
 import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Routes;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.link.HappyEyeballs;
@@ -55,6 +56,9 @@ final class SessionAttacher {
          */
         boolean onOpenRefused(ServerReply.Refused refused);
 
+        /** A round has ended in which no peer accepted this client, and at least one rejected its credentials. */
+        void onCredentialsRejected(ServerReply.Refused refused);
+
         /**
          * Every peer has rejected this client with a permanent error.
          *
@@ -83,6 +87,9 @@ final class SessionAttacher {
     private int permanentFailures;
 
     private @Nullable Throwable lastFailure;
+
+    /** The last rejection of the credentials in the current round, or null. */
+    private ServerReply.@Nullable Refused authFailure;
 
     SessionAttacher(
             ClientLoop loop,
@@ -127,6 +134,11 @@ final class SessionAttacher {
         }
         if (failures % addresses.size() == 0) {
             wait = loop.after(backoff.next(), this::start);
+            ServerReply.Refused rejection = authFailure;
+            authFailure = null;
+            if (rejection != null) {
+                listener.onCredentialsRejected(rejection);
+            }
         } else {
             start();
         }
@@ -232,6 +244,9 @@ final class SessionAttacher {
         @Override
         public void onRefused(ServerReply.Refused refused, int any) {
             if (attempt == this && listener.onOpenRefused(refused)) {
+                if (refused.code() == ErrorCode.NO_AUTH) {
+                    authFailure = refused;
+                }
                 refused(ErrorResponses.exceptionOf(refused, 0));
             }
         }
@@ -285,6 +300,7 @@ final class SessionAttacher {
             Link attached = link;
             if (attached != null) {
                 link = null; // the listener owns the link from here on
+                authFailure = null;
                 stop();
                 listener.onAttached(attached, opened, sentNanos);
             }

@@ -113,6 +113,21 @@ final class WritePipeline {
         List.copyOf(numbered).forEach(action);
     }
 
+    /** Whether no write is queued or in flight. */
+    boolean isEmpty() {
+        return waiting.first() == null && numbered.isEmpty() && !anySent();
+    }
+
+    /** Fails the unsent writes, except those bound to a session: a lock must still be released if that session survives. */
+    void failQueued(Supplier<Throwable> notApplied) {
+        waiting.forEach(operation -> {
+            Write<?> write = (Write<?>) operation;
+            if (write.boundSession == null) {
+                write.end(notApplied.get());
+            }
+        });
+    }
+
     /** Fails all writes. Those still queued were not applied; the outcome of those already sent is unknown. */
     void failAll(Supplier<Throwable> notApplied) {
         clearRetry();

@@ -146,6 +146,11 @@ public final class WatchSubscription implements Subscription {
         }
     }
 
+    /** Whether a peer has ever accepted this watch. */
+    public boolean hasBegun() {
+        return acceptedBefore;
+    }
+
     /** Pauses the watch after a connection loss, until {@link #attached} is called. */
     public void detached() {
         stop();
