@@ -11,6 +11,7 @@ import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.StringJoiner;
@@ -57,7 +58,7 @@ final class SubtreeJson {
         return json == null ? quoted(text) : text;
     }
 
-    /** A field that the codec names differently has an unknown type here, and is left to the codec. */
+    /** Names may differ in case and separators, as with a naming strategy. Other fields are left to the codec. */
     private static Function<String, JavaType> fieldTypes(JavaType type) {
         if (type.isMapLikeType()) {
             return name -> type.getContentType();
@@ -65,10 +66,14 @@ final class SubtreeJson {
         List<BeanPropertyDefinition> fields =
                 TYPES.getDeserializationConfig().introspect(type).findProperties();
         return name -> fields.stream()
-                .filter(field -> field.getName().equals(name))
+                .filter(field -> withoutSeparators(field.getName()).equalsIgnoreCase(withoutSeparators(name)))
+                .max(Comparator.comparing(field -> field.getName().equals(name)))
                 .map(BeanPropertyDefinition::getPrimaryType)
-                .findFirst()
                 .orElse(TypeFactory.unknownType());
+    }
+
+    private static String withoutSeparators(String name) {
+        return name.replace("_", "").replace("-", "").replace(".", "");
     }
 
     private static String quoted(String text) {

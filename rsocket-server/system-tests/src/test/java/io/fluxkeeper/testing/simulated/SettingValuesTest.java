@@ -3,6 +3,9 @@ package io.fluxkeeper.testing.simulated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import io.fluxkeeper.client.Codec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.recipe.config.Setting;
 import io.fluxkeeper.core.znode.ZnodeData;
@@ -18,6 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A setting neither alters nor loses what is stored. */
 class SettingValuesTest {
     record Release(String name, Map<String, String> labels, BigDecimal price) {}
+
+    record Build(String buildTag) {}
 
     record Host(String name, int weight) {}
 
@@ -36,6 +41,21 @@ class SettingValuesTest {
             assertThat(ensemble.await(
                             Setting.of("/r", Release.class).treeValues(client).next()))
                     .isEqualTo(new Release(text, Map.of("a", text), new BigDecimal("0.10000000000000000010")));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"null", "", " 1 "})
+    void treeValuesKeepsTextOfAFieldThatTheCodecRenames(String text) {
+        Simulation.peers(1).seed(1).run(ensemble -> {
+            FluxkeeperClient client = ensemble.client()
+                    .withCodec(Codec.jackson(
+                            new ObjectMapper().setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)));
+            ensemble.await(client.at("/b/build_tag").put(text));
+
+            assertThat(ensemble.await(
+                            Setting.of("/b", Build.class).treeValues(client).next()))
+                    .isEqualTo(new Build(text));
         });
     }
 
