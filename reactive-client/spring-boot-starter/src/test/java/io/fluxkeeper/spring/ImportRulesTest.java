@@ -76,6 +76,7 @@ class ImportRulesTest {
 
     @Test
     void rootInAProfileFileAppliesFromTheStart(@TempDir Path folder) throws IOException {
+        stage.put("/rooted/menu/name", "outside");
         stage.put("/prod/rooted/menu/name", "first");
 
         LiveProperties<Menu> menu = startWithFiles(folder, IMPORT + "/rooted", "fluxkeeper.root: /prod");
@@ -184,6 +185,14 @@ class ImportRulesTest {
                 .isEqualTo(new Menu("common", 3, Map.of("tea", 2), List.of("sun")));
     }
 
+    @Test
+    void mapWithNumericKeysIsMergedUnlikeAList() {
+        stage.put("/numbered", "menu.prices: {10: 1, 20: 2, 30: 3}\n---\nmenu.prices: {20: 4}");
+        stage.put("/numbered/menu/prices/30", "5");
+
+        assertThat(start(IMPORT + "/numbered").get().prices()).isEqualTo(Map.of("10", 1, "20", 4, "30", 5));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"menu: [", "menu.name:typo"})
     void invalidDocumentKeepsTheValuesAndFailsStartup(String invalid, CapturedOutput log) {
@@ -218,6 +227,17 @@ class ImportRulesTest {
     }
 
     @Test
+    void forbiddenImportIsNotReportedAsMissing() {
+        stage.put("/hidden", "");
+        stage.client
+                .at("/hidden")
+                .setAcl(List.of(new Acl(Acl.ADMIN, Identity.ANYONE)))
+                .block();
+
+        assertThatThrownBy(() -> start(IMPORT + "/hidden")).hasMessageContaining("READ");
+    }
+
+    @Test
     void wrongUserIsReportedAsSuch(CapturedOutput log) {
         String[] user = {"fluxkeeper.username=nobody", "fluxkeeper.password=wrong"};
 
@@ -227,6 +247,17 @@ class ImportRulesTest {
         assertThatThrownBy(() -> client.at("/stage").get().block())
                 .isInstanceOf(RefusedException.class)
                 .hasMessageContaining("password");
+    }
+
+    @Test
+    void optionalImportOfAWrongUserIsCountedAsInvalid() {
+        PropertiesRebinder rebinder = stage.start(
+                        "spring.config.import=optional:fluxkeeper:/stage",
+                        "fluxkeeper.username=nobody",
+                        "fluxkeeper.password=wrong")
+                .getBean(PropertiesRebinder.class);
+
+        eventually(() -> assertThat(rebinder.invalidCount()).isPositive());
     }
 
     @Test

@@ -69,6 +69,7 @@ final class ImportFollower implements SmartLifecycle {
                             LOG.warn("Keeping the current values of {}: {}", source.getName(), unusable.getMessage());
                         }))
                 .doOnNext(read -> rebinder.importRead(source.getName()))
+                .doOnError(failed -> rebinder.importFailed(source.getName()))
                 .retryWhen(Retry.backoff(Long.MAX_VALUE, PAUSE_MIN)
                         .maxBackoff(PAUSE_MAX)
                         .transientErrors(true)

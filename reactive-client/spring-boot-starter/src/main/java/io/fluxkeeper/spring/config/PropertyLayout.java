@@ -18,7 +18,8 @@ import org.springframework.util.StringUtils;
 final class PropertyLayout {
     private static final Logger LOG = LoggerFactory.getLogger(PropertyLayout.class);
     private static final Pattern SINGLE_LINE = Pattern.compile("([^\\r\\n]*+)\\r?\\n");
-    private static final Pattern LIST_ELEMENT = Pattern.compile("\\[\\d+].*");
+    private static final Pattern FIRST_ELEMENT = Pattern.compile("\\[0].*");
+    private static final Pattern INDEX_OR_END = Pattern.compile("\\[\\d+]|$");
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
     private PropertyLayout() {}
@@ -63,17 +64,26 @@ final class PropertyLayout {
         return line.matches() ? line.group(1) : text;
     }
 
-    /** Follows Spring's rules between property sources: names are relaxed, and a list is replaced as a whole. */
+    /**
+     * Follows Spring's rules between property sources: names are relaxed, maps are merged, and a list is replaced as a
+     * whole. A numeric map key looks like an index, so a list is recognized by its element 0.
+     */
     private static void override(Map<String, Object> properties, Map<String, Object> later) {
         if (!properties.isEmpty()) {
-            Set<ConfigurationPropertyName> replaced =
-                    later.keySet().stream().map(PropertyLayout::withoutIndex).collect(Collectors.toSet());
-            properties.keySet().removeIf(name -> replaced.contains(withoutIndex(name)));
+            Set<ConfigurationPropertyName> replaced = later.keySet().stream()
+                    .map(name -> relaxed(FIRST_ELEMENT.matcher(name).replaceFirst("")))
+                    .collect(Collectors.toSet());
+            properties
+                    .keySet()
+                    .removeIf(name -> INDEX_OR_END
+                            .matcher(name)
+                            .results()
+                            .anyMatch(end -> replaced.contains(relaxed(name.substring(0, end.start())))));
         }
         properties.putAll(later);
     }
 
-    private static ConfigurationPropertyName withoutIndex(String name) {
-        return ConfigurationPropertyName.adapt(LIST_ELEMENT.matcher(name).replaceFirst(""), '.');
+    private static ConfigurationPropertyName relaxed(String name) {
+        return ConfigurationPropertyName.adapt(name, '.');
     }
 }
