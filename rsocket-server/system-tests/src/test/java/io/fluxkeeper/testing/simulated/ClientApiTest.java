@@ -109,6 +109,23 @@ class ClientApiTest {
         });
     }
 
+    /** Released programs map every event of an observation to its text, and expect "" after a deletion. */
+    @Test
+    void textOfADeletionIsEmpty() {
+        Simulation.peers(1).seed(1).run(ensemble -> {
+            FluxkeeperClient client = ensemble.client();
+            ensemble.await(client.at("/a").put("text"));
+
+            assertThat(ensemble.await(client.observe("/a")
+                            .ofType(TreeEvent.OfZnode.class)
+                            .map(TreeEvent.OfZnode::text)
+                            .delayUntil(text -> client.at("/a").delete())
+                            .take(2)
+                            .collectList()))
+                    .containsExactly("text", "");
+        });
+    }
+
     @Test
     void liveValueIsReadyWithOrWithoutAStoredValue() {
         Simulation.peers(1).seed(1).run(ensemble -> {
