@@ -241,7 +241,8 @@ class ImportRulesTest {
     void wrongUserIsReportedAsSuch(CapturedOutput log) {
         String[] user = {"fluxkeeper.username=nobody", "fluxkeeper.password=wrong"};
 
-        assertThatThrownBy(() -> start(IMPORT + "/stage", user[0], user[1])).hasMessageContaining("password");
+        assertThatThrownBy(() -> start(IMPORT + "/stage", user[0], user[1]))
+                .hasMessageContainingAll("fluxkeeper:/stage cannot be imported", "password");
         assertThat(log).contains("Check fluxkeeper.username");
         FluxkeeperClient client = stage.start(user).getBean(FluxkeeperClient.class);
         assertThatThrownBy(() -> client.at("/stage").get().block())

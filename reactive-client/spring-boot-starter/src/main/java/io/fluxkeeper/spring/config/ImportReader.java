@@ -7,6 +7,7 @@ import io.fluxkeeper.client.RefusedException;
 import io.fluxkeeper.spring.FluxkeeperProperties;
 import io.fluxkeeper.spring.SetupException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import org.apache.commons.logging.Log;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,7 @@ abstract class ImportReader implements Ordered {
         List<ImportedPath> pending = ZnodePropertySource.allOf(environment).stream()
                 .map(ZnodePropertySource::imported)
                 .filter(imported -> imported.root == null)
+                .sorted(Comparator.comparing(imported -> imported.ofProfile)) // a failure names the configured path
                 .toList();
         if (pending.isEmpty()) {
             return;
