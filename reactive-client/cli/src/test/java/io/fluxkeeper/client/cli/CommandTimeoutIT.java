@@ -27,9 +27,8 @@ class CommandTimeoutIT {
 
     /** The peer's address, plus the given number of addresses where nothing listens. */
     private String amongOthers(int others) {
-        return IntStream.rangeClosed(1, others)
-                        .mapToObj(port -> "127.0.0.1:" + port)
-                        .collect(Collectors.joining(",")) + "," + peer.address();
+        return IntStream.rangeClosed(1, others).mapToObj(RefusingPorts::address).collect(Collectors.joining(",")) + ","
+                + peer.address();
     }
 
     @ParameterizedTest

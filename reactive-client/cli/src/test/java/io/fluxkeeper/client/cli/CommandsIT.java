@@ -646,14 +646,16 @@ class CommandsIT {
         try (StubPeer second = new StubPeer()) {
             second.on(ClientRequest.EnsembleStatus.class, request -> status(2, "FOLLOWING", Zxid.of(4, 12), false));
 
-            CliResult run = CliResult.of("-c", peer.address() + "," + second.address() + ",127.0.0.1:1", "status");
+            CliResult run = CliResult.of(
+                    "-c", peer.address() + "," + second.address() + "," + RefusingPorts.address(1), "status");
 
             assertThat(run.code()).isZero();
             assertThat(run.lines()).hasSize(4);
             assertThat(run.lines().get(0)).matches("ADDRESS +PEER +ROLE +EPOCH +ZXID +LAG +ZNODES +SESSIONS +NOTE");
             assertThat(run.lines().get(1)).matches(peer.address() + " +1 +LEADING +4 +4:17 +0 +5 +2");
             assertThat(run.lines().get(2)).matches(second.address() + " +2 +FOLLOWING +4 +4:12 +5 +5 +2 +not serving");
-            assertThat(run.lines().get(3)).matches("127.0.0.1:1 +- +- +- +- +- +- +- +connection refused");
+            assertThat(run.lines().get(3))
+                    .matches(RefusingPorts.address(1) + " +- +- +- +- +- +- +- +connection refused");
         }
         JsonNode line = json(run("--json", "status").out());
         assertThat(line.get("role").asText()).isEqualTo("LEADING");

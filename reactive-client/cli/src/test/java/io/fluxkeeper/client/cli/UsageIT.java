@@ -187,28 +187,28 @@ class UsageIT {
 
     @Test
     void statusPrintsALineForEachUnreachableAddress() {
-        CliResult run = CliResult.of("-c", "127.0.0.1:1,127.0.0.1:2", "status");
+        CliResult run = CliResult.of("-c", RefusingPorts.address(1) + "," + RefusingPorts.address(2), "status");
 
         assertThat(run.code()).isEqualTo(Cli.NOT_REACHABLE);
         assertThat(run.lines()).hasSize(3);
-        assertThat(run.lines().get(1)).matches("127.0.0.1:1 +(- +){7}connection refused");
-        assertThat(run.lines().get(2)).matches("127.0.0.1:2 +(- +){7}connection refused");
+        assertThat(run.lines().get(1)).matches(RefusingPorts.address(1) + " +(- +){7}connection refused");
+        assertThat(run.lines().get(2)).matches(RefusingPorts.address(2) + " +(- +){7}connection refused");
     }
 
     @Test
     void unreachableServerExitsWithCodeThree() {
-        CliResult run = CliResult.of("-c", "127.0.0.1:1", "--timeout", "300ms", "get", "/a");
+        CliResult run = CliResult.of("-c", RefusingPorts.address(1), "--timeout", "300ms", "get", "/a");
 
         assertThat(run.code()).isEqualTo(Cli.NOT_REACHABLE);
         assertThat(run.out()).isEmpty();
         assertThat(run.err())
-                .isEqualTo(
-                        "fluxkeeper: no peer of [127.0.0.1:1] was reached within 300 ms; last error: connection refused\n");
+                .isEqualTo("fluxkeeper: no peer of [" + RefusingPorts.address(1)
+                        + "] was reached within 300 ms; last error: connection refused\n");
     }
 
     @Test
     void globalOptionsMayFollowTheCommand() {
-        CliResult run = CliResult.of("get", "/a", "--json", "--timeout", "300ms", "-c", "127.0.0.1:1");
+        CliResult run = CliResult.of("get", "/a", "--json", "--timeout", "300ms", "-c", RefusingPorts.address(1));
 
         assertThat(run.code()).isEqualTo(Cli.NOT_REACHABLE);
     }
