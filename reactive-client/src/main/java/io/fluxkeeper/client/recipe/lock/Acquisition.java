@@ -71,18 +71,18 @@ final class Acquisition implements Subscription {
     }
 
     private synchronized TimeoutException timeoutError(Duration timeout) {
-        if (lastTransientFailure != null) {
-            return new TimeoutException("the lock on " + spec + " could not be acquired within " + timeout.toMillis()
-                    + " ms: " + lastTransientFailure.getMessage());
+        if (lastTransientFailure != null || lockNodes == null) {
+            String reason =
+                    lastTransientFailure == null ? "the service has not responded" : lastTransientFailure.getMessage();
+            return new TimeoutException(
+                    "the lock on " + spec + " could not be acquired within " + timeout.toMillis() + " ms: " + reason);
         }
         return new TimeoutException("the lock on " + spec + " is already held"
                 + (timeout.isZero() ? "" : " and was not released within " + timeout.toMillis() + " ms"));
     }
 
     private void begin() {
-        Mono<LockNodeCreator> entering = client.sessionEvents()
-                .ofType(SessionEvent.Opened.class)
-                .next()
+        Mono<LockNodeCreator> entering = awaitSession()
                 .switchIfEmpty(Mono.fromRunnable(this::failWithClientError))
                 .flatMap(opened -> {
                     FluxkeeperClient session = client.inSession(opened.session());
@@ -91,6 +91,18 @@ final class Acquisition implements Subscription {
                             .doOnNext(creator -> createNodes(creator, leaseTimer));
                 });
         follow(entering, () -> {});
+    }
+
+    /** A try-lock has no overall timer, so its wait for a session is limited here. */
+    private Mono<SessionEvent.Opened> awaitSession() {
+        Mono<SessionEvent.Opened> opened =
+                client.sessionEvents().ofType(SessionEvent.Opened.class).next();
+        Duration limit = client.sessionTimeout();
+        return isTryLock() ? opened.timeout(limit, Mono.error(() -> timeoutError(limit))) : opened;
+    }
+
+    private boolean isTryLock() {
+        return Duration.ZERO.equals(spec.timeout());
     }
 
     /** Runs a cancellable step. Finished steps are removed, because they would pile up during an outage. */
@@ -135,8 +147,7 @@ final class Acquisition implements Subscription {
     }
 
     private Mono<Void> awaitGrant(List<WaitQueue> queues, LeaseTimer leaseTimer) {
-        Duration timeout = spec.timeout();
-        Mono<Void> busy = timeout != null && timeout.isZero() ? Mono.error(() -> timeoutError(timeout)) : null;
+        Mono<Void> busy = isTryLock() ? Mono.error(() -> timeoutError(Duration.ZERO)) : null;
         Mono<Void> turns = Flux.fromIterable(queues)
                 .flatMap(queue -> queue.awaitTurn(busy), LockSpec.NODES_MAX)
                 .then();
@@ -201,8 +212,7 @@ final class Acquisition implements Subscription {
         boolean lostLockNode = failure instanceof WaitQueue.LockNodeGoneException
                 || failure instanceof WaitQueue.BehindCuratorException
                 || failure instanceof SessionExpiredException;
-        boolean tryLock = spec.timeout() != null && spec.timeout().isZero();
-        if (!lostLockNode && (tryLock || !RetryPolicy.isTransient(failure))) {
+        if (!lostLockNode && (isTryLock() || !RetryPolicy.isTransient(failure))) {
             fail(failure);
             return;
         }
