@@ -71,7 +71,7 @@ final class Acquisition implements Subscription {
     }
 
     private synchronized TimeoutException timeoutError(Duration timeout) {
-        if (lastTransientFailure != null || lockNodes == null) {
+        if (lastTransientFailure != null || client.leaseLeft().isZero()) {
             String reason =
                     lastTransientFailure == null ? "the service has not responded" : lastTransientFailure.getMessage();
             return new TimeoutException(
