@@ -11,6 +11,7 @@ import io.fluxkeeper.core.binary.JacksonModules;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.link.tls.ClientTls;
+import io.fluxkeeper.link.tls.Password;
 import io.fluxkeeper.link.tls.TlsFiles;
 import io.micrometer.observation.ObservationRegistry;
 import java.nio.charset.StandardCharsets;
@@ -46,6 +47,8 @@ public final class FluxkeeperClientBuilder {
     private int pendingReadsMax = 10_000;
     private boolean tlsEnabled;
     private @Nullable Path caFile;
+    private Password keyPassword = Password.NONE;
+    private Password caPassword = Password.NONE;
     private @Nullable Path ownCertificate;
     private @Nullable Path ownKey;
     private @Nullable String serverName;
@@ -147,7 +150,7 @@ public final class FluxkeeperClientBuilder {
      * Connects with TLS 1.3. Each peer's certificate must include the host name or address that the client connects to.
      * If the CA file or the {@link #certificate} files are replaced, new connections use the new content.
      *
-     * @param ca a PEM file with the trusted certificate authorities; null for the JVM's default trust store
+     * @param ca a PEM, PKCS#12 or JKS file with the trusted certificate authorities; null for the JVM's default trust store
      * @throws IllegalArgumentException on connecting, if a file is unusable
      */
     public FluxkeeperClientBuilder tls(@Nullable Path ca) {
@@ -160,8 +163,8 @@ public final class FluxkeeperClientBuilder {
     /**
      * Presents a client certificate, which identifies the client for ACLs of the {@code x509} scheme. Implies TLS.
      *
-     * @param certificate a PEM file with the certificate and its chain
-     * @param key the unencrypted private key, in PEM format
+     * @param certificate a PEM, PKCS#12 or JKS file with the certificate and its chain
+     * @param key the file with the private key, which may be the same
      */
     public FluxkeeperClientBuilder certificate(Path certificate, Path key) {
         tlsEnabled = true;
@@ -180,10 +183,34 @@ public final class FluxkeeperClientBuilder {
         return this;
     }
 
+    /**
+     * Sets the passwords of the TLS files, each as text or as {@code file:PATH}; null for none.
+     *
+     * @param ofKey for the key store or encrypted key given to {@link #certificate}
+     * @param ofCa for the trust store given to {@link #tls(Path)}
+     */
+    public FluxkeeperClientBuilder tlsPasswords(@Nullable String ofKey, @Nullable String ofCa) {
+        keyPassword = Password.parse(ofKey);
+        caPassword = Password.parse(ofCa);
+        cachedTls = null;
+        return this;
+    }
+
+    /**
+     * Not part of the API: lets a peer connect with the certificates that it has already loaded.
+     *
+     * @hidden
+     */
+    public FluxkeeperClientBuilder loadedTls(ClientTls loaded) {
+        tlsEnabled = true;
+        cachedTls = loaded;
+        return this;
+    }
+
     private @Nullable ClientTls tls() {
         ClientTls known = cachedTls;
         if (known == null && tlsEnabled) {
-            known = ClientTls.of(new TlsFiles(ownCertificate, ownKey, caFile), serverName);
+            known = ClientTls.of(new TlsFiles(ownCertificate, ownKey, caFile, keyPassword, caPassword), serverName);
             cachedTls = known;
         }
         return known;

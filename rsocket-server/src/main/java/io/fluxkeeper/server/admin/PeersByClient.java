@@ -2,7 +2,7 @@ package io.fluxkeeper.server.admin;
 
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.FluxkeeperClientBuilder;
-import io.fluxkeeper.link.tls.TlsFiles;
+import io.fluxkeeper.link.tls.ClientTls;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.util.List;
@@ -17,12 +17,18 @@ import reactor.core.scheduler.Schedulers;
  * {@code access.plain} is set.
  *
  * @param own the address of this peer
- * @param tls null if this peer has no TLS for clients
+ * @param tls for other peers; null if this peer has no TLS for clients
+ * @param ownTls the same for this peer
  * @param tlsRequired false during a migration to TLS, when other peers may not support it yet
  * @param plain whether {@code access.plain} lets users' tokens cross the network unencrypted
  */
 public record PeersByClient(
-        List<String> addresses, String own, @Nullable TlsFiles tls, boolean tlsRequired, boolean plain) {
+        List<String> addresses,
+        String own,
+        @Nullable ClientTls tls,
+        @Nullable ClientTls ownTls,
+        boolean tlsRequired,
+        boolean plain) {
     /**
      * Sends a request without credentials. If that fails, retries with the caller's token, provided that the token may
      * be sent to this address. Any failure triggers the retry, because a peer that requires authentication may close
@@ -32,7 +38,7 @@ public record PeersByClient(
      */
     <T> Mono<T> query(String address, @Nullable String token, Function<FluxkeeperClientBuilder, Mono<T>> request) {
         return Mono.defer(() -> request.apply(builder(address, tlsRequired)))
-                .subscribeOn(Schedulers.boundedElastic()) // connecting blocks while it reads certificate files
+                .subscribeOn(Schedulers.boundedElastic()) // creating a client may block
                 .onErrorResume(refused -> Mono.defer(() -> {
                             FluxkeeperClientBuilder client = token == null ? null : authenticated(address, token);
                             return client == null ? Mono.<T>error(refused) : request.apply(client);
@@ -57,20 +63,16 @@ public record PeersByClient(
     }
 
     /**
-     * Returns a builder for a client of this peer. Connecting reads certificates, so do not connect on an event loop.
+     * Returns a builder for a client of this peer. Creating a client may block, so do not connect on an event loop.
      */
     FluxkeeperClientBuilder localClient() {
         return builder(own, tlsRequired);
     }
 
     private FluxkeeperClientBuilder builder(String address, boolean preferTls) {
-        FluxkeeperClientBuilder client = FluxkeeperClient.builder().addresses(address);
-        if (preferTls && tls != null) {
-            client.tls(tls.ca());
-            if (tls.certificate() != null && tls.key() != null) {
-                client.certificate(tls.certificate(), tls.key());
-            }
-        }
-        return client;
+        FluxkeeperClientBuilder client =
+                FluxkeeperClient.builder().addresses(address).givenAddressesOnly();
+        ClientTls loaded = address.equals(own) ? ownTls : tls;
+        return preferTls && loaded != null ? client.loadedTls(loaded) : client;
     }
 }

@@ -36,6 +36,9 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     private static final String ADDRESS = "HOST:PORT with a port from 0 to 65535";
     private static final String PORT_OR_OFF = "a port from 0 to 65535, or off to disable the port";
     private static final String SIZE_OR_AUTO = SIZE + ", or auto to derive it from the heap size";
+    private static final String HOST = "a host name or IP address, without a port";
+    private static final String TLS_FILE = "the path of a PEM, PKCS#12 or JKS file with ";
+    private static final String PASSWORD = "a password, or file:PATH";
     private static final String TLS_MODES = "off (plaintext only), both (plaintext or TLS) or required (TLS only)";
 
     public static final ConfigKey<PeerId> ID = key("id", "", "a whole number from 1 to 255", ConfigValues::peerId);
@@ -46,10 +49,27 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
             ConfigValues::ensemble);
     public static final ConfigKey<HostPort> CLIENT = key("client", "", ADDRESS, ConfigValues::hostPort);
     public static final ConfigKey<HostPort> PEER = key("peer", "", ADDRESS, ConfigValues::hostPort);
-    public static final ConfigKey<Integer> WEBSOCKET_PORT =
-            key("webSocketPort", "off", PORT_OR_OFF, text -> text.equalsIgnoreCase("off") ? -1 : port(text));
-    public static final ConfigKey<Integer> ZOOKEEPER_PORT =
-            key("zookeeper.clientPort", "off", PORT_OR_OFF, text -> text.equalsIgnoreCase("off") ? -1 : port(text));
+    public static final ConfigKey<Integer> WEBSOCKET_PORT = portOrOff("webSocketPort");
+    public static final ConfigKey<Integer> ZOOKEEPER_PORT = portOrOff("zookeeper.clientPort");
+    public static final ConfigKey<String> ZOOKEEPER_ADDRESS =
+            key("zookeeper.clientPortAddress", "", HOST, ConfigValues::listenHost);
+    public static final ConfigKey<TlsUse> ZOOKEEPER_PORT_TLS =
+            key("zookeeper.clientPortTls", "", TLS_MODES, TlsUse::of);
+    public static final ConfigKey<Integer> ZOOKEEPER_SECURE_PORT = portOrOff("zookeeper.secureClientPort");
+    public static final ConfigKey<String> ZOOKEEPER_SECURE_ADDRESS =
+            key("zookeeper.secureClientPortAddress", "", HOST, ConfigValues::listenHost);
+    /** ZooKeeper clients up to version 3.8 offer only TLS 1.2 by default. */
+    public static final ConfigKey<List<String>> ZOOKEEPER_TLS_PROTOCOLS = key(
+            "zookeeper.tlsProtocols",
+            String.join(",", ConfigValues.TLS_PROTOCOLS),
+            "TLSv1.3, TLSv1.2 or both",
+            text -> ConfigValues.subset(text, ConfigValues.TLS_PROTOCOLS));
+
+    public static final ConfigKey<List<String>> ZOOKEEPER_CIPHER_SUITES = key(
+            "zookeeper.cipherSuites",
+            "",
+            "comma-separated cipher suites that Java supports, such as TLS_AES_256_GCM_SHA384",
+            ConfigValues::cipherSuites);
     public static final ConfigKey<Advertised> ZOOKEEPER_ADVERTISED = key(
             "zookeeper.advertised",
             "auto",
@@ -99,13 +119,25 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     public static final ConfigKey<Boolean> REMOVE_REALM =
             key("kerberos.removeRealmFromPrincipal", "false", "true or false", ConfigValues::parseBoolean);
     public static final ConfigKey<Path> TLS_CERTIFICATE =
-            key("tls.certificate", "", "the path of a PEM file with this peer's certificate chain", ConfigValues::path);
+            key("tls.certificate", "", TLS_FILE + "this peer's certificate chain", ConfigValues::path);
 
     public static final ConfigKey<Path> TLS_KEY =
-            key("tls.key", "", "the path of a PEM file with this peer's private key", ConfigValues::path);
+            key("tls.key", "", TLS_FILE + "this peer's private key", ConfigValues::path);
 
     public static final ConfigKey<Path> TLS_CA =
-            key("tls.ca", "", "the path of a PEM file with the trusted CA certificates", ConfigValues::path);
+            key("tls.ca", "", TLS_FILE + "the trusted CA certificates", ConfigValues::path);
+
+    public static final ConfigKey<String> TLS_KEY_PASSWORD =
+            key("tls.keyPassword", "", PASSWORD, ConfigValues::password);
+    public static final ConfigKey<String> TLS_CA_PASSWORD = key("tls.caPassword", "", PASSWORD, ConfigValues::password);
+    public static final ConfigKey<Path> TLS_PEER_CERTIFICATE =
+            key("tls.peerCertificate", "", TLS_FILE + "a certificate chain and its key", ConfigValues::path);
+    public static final ConfigKey<Path> TLS_PEER_CA =
+            key("tls.peerCa", "", TLS_FILE + "the CA certificates of the peers", ConfigValues::path);
+    public static final ConfigKey<String> TLS_PEER_KEY_PASSWORD =
+            key("tls.peerKeyPassword", "", PASSWORD, ConfigValues::password);
+    public static final ConfigKey<String> TLS_PEER_CA_PASSWORD =
+            key("tls.peerCaPassword", "", PASSWORD, ConfigValues::password);
 
     public static final ConfigKey<TlsUse> TLS_CLIENTS = key("tls.clients", "off", TLS_MODES, TlsUse::of);
 
@@ -251,6 +283,10 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
 
     private static ConfigKey<Integer> count(String name, String defaultText) {
         return key(name, defaultText, COUNT, text -> ConfigValues.count(text, 1));
+    }
+
+    private static ConfigKey<Integer> portOrOff(String name) {
+        return key(name, "off", PORT_OR_OFF, text -> text.equalsIgnoreCase("off") ? -1 : port(text));
     }
 
     private static boolean required(String text) {

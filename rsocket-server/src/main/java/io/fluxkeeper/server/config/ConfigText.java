@@ -17,8 +17,13 @@ import java.util.TreeMap;
 
 /** Unparsed configuration values by key, from the configuration file and from flags. */
 public final class ConfigText {
-    private static final Set<ConfigKey<?>> LISTS =
-            Set.of(ConfigKey.FOUND, ConfigKey.REQUIRED, ConfigKey.WEBSOCKET_ORIGINS, ConfigKey.ZOOKEEPER_WORDS);
+    private static final Set<ConfigKey<?>> LISTS = Set.of(
+            ConfigKey.FOUND,
+            ConfigKey.REQUIRED,
+            ConfigKey.WEBSOCKET_ORIGINS,
+            ConfigKey.ZOOKEEPER_WORDS,
+            ConfigKey.ZOOKEEPER_TLS_PROTOCOLS,
+            ConfigKey.ZOOKEEPER_CIPHER_SUITES);
 
     private final Map<String, RawConfigValue> values = new TreeMap<>();
 

@@ -5,8 +5,10 @@ import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Acls;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.IdentityFormat;
+import io.netty.util.NetUtil;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -17,6 +19,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLSocketFactory;
 
 /**
  * Parsers for configuration values. Each throws IllegalArgumentException for invalid input, often without a message.
@@ -44,6 +48,8 @@ final class ConfigValues {
 
     /** The ZooKeeper four-letter words that a peer supports. */
     static final List<String> WORDS = List.of("ruok", "srvr", "stat", "mntr", "conf", "isro", "cons", "envi");
+
+    static final List<String> TLS_PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
 
     private ConfigValues() {}
 
@@ -175,24 +181,36 @@ final class ConfigValues {
     }
 
     static Set<String> requiredSchemes(String text) {
-        Set<String> schemes = new LinkedHashSet<>();
-        for (String part : text.split(",", -1)) {
-            require(REQUIRABLE_SCHEMES.contains(part.strip()));
-            schemes.add(part.strip());
-        }
-        return schemes;
+        return new LinkedHashSet<>(subset(text, REQUIRABLE_SCHEMES));
     }
 
     static List<String> words(String text) {
         if (text.equalsIgnoreCase("off")) {
             return List.of();
         }
-        Set<String> words = new LinkedHashSet<>();
-        for (String part : text.split(",", -1)) {
-            require(WORDS.contains(part.strip()));
-            words.add(part.strip());
-        }
-        return List.copyOf(words);
+        return subset(text, WORDS);
+    }
+
+    static List<String> cipherSuites(String text) {
+        return subset(text, List.of(((SSLSocketFactory) SSLSocketFactory.getDefault()).getSupportedCipherSuites()));
+    }
+
+    static List<String> subset(String text, Collection<String> allowed) {
+        List<String> items =
+                Stream.of(text.split(",", -1)).map(String::strip).distinct().toList();
+        require(allowed.containsAll(items));
+        return items;
+    }
+
+    static String password(String text) {
+        require(!text.isEmpty());
+        return text;
+    }
+
+    /** Without a port, an IPv6 address needs no brackets. */
+    static String listenHost(String text) {
+        require(text.matches("[\\w.-]+") || NetUtil.isValidIpV6Address(text));
+        return text.startsWith("[") ? host(text) : text;
     }
 
     private static String host(String text) {

@@ -6,7 +6,6 @@ import io.fluxkeeper.core.consensus.Algorithm;
 import io.fluxkeeper.core.consensus.membership.Ensemble;
 import io.fluxkeeper.core.memory.MemoryBudgets;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
-import io.fluxkeeper.link.tls.TlsFiles;
 import io.fluxkeeper.server.audit.AuditSettings;
 import io.fluxkeeper.server.front.AccessSettings;
 import io.fluxkeeper.server.loop.JournalThread;
@@ -199,6 +198,7 @@ public record ServerConfig(
                 text.find(ConfigKey.CLIENT).orElseGet(() -> own == null ? DEFAULT_CLIENTS : own.forClients());
         int webSocketPort = text.get(ConfigKey.WEBSOCKET_PORT);
         int zooKeeperPort = text.get(ConfigKey.ZOOKEEPER_PORT);
+        String zooKeeperHost = text.find(ConfigKey.ZOOKEEPER_ADDRESS).orElse(clients.host());
         return new ServerConfig(
                 id,
                 ensemble,
@@ -206,7 +206,7 @@ public record ServerConfig(
                         .orElseGet(() -> addressOf(id, ensemble).forPeers()),
                 clients,
                 webSocketPort < 0 ? null : new HostPort(clients.host(), webSocketPort),
-                zooKeeperPort < 0 ? null : new HostPort(clients.host(), zooKeeperPort),
+                zooKeeperPort < 0 ? null : new HostPort(zooKeeperHost, zooKeeperPort),
                 text.get(ConfigKey.ZOOKEEPER_ADVERTISED),
                 requestBytes(text, ConfigKey.ZOOKEEPER_REQUEST_BYTES_MAX),
                 text.get(ConfigKey.ZOOKEEPER_WORDS),
@@ -234,7 +234,7 @@ public record ServerConfig(
                         text.find(ConfigKey.REQUIRED).orElseGet(Set::of)),
                 text.get(ConfigKey.ADMIN).orElse(null),
                 sasl(text),
-                tls(text),
+                TlsSettings.of(text, clients.host()),
                 new AuditSettings(
                         text.get(ConfigKey.AUDIT).on(),
                         text.get(ConfigKey.LOG_FORMAT).equals("json"),
@@ -257,26 +257,6 @@ public record ServerConfig(
         return text.find(ConfigKey.JAAS)
                 .map(file -> new SaslSettings(file, withoutHost, withoutRealm))
                 .orElse(null);
-    }
-
-    private static @Nullable TlsSettings tls(ConfigText text) {
-        TlsUse clients = text.get(ConfigKey.TLS_CLIENTS);
-        Path certificate = text.find(ConfigKey.TLS_CERTIFICATE).orElse(null);
-        Path key = text.find(ConfigKey.TLS_KEY).orElse(certificate);
-        Path ca = text.find(ConfigKey.TLS_CA).orElse(null);
-        boolean certificates = text.get(ConfigKey.TLS_CLIENT_CERTIFICATES);
-        TlsUse peers = text.get(ConfigKey.TLS_PEERS);
-        if (clients == TlsUse.OFF && peers == TlsUse.OFF) {
-            return null;
-        }
-        if (certificate == null) {
-            throw new ConfigException(
-                    "tls.certificate is required when tls.clients or tls.peers is enabled; set it to a PEM file");
-        }
-        if (ca == null && (certificates || peers != TlsUse.OFF)) {
-            throw new ConfigException("tls.ca is not set; set it to a PEM file with the trusted CA certificates");
-        }
-        return new TlsSettings(new TlsFiles(certificate, key, ca), clients, peers, certificates);
     }
 
     private static MailboxBounds mailbox(ConfigText text) {

@@ -1,6 +1,11 @@
 package io.fluxkeeper.server.config;
 
+import io.fluxkeeper.link.tls.Password;
 import io.fluxkeeper.link.tls.TlsFiles;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A peer's TLS settings.
@@ -8,5 +13,81 @@ import io.fluxkeeper.link.tls.TlsFiles;
  * @param clients the mode of the client ports
  * @param peers the mode of connections between peers
  * @param certificatesRequired whether a TLS client must present a certificate
+ * @param peerFiles the files for connections between peers
+ * @param zooKeeper the settings of the ports for ZooKeeper clients
  */
-public record TlsSettings(TlsFiles files, TlsUse clients, TlsUse peers, boolean certificatesRequired) {}
+public record TlsSettings(
+        TlsFiles files,
+        TlsUse clients,
+        TlsUse peers,
+        boolean certificatesRequired,
+        TlsFiles peerFiles,
+        ZooKeeperTls zooKeeper) {
+    /** Creates settings in which all ports use the same files, and all client ports the same mode. */
+    public TlsSettings(TlsFiles files, TlsUse clients, TlsUse peers, boolean certificatesRequired) {
+        this(
+                files,
+                clients,
+                peers,
+                certificatesRequired,
+                files,
+                new ZooKeeperTls(clients, null, ConfigValues.TLS_PROTOCOLS, List.of()));
+    }
+
+    /** Returns null if TLS is off on all ports. */
+    static @Nullable TlsSettings of(ConfigText text, String clientHost) {
+        TlsUse clients = text.get(ConfigKey.TLS_CLIENTS);
+        TlsUse peers = text.get(ConfigKey.TLS_PEERS);
+        boolean certificates = text.get(ConfigKey.TLS_CLIENT_CERTIFICATES);
+        TlsFiles files = files(text);
+        TlsFiles peerFiles = peerFiles(text, files);
+        ZooKeeperTls zooKeeper = ZooKeeperTls.of(text, clients, clientHost);
+        if (clients != TlsUse.OFF) {
+            requireComplete(files, certificates);
+        }
+        if (peers != TlsUse.OFF) {
+            requireComplete(peerFiles, true);
+        }
+        return clients == TlsUse.OFF && peers == TlsUse.OFF
+                ? null
+                : new TlsSettings(files, clients, peers, certificates, peerFiles, zooKeeper);
+    }
+
+    private static TlsFiles files(ConfigText text) {
+        Path certificate = text.find(ConfigKey.TLS_CERTIFICATE).orElse(null);
+        Path key = text.find(ConfigKey.TLS_KEY).orElse(certificate);
+        return new TlsFiles(
+                certificate,
+                certificate == null ? null : key,
+                text.find(ConfigKey.TLS_CA).orElse(null),
+                text.find(ConfigKey.TLS_KEY_PASSWORD).map(Password::parse).orElse(Password.NONE),
+                text.find(ConfigKey.TLS_CA_PASSWORD).map(Password::parse).orElse(Password.NONE));
+    }
+
+    /** A password is inherited only together with its file. */
+    private static TlsFiles peerFiles(ConfigText text, TlsFiles common) {
+        Optional<Path> certificate = text.find(ConfigKey.TLS_PEER_CERTIFICATE);
+        Optional<Path> ca = text.find(ConfigKey.TLS_PEER_CA);
+        return new TlsFiles(
+                certificate.orElse(common.certificate()),
+                certificate.orElse(common.key()),
+                ca.orElse(common.ca()),
+                text.find(ConfigKey.TLS_PEER_KEY_PASSWORD)
+                        .map(Password::parse)
+                        .orElse(certificate.isPresent() ? Password.NONE : common.keyPassword()),
+                text.find(ConfigKey.TLS_PEER_CA_PASSWORD)
+                        .map(Password::parse)
+                        .orElse(ca.isPresent() ? Password.NONE : common.caPassword()));
+    }
+
+    private static void requireComplete(TlsFiles files, boolean needsCa) {
+        if (files.certificate() == null) {
+            throw new ConfigException(
+                    "tls.certificate is required when tls.clients or tls.peers is enabled; set it to a PEM file or key store");
+        }
+        if (needsCa && files.ca() == null) {
+            throw new ConfigException(
+                    "tls.ca is not set; set it to a PEM file or trust store with the trusted CA certificates");
+        }
+    }
+}

@@ -3,6 +3,7 @@ package io.fluxkeeper.server.migration;
 import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.core.backup.BackupReader;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
+import io.fluxkeeper.server.migration.zoocfg.ZooCfg;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -43,6 +45,9 @@ public final class ImportZooKeeperCommand extends Tool {
                     + " command prints the equivalent Fluxkeeper configuration.")
     private Path data = Path.of("");
 
+    @Mixin
+    private ZooCfg zooCfg = new ZooCfg();
+
     @Option(names = "--logs", paramLabel = "DIR", description = "ZooKeeper's dataLogDir, if zoo.cfg sets one.")
     private @Nullable Path logs;
 
@@ -61,7 +66,7 @@ public final class ImportZooKeeperCommand extends Tool {
             if (out != null) {
                 throw new IOException(data + " is a file; to write a backup, pass ZooKeeper's dataDir instead");
             }
-            new ZooCfg(data).lines().forEach(console::println);
+            zooCfg.convert(data).forEach(console::println);
             return;
         }
         if (out == null && !dryRun) {

@@ -6,6 +6,8 @@ import io.fluxkeeper.link.HostResolver;
 import io.fluxkeeper.link.LinkTransport;
 import io.fluxkeeper.link.LiveConnection;
 import io.fluxkeeper.link.SingleLoopResources;
+import io.fluxkeeper.server.front.ThrottledLog;
+import io.fluxkeeper.server.tls.HandshakeFailures;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.rsocket.RSocket;
@@ -22,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 import reactor.netty.resources.LoopResources;
@@ -42,6 +45,7 @@ final class PeerDialer {
     private final Map<PeerId, InetSocketAddress> addresses;
     private final HostResolver names;
     private final SplittableRandom jitter = new SplittableRandom();
+    private final ThrottledLog warnings = new ThrottledLog(log, Level.WARN);
 
     // Confined to the event loop.
     private long backoffMillis;
@@ -150,7 +154,7 @@ final class PeerDialer {
             if (refusedByHost) {
                 attempts = 0; // retry with TLS: a refused connection says nothing about TLS support
             }
-            answered = !(error instanceof IOException);
+            answered = !(error instanceof IOException) || HandshakeFailures.reason(error) != null;
             attempted.close(PeerLink.reasonOf(error));
         });
     }
@@ -182,7 +186,8 @@ final class PeerDialer {
         } else {
             String line = failureLog.messageFor(reason, answered, System.nanoTime());
             if (line != null) {
-                log.warn("peer {}: {}", slot.peer(), line);
+                String own = config.tls().ownProblem();
+                warnings.log("peer " + slot.peer() + ": " + line + (own == null ? "" : "; on this peer, " + own));
             }
         }
         long remoteEnsembleId = PeerHandshake.ensembleIdInRejection(reason);

@@ -10,8 +10,10 @@ import io.fluxkeeper.core.replica.contract.ReplicaEffect.SendFrame;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.link.LiveConnection;
 import io.fluxkeeper.server.loop.Mailbox;
+import io.fluxkeeper.server.tls.HandshakeFailures;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.EventLoop;
+import io.netty.handler.codec.DecoderException;
 import io.rsocket.Payload;
 import io.rsocket.RSocket;
 import java.nio.channels.ClosedChannelException;
@@ -417,7 +419,8 @@ final class PeerLink implements LiveConnection.Listener {
     }
 
     /** Null until the connection is established. Call on the event loop. */
-    @Nullable RSocket requester() {
+    @Nullable
+    RSocket requester() {
         return rsocket;
     }
 
@@ -462,7 +465,19 @@ final class PeerLink implements LiveConnection.Listener {
         return new BinaryReader(frame, 0, size);
     }
 
+    /** In TLS 1.3, the alert that rejects a dialler's certificate arrives after the dialler has finished its handshake. */
+    @Override
+    public void onInvalidFrame(DecoderException why) {
+        if (HandshakeFailures.reason(why) != null) {
+            close(reasonOf(why));
+        }
+    }
+
     static String reasonOf(Throwable error) {
+        String refusal = HandshakeFailures.reason(error);
+        if (refusal != null) {
+            return "TLS handshake failed: " + refusal;
+        }
         // RSocket's message for a closed connection.
         if (error instanceof ClosedChannelException || "Disposed".equals(error.getMessage())) {
             return "connection closed";

@@ -1,7 +1,6 @@
 package io.fluxkeeper.server.runtime;
 
 import io.fluxkeeper.link.Loops;
-import io.fluxkeeper.link.tls.TlsFiles;
 import io.fluxkeeper.server.admin.AdminEndpoint;
 import io.fluxkeeper.server.admin.AdminListener;
 import io.fluxkeeper.server.admin.AdminQuery;
@@ -97,14 +96,15 @@ final class AdminPort {
     private Map<String, AdminEndpoint> pages(FrontServices front, HostPort clients, @Nullable HttpCommands commands) {
         AdminQuery adminQuery = adminQuery(front);
         TlsSettings settings = config.tls();
-        TlsFiles files = settings == null || settings.clients() == TlsUse.OFF ? null : settings.files();
+
         boolean tlsRequired = settings != null && settings.clients() == TlsUse.REQUIRED;
         Map<String, AdminEndpoint> pages = new HashMap<>();
         pages.put("/status", new StatusPage(adminQuery, front.port(), clients.toString()));
         PeersByClient all = new PeersByClient(
                 clientAddresses(clients),
                 clients.toString(),
-                files,
+                front.tls().dialling(false),
+                front.tls().dialling(true),
                 tlsRequired,
                 config.access().plain());
         pages.put("/ensemble", new EnsemblePage(all));

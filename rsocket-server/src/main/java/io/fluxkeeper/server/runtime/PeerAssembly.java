@@ -464,14 +464,13 @@ public final class PeerAssembly implements PeerComponents {
                         new AllowedOrigins(config.webSocketOrigins())));
         InetSocketAddress webSocketBound = listening.webSocketAddress();
         Mono<Void> close = listening.stop("the server is shutting down");
-        HostPort zooKeeper = config.zooKeeper();
+        HostPort zooKeeper = null;
         HttpCommands commands = null;
-        if (zooKeeper != null) {
-            ZooKeeperPort port = listenForZooKeeper(config, zooKeeper, front, host.meters());
-            DisposableServer server = port.server();
+        if (ZooKeeperPorts.isEnabled(config)) {
+            ZooKeeperPort port = listenForZooKeeper(config, front, host.meters());
             commands = port.listener().commands(id -> hostOf(config, id));
-            zooKeeper = Listening.at(zooKeeper.host(), server.address());
-            close = Listening.stopAccepting(server).then(close);
+            zooKeeper = port.bound().primary().address();
+            close = port.bound().stopAccepting().then(close);
         }
         HostPort bound = Listening.at(config.clients().host(), listening.tcpAddress());
         if (admin != null) {
@@ -490,10 +489,9 @@ public final class PeerAssembly implements PeerComponents {
         return address == null ? "" : address.forClients().host();
     }
 
-    private record ZooKeeperPort(ZooKeeperListener listener, DisposableServer server) {}
+    private record ZooKeeperPort(ZooKeeperListener listener, ZooKeeperPorts bound) {}
 
-    private ZooKeeperPort listenForZooKeeper(
-            ServerConfig config, HostPort address, FrontServices front, PeerMeters meters) {
+    private ZooKeeperPort listenForZooKeeper(ServerConfig config, FrontServices front, PeerMeters meters) {
         PeerAddress member = config.ensemble().get(config.id());
         boolean alone = member == null || config.ensemble().size() == 1;
         SaslSettings saslSettings = config.sasl();
@@ -509,16 +507,15 @@ public final class PeerAssembly implements PeerComponents {
                         sasl),
                 meters,
                 loops);
-        DisposableServer server = Listening.listen(
-                List.of(new Listening.Port("ZooKeeper clients", address)),
-                listener.start(Listening.address(config, address, "ZooKeeper clients")));
+        ZooKeeperPorts bound = new ZooKeeperPorts(config, listener, front);
+        DisposableServer server = bound.primary().server();
 
         if (member != null && (!alone || config.zooKeeperAdvertised().address() != null)) {
             listener.advertise(config.zooKeeperAdvertised().or(Listening.at(member.host(), server.address())), server);
         } else if (hasMemberList) {
             listener.advertise(null, server); // a copied data directory still lists the original peers; unlist them
         }
-        return new ZooKeeperPort(listener, server);
+        return new ZooKeeperPort(listener, bound);
     }
 
     private static ClientLimits clientLimits(ServerConfig config) {

@@ -1,46 +1,44 @@
 package io.fluxkeeper.server.tls;
 
-import io.fluxkeeper.link.tls.TlsFiles;
+import io.fluxkeeper.link.tls.ReloadingTlsContexts;
 import io.fluxkeeper.server.loop.PeerMeters;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.stream.LongStream;
 
-/** The expiry times of the certificates that a port uses, in epoch seconds. Thread-safe. */
+/** The gauges for the expiry of the certificates in use, in epoch seconds. */
 final class CertificateExpiry {
     private static final String METER = "fluxkeeper.certificate.expiry.timestamp.seconds";
     private static final String DESCRIPTION =
             "Earliest expiry in the certificate file, or latest expiry in the CA file";
     private static final String FILE = "file";
 
-    private final TlsFiles files;
-    private volatile long own;
-    private volatile long ca;
-
-    CertificateExpiry(TlsFiles files) {
-        this.files = files;
-    }
+    private CertificateExpiry() {}
 
     /**
-     * Reads the expiry times from the certificate files.
+     * Registers the gauges of one set of files.
      *
-     * @throws IllegalArgumentException naming a file that cannot be used
+     * @param prefix distinguishes the tag values of a second set
      */
-    void read() {
-        own = expiryTimes(files.ownCertificates()).min().orElse(0);
-        ca = expiryTimes(files.authorities()).max().orElse(0);
+    static void register(ReloadingTlsContexts tls, PeerMeters meters, String prefix) {
+        meters.gauge(
+                METER,
+                DESCRIPTION,
+                () -> expiryTimes(tls.material().chain()).min().orElse(0),
+                FILE,
+                prefix + "certificate");
+        if (!tls.material().authorities().isEmpty()) {
+            meters.gauge(
+                    METER,
+                    DESCRIPTION,
+                    () -> expiryTimes(tls.material().authorities()).max().orElse(0),
+                    FILE,
+                    prefix + "ca");
+        }
     }
 
     private static LongStream expiryTimes(List<X509Certificate> certificates) {
         return certificates.stream()
                 .mapToLong(each -> each.getNotAfter().toInstant().getEpochSecond());
-    }
-
-    /** Registers the gauges. Call once per peer, because all of its ports use the same files. */
-    void registerMeters(PeerMeters meters) {
-        meters.gauge(METER, DESCRIPTION, () -> own, FILE, "certificate");
-        if (files.ca() != null) {
-            meters.gauge(METER, DESCRIPTION, () -> ca, FILE, "ca");
-        }
     }
 }

@@ -1,7 +1,8 @@
 package io.fluxkeeper.server.tls;
 
 import io.fluxkeeper.link.tls.ClientTls;
-import io.fluxkeeper.link.tls.TlsFiles;
+import io.fluxkeeper.link.tls.ReloadingTlsContexts;
+import io.fluxkeeper.link.tls.TlsMaterial;
 import io.fluxkeeper.server.loop.PeerMeters;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.ClientAuth;
@@ -28,20 +29,33 @@ public final class PeerTls implements AutoCloseable {
     }
 
     /**
-     * Loads the certificate files.
+     * Checks the files for changes every few seconds.
      *
      * @param files must include the CAs of all peers' certificates
      * @param plainAllowed whether links without TLS are allowed too, while an ensemble migrates to TLS
      * @throws IllegalArgumentException naming a file that cannot be used
      */
-    public static PeerTls of(TlsFiles files, boolean plainAllowed) {
-        PortTls port = PortTls.of(files, () -> files.forServer(ClientAuth.REQUIRE, PortTls.VERSION), plainAllowed);
-        return new PeerTls(port, ClientTls.of(files, null), plainAllowed);
+    public static PeerTls of(ReloadingTlsContexts files, boolean plainAllowed) {
+        ClientTls dialled = new ClientTls(files, files.register(TlsMaterial::forClient), null, false);
+        ReloadedTls accepted =
+                new ReloadedTls(files, material -> material.forServer(ClientAuth.REQUIRE, PortTls.VERSION));
+        return new PeerTls(new PortTls(accepted, plainAllowed), dialled, plainAllowed);
     }
 
-    /** Registers the gauges for the expiry of the certificates in use. */
-    public void registerMeters(PeerMeters meters) {
-        port.registerMeters(meters);
+    /**
+     * Registers the gauges for the expiry of the certificates in use.
+     *
+     * @param prefix distinguishes the tag values from those of the client ports
+     */
+    public void registerMeters(PeerMeters meters, String prefix) {
+        if (dialled != null) {
+            CertificateExpiry.register(dialled.current(), meters, prefix);
+        }
+    }
+
+    /** Why other peers would reject this peer's certificate, which a TLS alert does not say; null if they would not. */
+    public @Nullable String ownProblem() {
+        return dialled == null ? null : dialled.current().problem();
     }
 
     /** Registers the meters for links that other peers open without TLS. */

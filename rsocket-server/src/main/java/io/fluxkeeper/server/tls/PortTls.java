@@ -1,7 +1,10 @@
 package io.fluxkeeper.server.tls;
 
-import io.fluxkeeper.link.tls.ReloadingTlsContext;
-import io.fluxkeeper.link.tls.TlsFiles;
+import io.fluxkeeper.link.tls.CertificateCheck;
+import io.fluxkeeper.link.tls.ClientTls;
+import io.fluxkeeper.link.tls.ReloadingTlsContexts;
+import io.fluxkeeper.link.tls.TlsMaterial;
+import io.fluxkeeper.server.front.ThrottledLog;
 import io.fluxkeeper.server.loop.PeerMeters;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -16,11 +19,14 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * TLS for one port. TLS is detected from a connection's first byte, so that clients can migrate one by one without a
@@ -28,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PortTls implements AutoCloseable {
     /** No TLS. */
-    public static final PortTls OFF = new PortTls(null, null, true);
+    public static final PortTls OFF = new PortTls(null, true);
 
     private static final Logger LOG = LoggerFactory.getLogger(PortTls.class);
 
@@ -39,49 +45,61 @@ public final class PortTls implements AutoCloseable {
 
     static final String VERSION = "TLSv1.3";
 
-    /** Accepted for ZooKeeper clients up to version 3.8, which by default offer no newer TLS version. */
-    private static final String OLD_VERSION = "TLSv1.2";
+    /** The checks that any server's certificate must pass. */
+    public static final List<CertificateCheck> CHECKS =
+            List.of(CertificateCheck.CURRENT, CertificateCheck.ISSUERS_CURRENT, CertificateCheck.SERVER_AUTH);
 
-    /** Set on a connection that did not use TLS although the port requires it. */
-    private static final AttributeKey<Boolean> TLS_MISSING = AttributeKey.valueOf(PortTls.class, "misses");
+    /** Set on a connection that did not use TLS although the port requires it; holds that port's log. */
+    private static final AttributeKey<ThrottledLog> TLS_MISSING = AttributeKey.valueOf(PortTls.class, "misses");
 
     private final @Nullable ReloadedTls tls;
-    private final @Nullable CertificateExpiry expiry;
+    private final ThrottledLog refusals = new ThrottledLog(LOG, Level.WARN);
     private final boolean plainAllowed;
     private final PlainConnections plain = new PlainConnections();
 
-    private PortTls(@Nullable ReloadedTls tls, @Nullable CertificateExpiry expiry, boolean plainAllowed) {
+    PortTls(@Nullable ReloadedTls tls, boolean plainAllowed) {
         this.tls = tls;
-        this.expiry = expiry;
         this.plainAllowed = plainAllowed;
     }
 
     /**
-     * Reads the files, and checks them for changes every few seconds.
+     * Checks the files for changes every few seconds.
      *
      * @param plainAllowed whether clients may also connect without TLS
      * @param certificatesRequired whether TLS clients must present a certificate
      * @throws IllegalArgumentException naming a file that cannot be used
      */
-    public static PortTls of(TlsFiles files, boolean plainAllowed, boolean certificatesRequired) {
+    public static PortTls of(ReloadingTlsContexts files, boolean plainAllowed, boolean certificatesRequired) {
         ClientAuth clients = certificatesRequired ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL;
-        return of(files, () -> files.forServer(clients, VERSION, OLD_VERSION), plainAllowed);
+        return new PortTls(new ReloadedTls(files, material -> material.forServer(clients, VERSION)), plainAllowed);
     }
 
-    static PortTls of(TlsFiles files, Supplier<SslContext> read, boolean plainAllowed) {
-        CertificateExpiry expiry = new CertificateExpiry(files);
-        ReloadingTlsContext current = new ReloadingTlsContext(files, () -> {
-            SslContext context = read.get();
-            expiry.read(); // only after a successful load, so that the gauges describe the certificates in use
-            return context;
+    /**
+     * Builds the TLS with which this peer connects to client ports; null if TLS is off.
+     *
+     * @param own whether the port is this one. It is then verified by its exact certificate, which need not name the
+     *     listen address or come from the clients' CA
+     */
+    public @Nullable ClientTls dialling(boolean own) {
+        if (tls == null) {
+            return null;
+        }
+        Supplier<SslContext> context = tls.source().register(material -> {
+            // An unsuitable certificate would fail the handshake even where none is required.
+            boolean presents = CertificateCheck.CLIENT_AUTH.problem(material) == null;
+            return new TlsMaterial(
+                            presents ? material.key() : null,
+                            presents ? material.chain() : List.of(),
+                            own ? material.chain().subList(0, 1) : material.authorities())
+                    .forClient();
         });
-        return new PortTls(new ReloadedTls(current), expiry, plainAllowed);
+        return new ClientTls(tls.source(), context, null, own);
     }
 
     /** Registers the gauges for the expiry of the certificates in use. */
     public void registerMeters(PeerMeters meters) {
-        if (expiry != null) {
-            expiry.registerMeters(meters);
+        if (tls != null) {
+            CertificateExpiry.register(tls.source(), meters, "");
         }
     }
 
@@ -98,17 +116,17 @@ public final class PortTls implements AutoCloseable {
 
     /** Prepares a new connection. Call before anything is read. */
     public void begin(Channel channel, Duration handshakeTimeout) {
-        begin(channel, handshakeTimeout, VERSION);
+        begin(channel, handshakeTimeout, plainAllowed, engine -> {});
     }
 
-    /** Prepares a new connection on the ZooKeeper port, the only port that also accepts TLS 1.2. */
-    public void beginForZooKeeper(Channel channel, Duration handshakeTimeout) {
-        begin(channel, handshakeTimeout, VERSION, OLD_VERSION);
-    }
-
-    private void begin(Channel channel, Duration handshakeTimeout, String... versions) {
+    /**
+     * Prepares a new connection on a port that shares the certificates but has its own rules.
+     *
+     * @param configure sets the protocols and cipher suites
+     */
+    public void begin(Channel channel, Duration handshakeTimeout, boolean acceptsPlain, Consumer<SSLEngine> configure) {
         if (tls != null) {
-            channel.pipeline().addFirst(NAME, new TlsDetector(tls, handshakeTimeout, versions));
+            channel.pipeline().addFirst(NAME, new TlsDetector(tls, handshakeTimeout, acceptsPlain, configure));
         }
     }
 
@@ -118,6 +136,15 @@ public final class PortTls implements AutoCloseable {
      */
     public static boolean isMissing(Channel channel) {
         return channel.hasAttr(TLS_MISSING);
+    }
+
+    /** Logs that a connection is rejected because TLS {@linkplain #isMissing is missing}. */
+    public static void logMissing(Channel channel) {
+        channel.attr(TLS_MISSING).get().log("refused " + describe(channel) + ": this port requires TLS");
+    }
+
+    private static String describe(Channel channel) {
+        return channel.remoteAddress() + " at " + channel.localAddress();
     }
 
     /** The subject of the client's certificate, in ZooKeeper's format, or null if the client presented none. */
@@ -160,12 +187,26 @@ public final class PortTls implements AutoCloseable {
     private final class TlsDetector extends ByteToMessageDecoder {
         private final ReloadedTls inUse;
         private final Duration timeout;
-        private final String[] versions;
+        private final boolean acceptsPlain;
+        private final Consumer<SSLEngine> configure;
 
-        TlsDetector(ReloadedTls inUse, Duration timeout, String[] versions) {
+        TlsDetector(ReloadedTls inUse, Duration timeout, boolean acceptsPlain, Consumer<SSLEngine> configure) {
             this.inUse = inUse;
             this.timeout = timeout;
-            this.versions = versions;
+            this.acceptsPlain = acceptsPlain;
+            this.configure = configure;
+        }
+
+        private void logFailure(String connection, Throwable cause) {
+            String reason = HandshakeFailures.reason(cause);
+            String own = CertificateCheck.firstProblem(CHECKS, inUse.source().material());
+            if (reason == null && own == null) {
+                LOG.debug("TLS handshake with {} was abandoned", connection, cause);
+            } else {
+                refusals.log("TLS handshake with " + connection + " failed: "
+                        + (reason == null ? "connection closed" : reason)
+                        + (own == null ? "" : "; on this peer, " + own));
+            }
         }
 
         @Override
@@ -173,21 +214,19 @@ public final class PortTls implements AutoCloseable {
             if (in.getUnsignedByte(in.readerIndex()) == HANDSHAKE) {
                 SslContext now = inUse.context();
                 SslHandler handler = now.newHandler(context.alloc());
-                handler.engine().setEnabledProtocols(versions);
+                configure.accept(handler.engine());
+                String connection = describe(context.channel());
                 handler.setHandshakeTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS);
                 handler.handshakeFuture().addListener(done -> {
                     if (!done.isSuccess()) {
-                        LOG.debug(
-                                "TLS handshake with {} failed: {}",
-                                context.channel().remoteAddress(),
-                                done.cause());
+                        logFailure(connection, done.cause());
                     }
                 });
                 context.pipeline().addAfter(context.name(), "fluxkeeper.ssl", handler);
-            } else if (plainAllowed) {
+            } else if (acceptsPlain) {
                 plain.add(context.channel());
             } else {
-                context.channel().attr(TLS_MISSING).set(true);
+                context.channel().attr(TLS_MISSING).set(refusals);
             }
             context.pipeline().remove(this); // passes the buffered bytes on to the next handler
         }

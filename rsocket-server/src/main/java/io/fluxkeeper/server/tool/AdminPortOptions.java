@@ -4,6 +4,7 @@ import io.fluxkeeper.client.options.Context;
 import io.fluxkeeper.client.options.ContextException;
 import io.fluxkeeper.client.options.ContextFile;
 import io.fluxkeeper.client.options.Durations;
+import io.fluxkeeper.link.tls.Password;
 import io.fluxkeeper.link.tls.TlsFiles;
 import io.fluxkeeper.server.tls.HostnameMatcher;
 import io.netty.handler.ssl.JdkSslContext;
@@ -179,7 +180,12 @@ final class AdminPortOptions {
                 || own != null
                 || serverName() != null;
         return secure
-                ? new TlsFiles(own, own == null ? null : Objects.requireNonNullElse(file("key", key), own), trusted)
+                ? new TlsFiles(
+                        own,
+                        own == null ? null : Objects.requireNonNullElse(file("key", key), own),
+                        trusted,
+                        Password.parse(System.getenv("FLUXKEEPER_KEY_PASSWORD")),
+                        Password.parse(System.getenv("FLUXKEEPER_CA_PASSWORD")))
                 : null;
     }
 

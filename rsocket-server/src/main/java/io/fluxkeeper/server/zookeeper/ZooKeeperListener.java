@@ -14,6 +14,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,19 +56,18 @@ public final class ZooKeeperListener {
     }
 
     /**
-     * Starts listening.
+     * Starts listening on one port. All ports of a listener share its limits and statistics.
      *
      * @param address port 0 picks a free port
+     * @param beginTls prepares each new connection
      */
-    public Mono<DisposableServer> start(InetSocketAddress address) {
+    public Mono<DisposableServer> start(InetSocketAddress address, Consumer<Channel> beginTls) {
         return TcpServer.create()
                 .bindAddress(() -> address)
                 .runOn(loops)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childOption(TimeSlicedReads.OPTION, new TimeSlicedReads())
-                .doOnChannelInit((observer, channel, remote) -> services.front()
-                        .tls()
-                        .beginForZooKeeper(channel, services.front().limits().setupTimeout()))
+                .doOnChannelInit((observer, channel, remote) -> beginTls.accept(channel))
                 .doOnConnection(this::serve)
                 .bind()
                 .cast(DisposableServer.class);

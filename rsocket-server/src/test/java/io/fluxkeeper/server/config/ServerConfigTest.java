@@ -110,7 +110,13 @@ class ServerConfigTest {
             ConfigKey.JAAS,
             ConfigKey.TLS_CERTIFICATE,
             ConfigKey.TLS_KEY,
-            ConfigKey.TLS_CA);
+            ConfigKey.TLS_CA,
+            ConfigKey.TLS_KEY_PASSWORD,
+            ConfigKey.TLS_CA_PASSWORD,
+            ConfigKey.TLS_PEER_CERTIFICATE,
+            ConfigKey.TLS_PEER_CA,
+            ConfigKey.TLS_PEER_KEY_PASSWORD,
+            ConfigKey.TLS_PEER_CA_PASSWORD);
 
     /** For every key, the error names the key and its allowed values. */
     @Test

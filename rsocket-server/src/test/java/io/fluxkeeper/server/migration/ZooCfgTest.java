@@ -4,29 +4,64 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.core.PeerId;
+import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.server.config.ConfigText;
 import io.fluxkeeper.server.config.PeerAddress;
 import io.fluxkeeper.server.config.ServerConfig;
+import io.fluxkeeper.server.config.TlsUse;
+import io.fluxkeeper.server.tool.Tools;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ZooCfgTest {
+    private static final Path SAMPLES = Path.of("src/test/resources/zoocfg");
+    private static final String UNEXPLAINED = ".*(unknown key|has no equivalent).*";
+
     @TempDir
     private Path directory;
 
-    private List<String> converted(String text) throws IOException {
-        return new ZooCfg(Files.writeString(directory.resolve("zoo.cfg"), text)).lines();
+    private List<String> converted(String text, String... options) throws IOException {
+        return converted(Files.writeString(directory.resolve("zoo.cfg"), text), options);
+    }
+
+    private static List<String> converted(Path file, String... options) throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        try {
+            new Tools(new PrintStream(out, true, StandardCharsets.UTF_8))
+                    .run(
+                            "import-zookeeper",
+                            Stream.concat(Stream.of(file.toString()), Stream.of(options))
+                                    .toArray(String[]::new));
+        } catch (Tools.FailedException refused) {
+            assertThat(out.size()).as("bytes printed before a refusal").isZero();
+            throw new IOException(refused.getMessage(), refused);
+        }
+        return out.toString(StandardCharsets.UTF_8).lines().toList();
+    }
+
+    private ServerConfig sample(String name, String... options) throws IOException {
+        List<String> lines = converted(SAMPLES.resolve(name + ".cfg"), options);
+        assertThat(lines).noneMatch(line -> line.matches(UNEXPLAINED));
+        return config(lines);
+    }
+
+    private ServerConfig standalone(String... lines) throws IOException {
+        return config(converted("clientPort=2181\n" + String.join("\n", lines)));
     }
 
     /** Parses the configuration with the id filled in, as users do through the environment variable. */
     private ServerConfig config(List<String> lines) throws IOException {
-        String text = String.join("\n", lines).replace("${FLUXKEEPER_ID}", "2");
+        String text = String.join("\n", lines).replace("${FLUXKEEPER_ID}", "2").replace("${FLUXKEEPER_HOST}", "zoo2");
         return ServerConfig.of(ConfigText.ofFile(Files.writeString(directory.resolve("fluxkeeper.yaml"), text)));
     }
 
@@ -56,7 +91,7 @@ class ZooCfgTest {
                         "# peer 3 was an observer: once all peers are up, run `fluxkeeper ensemble 3=zoo3:2888:7400:observer`",
                         "# session timeouts were 4000 to 40000 ms: once the ensemble is up, run `fluxkeeper settings"
                                 + " sessionTimeoutMillisMin=4000 sessionTimeoutMillisMax=40000`",
-                        "# flux.capacitor: has no equivalent in Fluxkeeper",
+                        "# flux.capacitor: unknown key, not converted; check its spelling",
                         "# autopurge.purgeInterval: not needed; old files are deleted automatically");
     }
 
@@ -77,7 +112,7 @@ class ZooCfgTest {
     @ValueSource(strings = {"ISO-8859-1", "UTF-16", "x-UTF-16LE-BOM"})
     void otherEncodingsAreRead(String encoding) throws IOException {
         Path file = Files.write(directory.resolve("zoo.cfg"), "# Zürich\nclientPort=2182\n".getBytes(encoding));
-        assertThat(config(new ZooCfg(file).lines()).zooKeeper().port()).isEqualTo(2182);
+        assertThat(config(converted(file)).zooKeeper().port()).isEqualTo(2182);
     }
 
     @Test
@@ -92,5 +127,149 @@ class ZooCfgTest {
         ServerConfig config = config(converted("clientPort=2181\ndataDir=/data\nsecureClientPort=2281\n"));
         assertThat(config.isAlone()).isTrue();
         assertThat(config.tls()).isNotNull();
+    }
+
+    @Test
+    void everyKeyOfTheAdministratorGuideIsKnown() throws IOException {
+        for (String key : Files.readAllLines(SAMPLES.resolve("keys.txt"))) {
+            try {
+                assertThat(converted("clientPort=2181\n" + key + "=true")).noneMatch(line -> line.matches(UNEXPLAINED));
+            } catch (IOException refused) {
+                assertThat(refused.getMessage()).containsAnyOf(key, "enforce.auth.schemes", "access.super");
+            }
+        }
+    }
+
+    @Test
+    void strimziKeepsItsPlainPortOnLoopback() throws IOException {
+        ServerConfig config = sample("strimzi");
+
+        assertThat(config.tls().clients()).isEqualTo(TlsUse.REQUIRED);
+        assertThat(config.tls().peers()).isEqualTo(TlsUse.REQUIRED);
+        assertThat(config.tls().certificatesRequired()).isTrue();
+        assertThat(config.zooKeeper()).hasToString("127.0.0.1:12181");
+        assertThat(config.tls().zooKeeper().securePort()).hasToString("0.0.0.0:2181");
+        assertThat(config.clients()).hasToString("127.0.0.1:7400");
+        assertThat(config.zooKeeperAdvertised().off()).isTrue();
+        assertThat(config.admin()).isNull();
+    }
+
+    @Test
+    void bitnamiKeepsSeparateStoresAndGivesNoX509Identities() throws IOException {
+        ServerConfig config = sample("bitnami", "-Djava.security.auth.login.config=/conf/jaas.conf");
+
+        assertThat(config.tls().files().ca()).isNull();
+        assertThat(config.tls().peerFiles().ca()).hasToString("/quorum/trust.jks");
+        assertThat(config.tls().peerFiles().keyPassword().text()).isEqualTo("two");
+        assertThat(config.sasl().jaas()).hasToString("/conf/jaas.conf");
+        assertThat(config.access().required()).isEmpty();
+        assertThat(config.zooKeeperWords()).containsExactly("srvr", "mntr", "ruok");
+        assertThat(config.peers()).hasToString("0.0.0.0:2888");
+        assertThat(config.admin()).hasToString("0.0.0.0:9141");
+    }
+
+    @Test
+    void confluentGetsNoPlainPort() throws IOException {
+        ServerConfig config = sample("confluent");
+
+        assertThat(config.zooKeeper()).isNull();
+        assertThat(config.tls().certificatesRequired()).isTrue();
+        assertThat(config.tls().zooKeeper().protocols()).containsExactly("TLSv1.3");
+        assertThat(config.access().operators()).containsExactly(new Identity("x509", "CN=admin,O=Example"));
+        assertThat(config.clients()).hasToString("localhost:7401");
+    }
+
+    @Test
+    void dockerImageKeepsZooKeepersDefaults() throws IOException {
+        ServerConfig config = sample("docker");
+
+        assertThat(config.ensemble()).containsEntry(config.id(), new PeerAddress("zoo2", 2888, 7400));
+        assertThat(config.peers()).hasToString("0.0.0.0:2888");
+        assertThat(config.zooKeeper()).hasToString("0.0.0.0:2181");
+        assertThat(config.zooKeeperWords()).containsExactly("srvr");
+        assertThat(config.connectionsPerAddressMax()).isEqualTo(60);
+        assertThat(config.admin()).hasToString("0.0.0.0:8080");
+    }
+
+    @Test
+    void restrictionsAreConverted() throws IOException {
+        String digest = "DigestAuthenticationProvider.superDigest=super:xQJmxLMiHGwaqBvst5y6rkB6HQs=";
+        ServerConfig sasl = standalone("sessionRequireClientSASLAuth=true", "superUser.1=root", digest);
+
+        assertThat(sasl.access().required()).containsExactly("sasl");
+        assertThat(sasl.access().operators()).containsExactly(new Identity("sasl", "root"));
+        assertThat(standalone(digest).access().operators()).hasSize(1);
+        assertThat(standalone("enforce.auth.enabled=true", "enforce.auth.schemes=x509, sasl")
+                        .access()
+                        .required())
+                .containsOnly("sasl", "x509");
+        assertThat(standalone("admin.forceHttps=true").admin()).hasToString("127.0.0.1:8080");
+        assertThat(converted("clientPort=2181\nskipACL=yes\naudit.enable=true"))
+                .contains("audit: on")
+                .anyMatch(line -> line.contains("enforceAcls=0"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ssl.crl=true",
+                "ssl.quorum.ocsp=true\nsslQuorum=true",
+                "ssl.clientHostnameVerification=true",
+                "ssl.clientAuth=need # comment",
+                "ssl.enabledProtocols=TLSv1",
+                "ssl.keyStore.type=BCFKS",
+                "quorum.auth.serverRequireSasl=true",
+                "authProvider.1=com.example.Provider",
+                "enforce.auth.schemes=digest\nenforce.auth.enabled=true",
+                "DigestAuthenticationProvider.enabled=false",
+                "sessionRequireClientSASLAuth=yes",
+                "sasl.serverconfig=Other",
+                "weight.1=0",
+                "server.0=c:2888:3888",
+                "server.3=c"
+            })
+    void settingThatCannotBeKeptIsRefused(String line) {
+        assertThatThrownBy(
+                        () -> converted("secureClientPort=2281\nserver.1=a:2888:3888\nserver.2=b:2888:3888\n" + line))
+                .hasMessageContaining(line.substring(0, line.indexOf('=')));
+    }
+
+    @Test
+    void systemPropertiesApplyAsInZooKeeper() throws IOException {
+        Files.writeString(directory.resolve("java.env"), """
+            # JVMFLAGS=-Dzookeeper.superUser=old
+            SERVER_JVMFLAGS="-Dzookeeper.sessionRequireClientSASLAuth=true -Djute.maxbuffer=0x200000 \\
+              -Dzookeeper.maxCnxns=1 -Dzookeeper.secureClientPort=1 -Dzookeeper.log.dir=$LOGS \\
+              -Djava.security.auth.login.config=$CONF/jaas.conf"
+            """);
+        assertThatThrownBy(this::standalone).hasMessageContaining("-Djava.security.auth.login.config=VALUE");
+
+        ServerConfig config =
+                config(converted("clientPort=2181\nmaxCnxns=7", "-Djava.security.auth.login.config=/jaas"));
+
+        assertThat(config.access().required()).containsExactly("sasl");
+        assertThat(config.access().operators()).isEmpty();
+        assertThat(config.zooKeeperRequestBytesMax()).isEqualTo(2 << 20);
+        assertThat(config.connectionsMax()).isEqualTo(7);
+        assertThat(config.tls()).isNull();
+    }
+
+    @Test
+    void eachServerKeepsItsOwnClientAddress() throws IOException {
+        String text = "dataDir=" + directory + "\nserver.1=a:2888:3888;127.0.0.1:2181\nserver.2=b:2888:3888;2182";
+        assertThatThrownBy(() -> converted(text)).hasMessageContaining("--id");
+
+        Files.writeString(directory.resolve("myid"), "1\n");
+        assertThat(config(converted(text)).zooKeeper()).hasToString("127.0.0.1:2181");
+        assertThat(config(converted(text, "--id", "2")).zooKeeper()).hasToString("0.0.0.0:2182");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"$HOME/$x", "a${b}$${c", "file:x", "a: \"b\" #ü", "007007"})
+    void passwordsSurviveLiterallyAndAreNotLogged(String password) throws IOException {
+        ServerConfig config = standalone("secureClientPort=2281", "ssl.keyStore.password=" + password);
+
+        assertThat(config.tls().files().keyPassword().text()).isEqualTo(password);
+        assertThat(config.toString()).doesNotContain(password);
     }
 }

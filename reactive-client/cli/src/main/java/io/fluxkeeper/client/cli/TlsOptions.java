@@ -23,7 +23,7 @@ final class TlsOptions implements Consumer<FluxkeeperClientBuilder> {
             order = 16,
             paramLabel = "FILE",
             defaultValue = "${env:FLUXKEEPER_CA}",
-            description = "Connect over TLS, trusting these CA certificates (PEM).")
+            description = "Connect over TLS, trusting these CA certificates.")
     private @Nullable Path ca;
 
     @Option(
@@ -32,7 +32,7 @@ final class TlsOptions implements Consumer<FluxkeeperClientBuilder> {
             order = 17,
             paramLabel = "FILE",
             defaultValue = "${env:FLUXKEEPER_CERT}",
-            description = "The client certificate, for peers that request one (PEM).")
+            description = "The client certificate, for peers that request one.")
     private @Nullable Path certificate;
 
     @Option(
@@ -77,6 +77,7 @@ final class TlsOptions implements Consumer<FluxkeeperClientBuilder> {
             Path ownKey = key;
             builder.certificate(own, ownKey != null && given(ownKey) ? ownKey : own);
         }
+        builder.tlsPasswords(System.getenv("FLUXKEEPER_KEY_PASSWORD"), System.getenv("FLUXKEEPER_CA_PASSWORD"));
         if (serverName != null) {
             builder.tlsServerName(serverName);
         }

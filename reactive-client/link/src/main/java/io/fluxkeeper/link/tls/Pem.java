@@ -1,11 +1,8 @@
 package io.fluxkeeper.link.tls;
 
-import io.fluxkeeper.link.file.FileErrors;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -19,14 +16,15 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.crypto.Cipher;
+import javax.crypto.EncryptedPrivateKeyInfo;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
 
 /** Reads certificates and private keys from PEM files. Like OpenSSL, it ignores text between the blocks. */
 final class Pem {
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
-
-    /** Larger files are rejected as not being PEM files. */
-    private static final long BYTES_MAX = 4 << 20;
 
     private record Block(String kind, byte[] content) {}
 
@@ -56,7 +54,7 @@ final class Pem {
     }
 
     /** Returns the file's first private key, which may be in PKCS#8, PKCS#1 or SEC 1 format. */
-    static PrivateKey privateKey(Path file) {
+    static PrivateKey privateKey(Path file, Password password) {
         for (Block block : blocks(file)) {
             switch (block.kind) {
                 case "PRIVATE KEY" -> {
@@ -68,15 +66,34 @@ final class Pem {
                 case "EC PRIVATE KEY" -> {
                     return key(file, ofElliptic(file, block.content));
                 }
-                case "ENCRYPTED PRIVATE KEY" ->
-                    throw new TlsFileException(
-                            file,
-                            "is encrypted; decrypt it with openssl pkey, and make it readable only by the user that runs the peer",
-                            null);
+                case "ENCRYPTED PRIVATE KEY" -> {
+                    return key(file, decrypt(file, block.content, password.read()));
+                }
                 default -> {} // certificates may be in the same file
             }
         }
         throw new TlsFileException(file, "has no private key in PEM format (BEGIN PRIVATE KEY)", null);
+    }
+
+    private static byte[] decrypt(Path file, byte[] content, char[] password) {
+        try {
+            EncryptedPrivateKeyInfo info = new EncryptedPrivateKeyInfo(content);
+            // Java 17 names the cipher of a PBES2 key only in its parameters.
+            String algorithm =
+                    info.getAlgName().equals("PBES2") ? String.valueOf(info.getAlgParameters()) : info.getAlgName();
+            Cipher cipher = Cipher.getInstance(algorithm);
+            cipher.init(
+                    Cipher.DECRYPT_MODE,
+                    SecretKeyFactory.getInstance(algorithm).generateSecret(new PBEKeySpec(password)),
+                    info.getAlgParameters());
+            return info.getKeySpec(cipher).getEncoded();
+        } catch (IOException | GeneralSecurityException failure) {
+            throw new TlsFileException(
+                    file,
+                    "is encrypted, and the password is missing or wrong, or the cipher is not supported;"
+                            + " set the password, or decrypt the key with openssl pkey",
+                    failure);
+        }
     }
 
     private static byte[] ofElliptic(Path file, byte[] content) {
@@ -127,17 +144,7 @@ final class Pem {
      * save files that way.
      */
     private static String text(Path file) {
-        byte[] bytes;
-        try {
-            if (Files.size(file) > BYTES_MAX) {
-                throw new TlsFileException(file, "is too large to be a PEM file", null);
-            }
-            bytes = Files.readAllBytes(file);
-        } catch (NoSuchFileException absent) {
-            throw new TlsFileException(file, "does not exist", absent);
-        } catch (IOException unreadable) {
-            throw new TlsFileException(file, "cannot be read: " + FileErrors.reason(unreadable), unreadable);
-        }
+        byte[] bytes = TlsFiles.read(file);
         boolean wide = bytes.length > 1
                 && ((bytes[0] & 0xff) == 0xff && (bytes[1] & 0xff) == 0xfe
                         || (bytes[0] & 0xff) == 0xfe && (bytes[1] & 0xff) == 0xff);

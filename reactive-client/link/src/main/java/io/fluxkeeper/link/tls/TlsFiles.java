@@ -1,25 +1,23 @@
 package io.fluxkeeper.link.tls;
 
-import io.netty.handler.ssl.ClientAuth;
+import io.fluxkeeper.link.file.FileErrors;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
-import java.security.PublicKey;
-import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The PEM files of one end of a connection.
+ * The TLS files of one end of a connection, each in PEM, PKCS#12 or JKS format.
  *
- * @param certificate this end's certificate and its chain; null for none
+ * @param certificate this end's certificate and its chain, in any order; null for none
  * @param key the certificate's private key, which may be in the same file
  * @param ca the authorities trusted to issue the remote certificate. If null, a client uses the JVM's trust store and a
  *     server does not request client certificates
@@ -27,9 +25,10 @@ import org.jspecify.annotations.Nullable;
 public record TlsFiles(
         @Nullable Path certificate,
         @Nullable Path key,
-        @Nullable Path ca) {
-    /** Test data that is signed to check that a key matches its certificate. */
-    private static final byte[] PROBE = {1, 2, 3};
+        @Nullable Path ca,
+        Password keyPassword,
+        Password caPassword) {
+    private static final long BYTES_MAX = 4 << 20;
 
     public TlsFiles {
         if ((certificate == null) != (key == null)) {
@@ -37,104 +36,61 @@ public record TlsFiles(
         }
     }
 
-    /** The file names, for logging. */
-    String describe() {
-        return Stream.of(certificate, key, ca)
+    public TlsFiles(@Nullable Path certificate, @Nullable Path key, @Nullable Path ca) {
+        this(certificate, key, ca, Password.NONE, Password.NONE);
+    }
+
+    List<Path> paths() {
+        return Stream.of(certificate, key, ca, keyPassword.file(), caPassword.file())
                 .filter(Objects::nonNull)
                 .distinct()
-                .map(Path::toString)
-                .collect(Collectors.joining(", "));
+                .toList();
     }
 
-    /**
-     * Returns this end's certificates in file order; empty if no file is configured.
-     *
-     * @throws TlsFileException if the file is unusable
-     */
-    public List<X509Certificate> ownCertificates() {
-        return certificate == null ? List.of() : Pem.certificates(certificate);
+    /** The file names, for logging. */
+    public String describe() {
+        return paths().stream().map(Path::toString).collect(Collectors.joining(", "));
     }
 
-    /** Returns the CA certificates in file order; empty if no file is configured. */
-    public List<X509Certificate> authorities() {
-        return ca == null ? List.of() : Pem.certificates(ca);
+    /** @throws TlsFileException if a file cannot be used */
+    public TlsMaterial load() {
+        if (certificate == null || key == null) {
+            return new TlsMaterial(null, List.of(), authorities());
+        }
+        KeyStoreFile store = KeyStoreFile.open(certificate, keyPassword);
+        List<X509Certificate> certificates = store == null ? Pem.certificates(certificate) : store.allCertificates();
+        KeyStoreFile keys = key.equals(certificate) ? store : KeyStoreFile.open(key, keyPassword);
+        PrivateKey privateKey = keys == null ? Pem.privateKey(key, keyPassword) : keys.privateKey();
+        List<X509Certificate> chain = CertificateChains.of(privateKey, certificates);
+        if (chain.isEmpty()) {
+            throw new TlsFileException(key, "is not the key of the certificate in " + certificate, null);
+        }
+        return new TlsMaterial(privateKey, chain, authorities());
     }
 
-    private record KeyAndChain(PrivateKey key, X509Certificate[] chain) {}
+    private List<X509Certificate> authorities() {
+        if (ca == null) {
+            return List.of();
+        }
+        KeyStoreFile store = KeyStoreFile.open(ca, caPassword);
+        return store == null ? Pem.certificates(ca) : store.trusted();
+    }
 
-    /**
-     * A client context for TLS 1.3. The caller must enable host name verification, as {@link ClientTls} does.
-     *
-     * @throws TlsFileException if a file cannot be used
-     */
+    /** Loads the files into a {@linkplain TlsMaterial#forClient client context}. */
     public SslContext forClient() {
-        SslContextBuilder builder = SslContextBuilder.forClient().protocols("TLSv1.3");
-        KeyAndChain own = loadKeyAndChain();
-        if (own != null) {
-            builder.keyManager(own.key, own.chain);
-        }
-        return built(trusting(builder));
+        return load().forClient();
     }
 
-    /**
-     * Builds a server context.
-     *
-     * @param clients whether clients must present a certificate; ignored without {@link #ca}
-     * @throws TlsFileException if a file is unusable
-     */
-    public SslContext forServer(ClientAuth clients, String... protocols) {
-        KeyAndChain own = loadKeyAndChain();
-        if (own == null) {
-            throw new IllegalArgumentException("a TLS server needs a certificate and its key");
-        }
-        SslContextBuilder builder =
-                SslContextBuilder.forServer(own.key, own.chain).protocols(protocols);
-        return built(trusting(builder.clientAuth(ca == null ? ClientAuth.NONE : clients)));
-    }
-
-    private SslContextBuilder trusting(SslContextBuilder builder) {
-        return ca == null ? builder : builder.trustManager(Pem.certificates(ca));
-    }
-
-    private SslContext built(SslContextBuilder builder) {
+    static byte[] read(Path file) {
         try {
-            return builder.build();
-        } catch (SSLException refused) {
-            throw new IllegalArgumentException(
-                    "cannot create a TLS context from these files: " + refused.getMessage(), refused);
-        }
-    }
-
-    private @Nullable KeyAndChain loadKeyAndChain() {
-        Path certificateFile = certificate;
-        Path keyFile = key;
-        if (certificateFile == null || keyFile == null) {
-            return null;
-        }
-        List<X509Certificate> chain = Pem.certificates(certificateFile);
-        PrivateKey ofCertificate = Pem.privateKey(keyFile);
-        if (!keyMatches(ofCertificate, chain.get(0).getPublicKey())) {
-            throw new TlsFileException(keyFile, "is not the key of the certificate in " + certificateFile, null);
-        }
-        return new KeyAndChain(ofCertificate, chain.toArray(X509Certificate[]::new));
-    }
-
-    private static boolean keyMatches(PrivateKey key, PublicKey certified) {
-        String algorithm = switch (key.getAlgorithm()) {
-            case "RSA" -> "SHA256withRSA";
-            case "EC" -> "SHA256withECDSA";
-            default -> key.getAlgorithm();
-        };
-        try {
-            Signature signature = Signature.getInstance(algorithm);
-            signature.initSign(key);
-            signature.update(PROBE);
-            byte[] signed = signature.sign();
-            signature.initVerify(certified);
-            signature.update(PROBE);
-            return signature.verify(signed);
-        } catch (GeneralSecurityException ofAnotherKind) {
-            return false;
+            if (Files.size(file) > BYTES_MAX) {
+                throw new TlsFileException(file, "is too large to be a PEM file or key store", null);
+            }
+            return Files.readAllBytes(file);
+        } catch (NoSuchFileException absent) {
+            throw new TlsFileException(file, "does not exist", absent);
+        } catch (IOException unreadable) {
+            throw new TlsFileException(file, "cannot be read: " + FileErrors.reason(unreadable), unreadable);
         }
     }
 }

@@ -1,4 +1,4 @@
-/** TLS contexts for clients and servers, loaded from PEM certificates and keys in the common formats. */
+/** TLS contexts for clients and servers, loaded from PEM files and key stores. */
 @NullMarked
 package io.fluxkeeper.link.tls;
 

@@ -51,10 +51,10 @@ class PemTest {
         byte[] pkcs8 = key.getEncoded();
 
         Files.writeString(file, pem("PRIVATE KEY", pkcs8));
-        assertThat(Pem.privateKey(file)).isEqualTo(key);
+        assertThat(Pem.privateKey(file, Password.NONE)).isEqualTo(key);
 
         Files.writeString(file, pem("RSA PRIVATE KEY", Arrays.copyOfRange(pkcs8, PKCS_1_AT, pkcs8.length)));
-        assertThat(Pem.privateKey(file)).isEqualTo(key);
+        assertThat(Pem.privateKey(file, Password.NONE)).isEqualTo(key);
     }
 
     /** The format of {@code openssl ecparam -genkey}: a separate block with the curve precedes the key. */
@@ -75,7 +75,7 @@ class PemTest {
 
         Files.writeString(file, pem("EC PARAMETERS", curve) + pem("EC PRIVATE KEY", sec1.toByteArray()));
 
-        assertThat(((ECPrivateKey) Pem.privateKey(file)).getS()).isEqualTo(key.getS());
+        assertThat(((ECPrivateKey) Pem.privateKey(file, Password.NONE)).getS()).isEqualTo(key.getS());
     }
 
     @Test
@@ -84,11 +84,11 @@ class PemTest {
         String text = "what openssl says before\n" + pem("PRIVATE KEY", key.getEncoded());
 
         Files.writeString(file, "\ufeff" + text.replaceAll("\r?\n", "\r\n"));
-        assertThat(Pem.privateKey(file)).isEqualTo(key);
+        assertThat(Pem.privateKey(file, Password.NONE)).isEqualTo(key);
         Files.writeString(file, text, StandardCharsets.UTF_16);
-        assertThat(Pem.privateKey(file)).isEqualTo(key);
+        assertThat(Pem.privateKey(file, Password.NONE)).isEqualTo(key);
         Files.writeString(file, text.replace("\n", "\n  ").strip());
-        assertThat(Pem.privateKey(file)).isEqualTo(key);
+        assertThat(Pem.privateKey(file, Password.NONE)).isEqualTo(key);
     }
 
     @ParameterizedTest
@@ -105,7 +105,7 @@ class PemTest {
         String[] parts = textAndReason.split("\\|", 2);
         Files.writeString(file, parts[0]);
 
-        assertThatThrownBy(() -> Pem.privateKey(file))
+        assertThatThrownBy(() -> Pem.privateKey(file, Password.NONE))
                 .isInstanceOf(TlsFileException.class)
                 .hasMessageStartingWith(file + parts[1].stripTrailing());
         assertThatThrownBy(() -> Pem.certificates(file)).hasMessageStartingWith(file + " has ");

@@ -5,6 +5,7 @@ import static io.fluxkeeper.server.peer.TestPeer.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fluxkeeper.link.tls.ReloadingTlsContexts;
 import io.fluxkeeper.link.tls.TlsFiles;
 import io.fluxkeeper.server.TestPorts;
 import io.fluxkeeper.server.loop.PeerMeters;
@@ -57,7 +58,9 @@ class PeerTlsTest {
     private static TestPeer.Options options(String use) {
         TestPeer.Options options = new TestPeer.Options();
         options.peers = 2;
-        options.tls = use.equals("off") ? PeerTls.OFF : PeerTls.of(ofPeers, use.equals("both"));
+        options.tls = use.equals("off")
+                ? PeerTls.OFF
+                : PeerTls.of(new ReloadingTlsContexts(ofPeers, List.of()), use.equals("both"));
         return options;
     }
 

@@ -2,6 +2,7 @@ package io.fluxkeeper.server.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fluxkeeper.link.tls.ReloadingTlsContexts;
 import io.fluxkeeper.link.tls.TlsFiles;
 import io.fluxkeeper.server.loop.PeerMeters;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,15 +27,14 @@ class CertificateExpiryTest {
         Path own = Files.copy(forDays, directory.resolve("own.pem"));
         Path ca = Files.writeString(
                 directory.resolve("both.pem"), Files.readString(forMonths) + Files.readString(forDays));
-        CertificateExpiry expiry = new CertificateExpiry(new TlsFiles(own, own, ca));
-        expiry.read();
-        expiry.registerMeters(new PeerMeters(registry, 1));
+        ReloadingTlsContexts tls = new ReloadingTlsContexts(new TlsFiles(own, own, ca), List.of());
+        CertificateExpiry.register(tls, new PeerMeters(registry, 1), "");
 
         assertThat(daysLeft("certificate")).isBetween(2L, 3L);
         assertThat(daysLeft("ca")).isBetween(89L, 90L); // the CA, which ends every certificate's chain
 
         Files.copy(forMonths, own, StandardCopyOption.REPLACE_EXISTING);
-        expiry.read();
+        tls.reloadIfChanged();
         assertThat(daysLeft("certificate")).isBetween(59L, 60L);
     }
 

@@ -3,7 +3,7 @@ package io.fluxkeeper.server.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.fluxkeeper.link.tls.ReloadingTlsContext;
+import io.fluxkeeper.link.tls.ReloadingTlsContexts;
 import io.fluxkeeper.link.tls.TlsFiles;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,17 +26,14 @@ class ReloadedTlsTest {
         Path certificate = Files.copy(first, directory.resolve("certificate"));
         Path key = Files.copy(first, directory.resolve("key"));
         TlsFiles files = new TlsFiles(certificate, key, null);
-        AtomicInteger reads = new AtomicInteger();
         try (ReloadedTls tls = new ReloadedTls(
-                new ReloadingTlsContext(files, () -> {
-                    reads.incrementAndGet();
-                    return files.forServer(ClientAuth.NONE, "TLSv1.3");
-                }),
+                new ReloadingTlsContexts(files, PortTls.CHECKS),
+                material -> material.forServer(ClientAuth.NONE, "TLSv1.3"),
                 Duration.ofMillis(10))) {
             SslContext before = tls.context();
 
             Files.copy(second, certificate, StandardCopyOption.REPLACE_EXISTING);
-            await().until(() -> reads.get() >= 2);
+            tls.source().reloadIfChanged();
             assertThat(tls.context()).isSameAs(before);
 
             Files.copy(second, key, StandardCopyOption.REPLACE_EXISTING);

@@ -1,0 +1,72 @@
+package io.fluxkeeper.link.tls;
+
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds a reason for which the other end of a connection would reject this end's certificate. */
+@FunctionalInterface
+public interface CertificateCheck {
+    /** The certificate is within its validity period. */
+    CertificateCheck CURRENT = material -> outOfDate(material.chain().stream().limit(1));
+
+    /** Separate from {@link #CURRENT}, because a chain that ends in an expired root can still work. */
+    CertificateCheck ISSUERS_CURRENT =
+            material -> outOfDate(material.chain().stream().skip(1));
+
+    CertificateCheck SERVER_AUTH = material -> missingUsage(material, "serverAuth", "1.3.6.1.5.5.7.3.1");
+    CertificateCheck CLIENT_AUTH = material -> missingUsage(material, "clientAuth", "1.3.6.1.5.5.7.3.2");
+
+    /** The chain leads to a certificate in this end's CA file. */
+    CertificateCheck TRUSTED = material -> material.chain().stream()
+                    .anyMatch(own -> material.authorities().stream()
+                            .anyMatch(ca -> own.equals(ca) || CertificateChains.isIssuedBy(own, ca)))
+            ? null
+            : material + " is not issued by a CA in the CA file, or an intermediate certificate is missing";
+
+    /** Returns the reason, or null if the check passes. */
+    @Nullable
+    String problem(TlsMaterial material);
+
+    /** Returns the reason of the first check that fails, or null. */
+    static @Nullable String firstProblem(List<CertificateCheck> checks, TlsMaterial material) {
+        return checks.stream()
+                .map(check -> check.problem(material))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static @Nullable String outOfDate(Stream<X509Certificate> certificates) {
+        return certificates
+                .filter(each -> !CertificateChains.isCurrent(each))
+                .findFirst()
+                .map(each -> {
+                    Instant end = each.getNotAfter().toInstant();
+                    return "the certificate of "
+                            + each.getSubjectX500Principal().getName()
+                            + (end.isBefore(Instant.now())
+                                    ? " expired at " + end
+                                    : " is not valid before "
+                                            + each.getNotBefore().toInstant());
+                })
+                .orElse(null);
+    }
+
+    private static @Nullable String missingUsage(TlsMaterial material, String name, String oid) {
+        String anyUsage = "2.5.29.37.0";
+        try {
+            List<String> usages =
+                    material.chain().isEmpty() ? null : material.chain().get(0).getExtendedKeyUsage();
+            return usages == null || usages.contains(oid) || usages.contains(anyUsage)
+                    ? null
+                    : material + " lacks " + name + " in its Extended Key Usage";
+        } catch (CertificateParsingException damaged) {
+            return material + " has an unreadable Extended Key Usage";
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.fluxkeeper.link.tls;
+
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The content of {@link TlsFiles} at one moment.
+ *
+ * @param chain the key's certificate, followed by its issuers; empty without a key
+ * @param authorities empty without a CA file
+ */
+public record TlsMaterial(@Nullable PrivateKey key, List<X509Certificate> chain, List<X509Certificate> authorities) {
+    /** A client context for TLS 1.3. The caller must enable host name verification, as {@link ClientTls} does. */
+    public SslContext forClient() {
+        SslContextBuilder builder = SslContextBuilder.forClient().protocols("TLSv1.3");
+        return build(key == null ? builder : builder.keyManager(key, chain));
+    }
+
+    /**
+     * Builds a server context.
+     *
+     * @param clients whether clients must present a certificate; ignored without authorities
+     */
+    public SslContext forServer(ClientAuth clients, String... protocols) {
+        if (key == null) {
+            throw new IllegalArgumentException("a TLS server needs a certificate and its key");
+        }
+        return build(SslContextBuilder.forServer(key, chain)
+                .protocols(protocols)
+                .clientAuth(authorities.isEmpty() ? ClientAuth.NONE : clients));
+    }
+
+    private SslContext build(SslContextBuilder builder) {
+        try {
+            return (authorities.isEmpty() ? builder : builder.trustManager(authorities)).build();
+        } catch (SSLException refused) {
+            throw new IllegalArgumentException(
+                    "cannot create a TLS context from these files: " + refused.getMessage(), refused);
+        }
+    }
+
+    /** Omits the private key. */
+    @Override
+    public String toString() {
+        return chain.isEmpty()
+                ? "no certificate"
+                : "the certificate of " + chain.get(0).getSubjectX500Principal().getName();
+    }
+}

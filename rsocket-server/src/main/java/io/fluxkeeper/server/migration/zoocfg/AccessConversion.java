@@ -1,0 +1,94 @@
+package io.fluxkeeper.server.migration.zoocfg;
+
+import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.IdentityFormat;
+import io.fluxkeeper.server.config.ConfigKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/** Converts authentication, super users and auditing. */
+record AccessConversion(SourceSettings source, ConvertedConfig target) {
+    private static final Pattern BUILT_IN =
+            Pattern.compile("org\\.apache\\.zookeeper\\.server\\.auth\\.(SASL|X509|Digest|IP)AuthenticationProvider");
+
+    void convert() {
+        List<String> required = requiredSchemes();
+        sasl(required.contains("sasl"));
+        operators(required);
+        if (source.flag("audit.enable")) {
+            target.set(ConfigKey.AUDIT, "on");
+        }
+        if (source.text("skipACL", "no").equals("yes")) {
+            target.note("skipACL", "ACLs are enforced until an operator runs `fluxkeeper settings enforceAcls=0`");
+        }
+    }
+
+    private List<String> requiredSchemes() {
+        List<String> schemes = source.list("enforce.auth.schemes");
+        boolean enforced = source.flag("enforce.auth.enabled");
+        if (source.flag("sessionRequireClientSASLAuth")) { // it overrides the other two keys
+            schemes = List.of("sasl");
+        } else if (!enforced || schemes.contains("ip")) { // every client has an ip identity
+            return List.of();
+        }
+        if (!schemes.isEmpty() && Set.of("sasl", "x509").containsAll(schemes)) {
+            target.set(ConfigKey.REQUIRED, String.join(",", schemes));
+        } else {
+            target.refuse(
+                    "enforce.auth.schemes",
+                    "list only sasl and x509; digest cannot be required, since any client can make one up");
+        }
+        return schemes;
+    }
+
+    private void sasl(boolean required) {
+        boolean used = required;
+        for (String name : source.names("authProvider\\..*")) {
+            String provider = source.text(name, "");
+            if (!BUILT_IN.matcher(provider).matches()) {
+                target.refuse(
+                        name,
+                        "the provider \"" + provider + "\" is not supported; move its clients to sasl, x509 or digest");
+            }
+            used |= provider.contains(".SASL");
+        }
+        String jaas = source.text(SourceSettings.JAAS);
+        if (used || jaas != null) {
+            target.setFile(
+                    ConfigKey.JAAS,
+                    jaas == null ? null : jaas.replaceFirst("^=?(file:(//)?)?", ""),
+                    SourceSettings.JAAS,
+                    "jaas.conf");
+        }
+        for (ConfigKey<Boolean> key : List.of(ConfigKey.REMOVE_HOST, ConfigKey.REMOVE_REALM)) {
+            if (source.flag(key.name())) {
+                target.set(key, true);
+            }
+        }
+    }
+
+    private void operators(List<String> required) {
+        Map<String, String> schemes = new TreeMap<>(Map.of(
+                "DigestAuthenticationProvider.superDigest", "digest", "X509AuthenticationProvider.superUser", "x509"));
+        source.names("superUser(\\..*)?").forEach(name -> schemes.put(name, "sasl"));
+        List<String> operators = new ArrayList<>();
+        schemes.forEach((name, scheme) -> {
+            String id = source.text(name);
+            if (id != null && (required.isEmpty() || required.contains(scheme))) {
+                operators.add(IdentityFormat.format(new Identity(scheme, id)));
+            } else if (id != null) {
+                target.note(
+                        name,
+                        "left out of access.super, where it would be admitted without "
+                                + String.join(" or ", required));
+            }
+        });
+        if (!operators.isEmpty()) {
+            target.set(ConfigKey.SUPER, String.join(",", operators));
+        }
+    }
+}

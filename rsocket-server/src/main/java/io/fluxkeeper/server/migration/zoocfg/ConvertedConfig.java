@@ -1,0 +1,92 @@
+package io.fluxkeeper.server.migration.zoocfg;
+
+import io.fluxkeeper.core.TerminalOutput;
+import io.fluxkeeper.core.znode.IdentityFormat;
+import io.fluxkeeper.server.config.ConfigKey;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the keys, comments and refusals of a conversion, and writes the YAML file. */
+final class ConvertedConfig {
+    /** The text after each key's colon. */
+    private final Map<ConfigKey<?>, String> values = new HashMap<>();
+
+    private final List<String> notes = new ArrayList<>();
+    private final List<String> refusals = new ArrayList<>();
+
+    static boolean accepts(ConfigKey<?> key, String value) {
+        try {
+            Object unused = key.parser().apply(value);
+            return true;
+        } catch (IllegalArgumentException invalid) {
+            return false;
+        }
+    }
+
+    /** Sets a literal value, or refuses it if a peer would. */
+    void set(ConfigKey<?> key, Object value) {
+        String text = value.toString();
+        if (!accepts(key, text)) {
+            refuse(key.name(), "\"" + text + "\" is not allowed; use " + key.allowed());
+        }
+        // A peer expands ${NAME} and, at the start of a path segment, $NAME. Only a default value escapes the latter.
+        String escaped = text.replace("${", "$${")
+                .replaceAll("(?<=^|/)\\$(?=[A-Za-z_])", Matcher.quoteReplacement("${DOLLAR_SIGN:$}"));
+        boolean plain = text.matches("[\\w/][\\w./,-]*") && !text.equalsIgnoreCase("null");
+        setYaml(key, plain ? text : IdentityFormat.quote(escaped));
+    }
+
+    /** Sets a value that is already YAML, and may use variables or begin on the next line. */
+    void setYaml(ConfigKey<?> key, String yaml) {
+        values.put(key, yaml.startsWith("\n") ? yaml : " " + yaml);
+    }
+
+    /** Sets a required file. If it is unknown, a conventional path stands in, so that no peer starts without it. */
+    void setFile(ConfigKey<Path> key, @Nullable String path, String source, String standIn) {
+        set(key, path == null ? "/etc/fluxkeeper/" + standIn : path);
+        if (path == null) {
+            note(
+                    source,
+                    "not found, so " + key.name() + " is a placeholder; convert again with ZooKeeper's -D options");
+        }
+    }
+
+    void note(String subject, String text) {
+        note(subject + ": " + text);
+    }
+
+    void note(String text) {
+        notes.add("# " + TerminalOutput.escape(text.replaceAll("\\R", " ")));
+    }
+
+    void refuse(String subject, String why) {
+        refusals.add(subject + ": " + why);
+    }
+
+    /** @throws IllegalArgumentException with all refusals, if there are any */
+    List<String> lines() {
+        if (!refusals.isEmpty()) {
+            throw new IllegalArgumentException(String.join(". ", refusals));
+        }
+        Map<String, String> sections = new LinkedHashMap<>();
+        for (ConfigKey<?> key : ConfigKey.all()) {
+            String value = values.get(key);
+            if (value != null) {
+                String[] path = key.name().split("\\.", 2);
+                sections.merge(path[0], path.length == 1 ? value : "\n  " + path[1] + ":" + value, String::concat);
+            }
+        }
+        return Stream.concat(
+                        sections.entrySet().stream()
+                                .flatMap(section -> (section.getKey() + ":" + section.getValue()).lines()),
+                        notes.stream())
+                .toList();
+    }
+}

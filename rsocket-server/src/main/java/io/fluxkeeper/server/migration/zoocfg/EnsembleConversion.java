@@ -1,0 +1,132 @@
+package io.fluxkeeper.server.migration.zoocfg;
+
+import io.fluxkeeper.server.config.ConfigKey;
+import io.fluxkeeper.server.config.HostPort;
+import io.fluxkeeper.server.config.ServerConfig;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Converts the members, and finds the one whose configuration this is. */
+final class EnsembleConversion {
+    private final SourceSettings source;
+    private final ConvertedConfig target;
+    private final List<ServerLine> servers;
+    private final @Nullable ServerLine own;
+
+    /** @param givenId null to look for the id in the data directory */
+    EnsembleConversion(SourceSettings source, ConvertedConfig target, @Nullable Integer givenId) throws IOException {
+        this.source = source;
+        this.target = target;
+        this.servers = source.names("server\\.-?\\d+").stream()
+                .map(name -> ServerLine.parse(source, name))
+                .sorted(Comparator.comparingInt(ServerLine::id))
+                .toList();
+        Integer id = givenId != null ? givenId : findId(source, servers);
+        this.own = servers.stream()
+                .filter(server -> id != null && server.id() == id)
+                .findFirst()
+                .orElse(null);
+        if (id != null && own == null && !servers.isEmpty()) {
+            target.refuse("server." + id, "there is no such line; pass this server's --id");
+        }
+    }
+
+    private static @Nullable Integer findId(SourceSettings source, List<ServerLine> servers) throws IOException {
+        for (ServerLine server : servers) {
+            if (servers.size() == 1 || ServerLine.isWildcard(server.quorum())) { // only a server's own line can say so
+                return server.id();
+            }
+        }
+        Path file = Path.of(source.text("dataDir", ""), "myid");
+        String id = Files.isReadable(file)
+                ? Files.readString(file, StandardCharsets.ISO_8859_1).strip()
+                : "";
+        return id.matches("\\d{1,9}") ? Integer.valueOf(id) : null;
+    }
+
+    /** The client address in this server's line, or null. */
+    @Nullable
+    HostPort clientAddress() {
+        return ofOwn(server -> Optional.ofNullable(server.clients()), Optional.<HostPort>empty())
+                .orElse(null);
+    }
+
+    /** Returns a property of this server. The id need not be known if all servers agree. */
+    private <T> T ofOwn(Function<ServerLine, T> property, T standalone) {
+        List<T> values = (own == null ? servers : List.of(own))
+                .stream().map(property).distinct().toList();
+        if (values.size() > 1) {
+            throw new IllegalArgumentException(
+                    "the servers listen at different addresses; convert once per server, with its --id");
+        }
+        return values.isEmpty() ? standalone : values.get(0);
+    }
+
+    /** Like ZooKeeper, ignores a single server's line unless standalone mode is disabled. */
+    boolean hasPeerPort() {
+        return servers.size()
+                > (source.choice("standaloneEnabled", "true", "false").equals("true") ? 1 : 0);
+    }
+
+    void convert() {
+        target.note(
+                "client",
+                "the native port is new, so it listens only on this machine. To use the command line and"
+                        + " the console across peers, protect it like the ZooKeeper ports and set its public address");
+        if (!hasPeerPort()) {
+            return;
+        }
+        target.setYaml(
+                ConfigKey.ID,
+                "${FLUXKEEPER_ID" + (own == null ? "" : ":" + own.id())
+                        + "}   # the number in the myid file of the old dataDir");
+        target.setYaml(
+                ConfigKey.ENSEMBLE,
+                servers.stream()
+                        .map(server -> "\n  " + server.id() + ": \"" + member(server) + "\"")
+                        .collect(Collectors.joining()));
+        if (!servers.stream().allMatch(server -> ServerLine.isLoopback(server.quorum()))) {
+            target.set(ConfigKey.CLIENT, new HostPort(ServerConfig.DEFAULT_CLIENTS.host(), ofOwn(this::nativePort, 0)));
+        }
+        if (source.flag("quorumListenOnAllIPs") || (own != null && ServerLine.isWildcard(own.quorum()))) {
+            target.set(
+                    ConfigKey.PEER,
+                    ServerLine.address(null, ofOwn(server -> server.quorum().port(), 0)));
+        }
+        for (ServerLine server : servers) {
+            if (ServerLine.isWildcard(server.quorum())) {
+                target.note(
+                        "server." + server.id(), "set FLUXKEEPER_HOST to the name by which the other peers reach it");
+            }
+            if (server.observer()) {
+                target.note(
+                        "peer " + server.id() + " was an observer",
+                        "once all peers are up, run `fluxkeeper ensemble " + server.id() + "=" + member(server)
+                                + ":observer`");
+            }
+        }
+    }
+
+    private String member(ServerLine server) {
+        HostPort quorum = server.quorum();
+        return (ServerLine.isWildcard(quorum) ? "${FLUXKEEPER_HOST}:" + quorum.port() : quorum) + ":"
+                + nativePort(server);
+    }
+
+    /** Servers that share a host get consecutive ports. */
+    private int nativePort(ServerLine server) {
+        return ServerConfig.DEFAULT_CLIENTS.port()
+                + (int) servers.stream()
+                        .filter(other -> other.id() < server.id()
+                                && other.quorum().host().equals(server.quorum().host()))
+                        .count();
+    }
+}

@@ -1,0 +1,125 @@
+package io.fluxkeeper.server.migration.zoocfg;
+
+import io.fluxkeeper.core.replica.contract.FifoRequest;
+import io.fluxkeeper.server.config.ConfigKey;
+import io.fluxkeeper.server.config.HostPort;
+import io.fluxkeeper.server.config.ServerConfig;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Converts the addresses and limits of the client and HTTP ports. An absent key means ZooKeeper's default. */
+record PortConversion(SourceSettings source, ConvertedConfig target) {
+    private static final int ADMIN_PORT = 8080;
+    private static final int METRICS_PORT = 7000;
+    private static final int CONNECTIONS_PER_ADDRESS = 60;
+
+    /** @param ofServerLine the client address in this server's line, or null */
+    void convert(@Nullable HostPort ofServerLine) {
+        clientPorts(ofServerLine);
+        words();
+        limits();
+        admin();
+    }
+
+    private void clientPorts(@Nullable HostPort ofServerLine) {
+        HostPort ofKeys = address("clientPort");
+        if (ofKeys != null
+                && ofServerLine != null
+                && (ofKeys.port() != ofServerLine.port()
+                        || (!ServerLine.isWildcard(ofKeys) && ServerLine.isWildcard(ofServerLine)))) {
+            target.refuse("clientPort", ofKeys + " differs from " + ofServerLine + " in the server's line; remove one");
+        }
+        HostPort plain =
+                ofServerLine == null || (ofKeys != null && !ServerLine.isWildcard(ofKeys)) ? ofKeys : ofServerLine;
+        HostPort secure = address("secureClientPort");
+        target.set(ConfigKey.ZOOKEEPER_PORT, plain == null ? "off" : plain.port());
+        if (plain != null) {
+            target.set(ConfigKey.ZOOKEEPER_ADDRESS, plain.host());
+        }
+        if (secure != null) {
+            target.set(ConfigKey.ZOOKEEPER_SECURE_PORT, secure.port());
+            target.set(ConfigKey.ZOOKEEPER_SECURE_ADDRESS, secure.host());
+        }
+        // Curator switches to advertised addresses. It must not be sent to one that it did not use before.
+        if (secure != null || ofServerLine == null || !ServerLine.isWildcard(ofServerLine)) {
+            target.set(ConfigKey.ZOOKEEPER_ADVERTISED, "off");
+        }
+    }
+
+    private @Nullable HostPort address(String portKey) {
+        int port = source.number(portKey, -1);
+        String host = source.text(portKey + "Address");
+        if (port < 0 && host != null) {
+            target.refuse(portKey + "Address", "it is set without " + portKey);
+        }
+        return port < 0 ? null : ServerLine.address(host, port);
+    }
+
+    private void words() {
+        String key = "4lw.commands.whitelist";
+        Set<String> words = new LinkedHashSet<>(List.of("srvr")); // ZooKeeper always enables it
+        if (source.flag("readonlymode.enabled")) {
+            words.add("isro");
+            target.note("readonlymode.enabled", "not supported; a peer without a quorum disconnects ZooKeeper clients");
+        }
+        if (source.list(key).contains("*")) {
+            target.note(key, "not needed; all supported four-letter words are enabled by default");
+            return;
+        }
+        for (String word : source.list(key)) {
+            if (ConvertedConfig.accepts(ConfigKey.ZOOKEEPER_WORDS, "srvr," + word)) {
+                words.add(word);
+            } else {
+                target.note(key, word + " is not supported");
+            }
+        }
+        target.set(ConfigKey.ZOOKEEPER_WORDS, String.join(",", words));
+    }
+
+    private void limits() {
+        target.set(ConfigKey.CONNECTIONS_PER_ADDRESS_MAX, source.number("maxClientCnxns", CONNECTIONS_PER_ADDRESS));
+        int connections = source.number("maxCnxns", -1);
+        if (connections >= 0) {
+            target.set(ConfigKey.CONNECTIONS_MAX, connections);
+        }
+        int bytes = source.number("jute.maxbuffer", -1);
+        if (bytes >= 0) {
+            target.set(ConfigKey.ZOOKEEPER_REQUEST_BYTES_MAX, Math.min(bytes, FifoRequest.BYTES_MAX));
+        }
+        if (bytes > FifoRequest.BYTES_MAX) {
+            target.note("jute.maxbuffer", "reduced to the largest supported request");
+        }
+    }
+
+    /** One port replaces both the AdminServer and the Prometheus endpoint. */
+    private void admin() {
+        boolean mentioned = !source.names("admin\\..*").isEmpty();
+        boolean enabled = source.choice("admin.enableServer", "true", "false").equals("true");
+        HostPort admin =
+                ServerLine.address(source.text("admin.serverAddress"), source.number("admin.serverPort", ADMIN_PORT));
+        HostPort metrics = ServerLine.address(
+                source.text("metricsProvider.httpHost"), source.number("metricsProvider.httpPort", METRICS_PORT));
+        String provider = source.text("metricsProvider.className", "");
+        HostPort address =
+                mentioned && enabled ? admin : provider.endsWith(".PrometheusMetricsProvider") ? metrics : null;
+        List<String> restrictions = Stream.concat(
+                        Stream.of("admin.forceHttps", "admin.needClientAuth").filter(source::flag),
+                        source.names("metricsProvider\\.httpsPort").stream())
+                .toList();
+        if (address == null) {
+            target.note("admin", "off; set it to HOST:PORT for /commands, /metrics and the console");
+            return;
+        }
+        if (!restrictions.isEmpty()) {
+            address = new HostPort(ServerConfig.DEFAULT_CLIENTS.host(), address.port());
+            target.note(
+                    String.join(", ", restrictions),
+                    "probes and /metrics never require TLS, so admin listens only on this machine");
+        }
+        target.set(ConfigKey.ADMIN, address);
+        target.note("admin", "port " + address.port() + " serves Prometheus at /metrics, and operators at /commands");
+    }
+}

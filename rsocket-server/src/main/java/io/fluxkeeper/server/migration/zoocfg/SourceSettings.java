@@ -1,0 +1,194 @@
+package io.fluxkeeper.server.migration.zoocfg;
+
+import io.fluxkeeper.core.binary.TextFileDecoder;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The effective settings of a ZooKeeper server, by their names in {@code zoo.cfg}. As in ZooKeeper, the file overrides
+ * system properties. Reading a key marks it as handled.
+ */
+final class SourceSettings {
+    static final String JAAS = "java.security.auth.login.config";
+    static final String PREFIX = "zookeeper.";
+
+    private static final long FILE_BYTES_MAX = 1 << 20;
+
+    /** The scripts that {@code zkServer.sh} sources from the configuration directory, in its order. */
+    private static final List<String> SCRIPTS = List.of("zookeeper-env.sh", "java.env");
+
+    private static final Pattern FLAG =
+            Pattern.compile("(?<![\\w-])-D([\\w.-]+)=(?:\\\\?([\"'])(.*?)\\\\?\\2|([^\\s\"']*))");
+
+    /** The system properties that affect ZooKeeper although they lack its prefix. */
+    private static final Pattern UNPREFIXED = Pattern.compile(
+            "jute\\.maxbuffer|readonlymode\\.enabled|znode\\..*|java\\.security\\..*|jdk\\.tls\\..*|com\\.sun\\.net\\.ssl\\..*");
+
+    /** ZooKeeper ignores these keys as system properties, so they must not open a port here. */
+    private static final Pattern FILE_ONLY =
+            Pattern.compile("(secureC|c)lientPort(Address)?|server\\.\\d+|portUnification"
+                    + "|quorumListenOnAllIPs|metricsProvider\\..*|maxClientCnxns|tickTime|m..SessionTimeout");
+
+    private final SortedMap<String, String> values = new TreeMap<>();
+    private final Set<String> handled = new HashSet<>();
+
+    /** The keys whose values come from a script and use shell variables. */
+    private final Set<String> unexpanded = new HashSet<>();
+
+    private final List<Path> files = new ArrayList<>();
+
+    SourceSettings(Path file, Map<String, String> systemProperties) throws IOException {
+        for (String name : SCRIPTS) {
+            if (Files.exists(file.resolveSibling(name))) {
+                readScript(file.resolveSibling(name));
+            }
+        }
+        systemProperties.forEach((name, value) -> putProperty(name, value, false));
+        readProperties(file);
+        String dynamic = text("dynamicConfigFile");
+        if (dynamic != null) {
+            Path named = file.resolveSibling(dynamic);
+            Path copied = file.resolveSibling(String.valueOf(named.getFileName()));
+            readProperties(!Files.exists(named) && Files.exists(copied) ? copied : named);
+        }
+        if (names("dataDir|clientPort|secureClientPort|server\\.\\d+").isEmpty()) {
+            throw new IOException(file + " is not a zoo.cfg: it has no dataDir=, clientPort= or server.1= line");
+        }
+    }
+
+    private void readScript(Path script) throws IOException {
+        Matcher flag = FLAG.matcher(read(script).replaceAll("\\\\\\R", "").replaceAll("(?m)(^|\\s)#.*", ""));
+        while (flag.find()) {
+            String value = flag.group(3) == null ? flag.group(4) : flag.group(3);
+            putProperty(flag.group(1), value, value.contains("$") || value.contains("`"));
+        }
+    }
+
+    private void putProperty(String property, String value, boolean needsShell) {
+        boolean prefixed = property.startsWith(PREFIX);
+        String name = prefixed ? property.substring(PREFIX.length()) : property;
+        if (prefixed
+                ? !FILE_ONLY.matcher(name).matches()
+                : UNPREFIXED.matcher(name).matches()) {
+            put(name, value);
+            if (needsShell) {
+                unexpanded.add(name);
+            }
+        }
+    }
+
+    private void readProperties(Path file) throws IOException {
+        Properties properties = new Properties();
+        properties.load(new StringReader(read(file)));
+        for (String name : properties.stringPropertyNames()) {
+            // A key with a stray character, such as a no-break space, could be a restriction that would be lost.
+            if (!name.trim().matches("\\p{Graph}*")) {
+                throw new IOException(file + ": the key \"" + name + "\" has an invisible or non-ASCII character");
+            }
+            put(name.trim(), properties.getProperty(name));
+        }
+    }
+
+    private void put(String name, String value) {
+        values.put(name, value.trim());
+        unexpanded.remove(name);
+    }
+
+    private String read(Path file) throws IOException {
+        if (Files.size(file) > FILE_BYTES_MAX) {
+            throw new IOException(file + " is too large to be a configuration file");
+        }
+        files.add(file);
+        byte[] bytes = Files.readAllBytes(file);
+        try {
+            return TextFileDecoder.decode(bytes);
+        } catch (CharacterCodingException notUnicode) {
+            return new String(bytes, StandardCharsets.ISO_8859_1);
+        }
+    }
+
+    List<Path> files() {
+        return files;
+    }
+
+    List<String> names(String regex) {
+        return values.keySet().stream()
+                .filter(Pattern.compile(regex).asMatchPredicate())
+                .toList();
+    }
+
+    List<String> unhandled() {
+        return values.keySet().stream().filter(name -> !handled.contains(name)).toList();
+    }
+
+    /** Returns null if the key is absent or empty. */
+    @Nullable
+    String text(String name) {
+        if (unexpanded.contains(name)) {
+            throw new IllegalArgumentException(name + " is set with a shell variable; pass its value as -D"
+                    + (UNPREFIXED.matcher(name).matches() ? "" : PREFIX) + name + "=VALUE");
+        }
+        handled.add(name);
+        String value = values.get(name);
+        return value == null || value.isEmpty() ? null : value;
+    }
+
+    String text(String name, String absent) {
+        return Objects.requireNonNullElse(text(name), absent);
+    }
+
+    /** Returns one of the choices, of which the first is the default. */
+    String choice(String name, String... choices) {
+        String value = text(name, choices[0]);
+        return Stream.of(choices)
+                .filter(value::equalsIgnoreCase)
+                .findFirst()
+                .orElseThrow(() -> invalid(name, String.join(" or ", choices)));
+    }
+
+    boolean flag(String name) {
+        return choice(name, "false", "true").equals("true");
+    }
+
+    /** Returns {@code absent} also for -1, which selects the default in ZooKeeper. */
+    int number(String name, int absent) {
+        String value = text(name, "-1");
+        try {
+            int number = value.startsWith("0x") ? Integer.decode(value) : Integer.parseInt(value);
+            if (number < -1) {
+                throw invalid(name, "0 or more");
+            }
+            return number == -1 ? absent : number;
+        } catch (NumberFormatException malformed) {
+            throw invalid(name, "a whole number");
+        }
+    }
+
+    List<String> list(String name) {
+        return Stream.of(text(name, "").split(",", -1))
+                .map(String::strip)
+                .filter(item -> !item.isEmpty())
+                .toList();
+    }
+
+    IllegalArgumentException invalid(String name, String expected) {
+        return new IllegalArgumentException(name + " must be " + expected + ", not \"" + values.get(name) + "\"");
+    }
+}

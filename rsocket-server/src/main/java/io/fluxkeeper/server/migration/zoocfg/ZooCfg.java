@@ -1,0 +1,85 @@
+package io.fluxkeeper.server.migration.zoocfg;
+
+import io.fluxkeeper.server.config.ConfigKey;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Converts a {@code zoo.cfg} into a Fluxkeeper configuration, and holds the command-line options for that. */
+public final class ZooCfg {
+    private static final int TICK_DEFAULT = 3_000;
+    private static final int SESSION_TICKS_MIN = 2;
+    private static final int SESSION_TICKS_MAX = 20;
+
+    @Option(
+            names = "-D",
+            paramLabel = "NAME=VALUE",
+            mapFallbackValue = "",
+            description = "With a zoo.cfg: a system property of the ZooKeeper server."
+                    + " Those in java.env and zookeeper-env.sh beside the file are read too.")
+    private Map<String, String> systemProperties = new LinkedHashMap<>();
+
+    @Option(
+            names = "--id",
+            paramLabel = "ID",
+            description = "With a zoo.cfg: the server's id; default from its myid file.")
+    private @Nullable Integer id;
+
+    /**
+     * Returns the lines of the new configuration file. Its comments list the steps that need manual attention.
+     *
+     * @throws IOException if a file is unreadable or invalid, or has a setting that cannot be converted safely
+     */
+    public List<String> convert(Path file) throws IOException {
+        try {
+            return convert(new SourceSettings(file, systemProperties), new ConvertedConfig());
+        } catch (IllegalArgumentException refused) {
+            throw new IOException("cannot convert " + file + ": " + refused.getMessage(), refused);
+        }
+    }
+
+    private List<String> convert(SourceSettings source, ConvertedConfig target) throws IOException {
+        target.note(
+                "Converted from " + source.files().stream().map(Path::toString).collect(Collectors.joining(", ")));
+        if (systemProperties.isEmpty()) {
+            target.note(
+                    "System properties can restrict access too. If ZooKeeper runs with other -D options, convert again with them");
+        }
+        target.set(ConfigKey.DATA, "/var/lib/fluxkeeper");
+        target.note(
+                "data",
+                "a new, empty directory; `fluxkeeper server import-zookeeper " + source.text("dataDir", "DIR")
+                        + "` imports the old data");
+        EnsembleConversion ensemble = new EnsembleConversion(source, target, id);
+        ensemble.convert();
+        new PortConversion(source, target).convert(ensemble.clientAddress());
+        TlsConversion tls = new TlsConversion(source, target);
+        tls.convertClients();
+        if (ensemble.hasPeerPort()) {
+            tls.convertPeers();
+        }
+        new AccessConversion(source, target).convert();
+        sessions(source, target);
+        RemainingKeys.report(source, target);
+        return target.lines();
+    }
+
+    /** Session timeouts are ensemble settings, so they cannot go into a peer's configuration file. */
+    private static void sessions(SourceSettings source, ConvertedConfig target) {
+        int tick = source.number("tickTime", TICK_DEFAULT);
+        if (tick == 0 || tick > Integer.MAX_VALUE / SESSION_TICKS_MAX) {
+            throw source.invalid("tickTime", "1 to " + Integer.MAX_VALUE / SESSION_TICKS_MAX);
+        }
+        int least = source.number("minSessionTimeout", SESSION_TICKS_MIN * tick);
+        int most = source.number("maxSessionTimeout", SESSION_TICKS_MAX * tick);
+        target.note(
+                "session timeouts were " + least + " to " + most + " ms",
+                "once the ensemble is up, run `fluxkeeper settings sessionTimeoutMillisMin=" + least
+                        + " sessionTimeoutMillisMax=" + most + "`");
+    }
+}
