@@ -168,7 +168,8 @@ final class PeerDialer {
 
     /** Called when the attempt has failed or its link has gone down. */
     private void closed(String reason) {
-        boolean wasUp = link != null && link.number() != 0;
+        PeerLink ended = link;
+boolean wasUp = link != null && link.number() != 0;
         link = null;
         if (connecting != null) {
             connecting.dispose();
@@ -184,11 +185,7 @@ final class PeerDialer {
             attempts = 0;
             backoffMillis = 0;
         } else {
-            String line = failureLog.messageFor(reason, answered, System.nanoTime());
-            if (line != null) {
-                String own = config.tls().ownProblem();
-                warnings.log("peer " + slot.peer() + ": " + line + (own == null ? "" : "; on this peer, " + own));
-            }
+            loop.execute(() -> logFailure(ended, reason)); // after a TLS alert has been reported
         }
         long remoteEnsembleId = PeerHandshake.ensembleIdInRejection(reason);
         if (remoteEnsembleId != 0) {
@@ -203,7 +200,16 @@ final class PeerDialer {
         retry = loop.schedule(this::attempt, nextBackoffMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Exponential backoff. Half of the delay is jitter, so that disconnected peers do not retry in lockstep. */
+    private void logFailure(@Nullable PeerLink attempted, String reason) {
+ String refusal = attempted == null ? null : attempted.tlsRefusal();
+ String line = failureLog.messageFor(refusal == null ? reason : refusal, answered || refusal != null, System.nanoTime());
+ if (line != null) {
+   String own = config.tls().ownProblem();
+   warnings.log("peer " + slot.peer() + ": " + line + (own == null ? "" : "; on this peer, " + own));
+ }
+}
+
+/** Exponential backoff. Half of the delay is jitter, so that disconnected peers do not retry in lockstep. */
     private long nextBackoffMillis() {
         PeerLinksConfig.Timing timing = config.timing();
         long max = (refusedByHost ? timing.refusedRetryMax() : timing.retryMax()).toMillis();

@@ -1,5 +1,7 @@
 package io.fluxkeeper.server.tls;
 
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelFuture;
 import io.fluxkeeper.link.tls.CertificateCheck;
 import io.fluxkeeper.link.tls.ClientTls;
 import io.fluxkeeper.link.tls.ReloadingTlsContexts;
@@ -42,6 +44,7 @@ public final class PortTls implements AutoCloseable {
     private static final int HANDSHAKE = 0x16;
 
     private static final String NAME = "fluxkeeper.tls";
+private static final String SSL_NAME = "fluxkeeper.ssl";
 
     static final String VERSION = "TLSv1.3";
 
@@ -183,7 +186,19 @@ public final class PortTls implements AutoCloseable {
         }
     }
 
-    /** Inspects the first byte of a connection, installs the TLS handler if needed, and removes itself. */
+    /** Keeps a refused handshake, which is already logged, from Reactor Netty, whose warning has no rate limit. */
+private static final class RefusalFilter extends ChannelInboundHandlerAdapter {
+ @Override
+ public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+   if (HandshakeFailures.reason(cause) == null) {
+     context.fireExceptionCaught(cause);
+   } else {
+     ChannelFuture unused = context.close();
+   }
+ }
+}
+
+/** Inspects the first byte of a connection, installs the TLS handler if needed, and removes itself. */
     private final class TlsDetector extends ByteToMessageDecoder {
         private final ReloadedTls inUse;
         private final Duration timeout;
@@ -222,7 +237,7 @@ public final class PortTls implements AutoCloseable {
                         logFailure(connection, done.cause());
                     }
                 });
-                context.pipeline().addAfter(context.name(), "fluxkeeper.ssl", handler);
+                context.pipeline().addAfter(context.name(), SSL_NAME, handler).addAfter(SSL_NAME, null, new RefusalFilter());
             } else if (acceptsPlain) {
                 plain.add(context.channel());
             } else {

@@ -1,5 +1,10 @@
 package io.fluxkeeper.link.tls;
 
+import javax.crypto.spec.PBEKeySpec;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.EncryptedPrivateKeyInfo;
+import javax.crypto.Cipher;
+import java.security.AlgorithmParameters;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -57,7 +62,22 @@ class PemTest {
         assertThat(Pem.privateKey(file, Password.NONE)).isEqualTo(key);
     }
 
-    /** The format of {@code openssl ecparam -genkey}: a separate block with the curve precedes the key. */
+    /** The format of {@code openssl pkcs8 -topk8}: PBES2 with AES. */
+@Test
+void encryptedKeyIsReadWithItsPassword() throws Exception {
+  PrivateKey key = rsa();
+  String algorithm = "PBEWithHmacSHA256AndAES_256";
+  Cipher cipher = Cipher.getInstance(algorithm);
+  cipher.init(Cipher.ENCRYPT_MODE, SecretKeyFactory.getInstance(algorithm).generateSecret(new PBEKeySpec("secret".toCharArray())));
+  AlgorithmParameters parameters = AlgorithmParameters.getInstance("PBES2");
+  parameters.init(cipher.getParameters().getEncoded());
+  Files.writeString(file, pem("ENCRYPTED PRIVATE KEY", new EncryptedPrivateKeyInfo(parameters, cipher.doFinal(key.getEncoded())).getEncoded()));
+
+  assertThat(Pem.privateKey(file, Password.parse("secret"))).isEqualTo(key);
+  assertThatThrownBy(() -> Pem.privateKey(file, Password.parse("other"))).hasMessageContaining("password is missing or wrong");
+}
+
+/** The format of {@code openssl ecparam -genkey}: a separate block with the curve precedes the key. */
     @Test
     void anEllipticKeyNamesItsCurve() throws Exception {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
