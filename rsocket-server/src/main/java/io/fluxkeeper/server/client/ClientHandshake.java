@@ -147,7 +147,7 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
     private @Nullable String validate(
             ConnectionSetupPayload setup, KeepAlive keepAlive, ApiCodec.@Nullable Format format) {
         if (PortTls.isMissing(channel)) {
-PortTls.logMissing(channel);
+            PortTls.logMissing(channel);
             return "this port requires TLS: connect with --tls, or with --ca and the CA certificate file";
         }
         if (format == null) {

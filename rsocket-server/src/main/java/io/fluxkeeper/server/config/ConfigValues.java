@@ -5,7 +5,6 @@ import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Acls;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.IdentityFormat;
-import io.netty.util.NetUtil;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -209,8 +208,9 @@ final class ConfigValues {
 
     /** Without a port, an IPv6 address needs no brackets. */
     static String listenHost(String text) {
-        require(text.matches("[\\w.-]+") || NetUtil.isValidIpV6Address(text));
-        return text.startsWith("[") ? host(text) : text;
+        String host = text.startsWith("[") ? host(text) : text;
+        require(host.matches("[\\w.-]+|(\\p{XDigit}*:){2,7}[\\p{XDigit}.]*(%[\\w.-]+)?"));
+        return host;
     }
 
     private static String host(String text) {

@@ -6,7 +6,7 @@ import io.fluxkeeper.link.HostResolver;
 import io.fluxkeeper.link.LinkTransport;
 import io.fluxkeeper.link.LiveConnection;
 import io.fluxkeeper.link.SingleLoopResources;
-import io.fluxkeeper.server.front.ThrottledLog;
+import io.fluxkeeper.server.audit.LogRateLimit;
 import io.fluxkeeper.server.tls.HandshakeFailures;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
@@ -24,7 +24,6 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 import reactor.netty.resources.LoopResources;
@@ -36,6 +35,9 @@ import reactor.netty.resources.LoopResources;
 final class PeerDialer {
     private static final Logger log = LoggerFactory.getLogger(PeerDialer.class);
 
+    /** Bounds the log when the reasons of failed attempts alternate. */
+    private static final int WARNINGS_PER_MINUTE = 20;
+
     private final PeerLinksConfig config;
     private final ForeignPeers foreign;
     private final PeerSlot slot;
@@ -45,7 +47,7 @@ final class PeerDialer {
     private final Map<PeerId, InetSocketAddress> addresses;
     private final HostResolver names;
     private final SplittableRandom jitter = new SplittableRandom();
-    private final ThrottledLog warnings = new ThrottledLog(log, Level.WARN);
+    private final LogRateLimit warnings = new LogRateLimit(WARNINGS_PER_MINUTE, System::nanoTime);
 
     // Confined to the event loop.
     private long backoffMillis;
@@ -169,7 +171,7 @@ final class PeerDialer {
     /** Called when the attempt has failed or its link has gone down. */
     private void closed(String reason) {
         PeerLink ended = link;
-boolean wasUp = link != null && link.number() != 0;
+        boolean wasUp = link != null && link.number() != 0;
         link = null;
         if (connecting != null) {
             connecting.dispose();
@@ -201,15 +203,16 @@ boolean wasUp = link != null && link.number() != 0;
     }
 
     private void logFailure(@Nullable PeerLink attempted, String reason) {
- String refusal = attempted == null ? null : attempted.tlsRefusal();
- String line = failureLog.messageFor(refusal == null ? reason : refusal, answered || refusal != null, System.nanoTime());
- if (line != null) {
-   String own = config.tls().ownProblem();
-   warnings.log("peer " + slot.peer() + ": " + line + (own == null ? "" : "; on this peer, " + own));
- }
-}
+        String refusal = attempted == null ? null : attempted.tlsRefusal();
+        String line = failureLog.messageFor(
+                refusal == null ? reason : refusal, answered || refusal != null, System.nanoTime());
+        if (line != null && warnings.admit() != LogRateLimit.SUPPRESSED) {
+            String own = config.tls().ownProblem();
+            log.warn("peer {}: {}{}", slot.peer(), line, own == null ? "" : "; on this peer, " + own);
+        }
+    }
 
-/** Exponential backoff. Half of the delay is jitter, so that disconnected peers do not retry in lockstep. */
+    /** Exponential backoff. Half of the delay is jitter, so that disconnected peers do not retry in lockstep. */
     private long nextBackoffMillis() {
         PeerLinksConfig.Timing timing = config.timing();
         long max = (refusedByHost ? timing.refusedRetryMax() : timing.retryMax()).toMillis();

@@ -81,7 +81,7 @@ final class PeerLink implements LiveConnection.Listener {
     private final BinaryWriter scratch = new BinaryWriter(4096);
     private byte[] frame = new byte[4096];
     private @Nullable RSocket rsocket;
-private volatile @Nullable String tlsRefusal;
+    private volatile @Nullable String tlsRefusal;
     private @Nullable LaneStream logLane;
     private @Nullable LaneStream liveLane;
 
@@ -470,14 +470,15 @@ private volatile @Nullable String tlsRefusal;
     @Override
     public void onInvalidFrame(DecoderException why) {
         if (HandshakeFailures.reason(why) != null) {
- tlsRefusal = reasonOf(why);
-}
-}
+            tlsRefusal = reasonOf(why);
+        }
+    }
 
-/** Why the other peer refused TLS, or null. Netty reports this just after it has closed the connection. */
-@Nullable String tlsRefusal() {
- return tlsRefusal;
-}
+    /** Why the other peer refused TLS, or null. Netty reports this just after it has closed the connection. */
+    @Nullable
+    String tlsRefusal() {
+        return tlsRefusal;
+    }
 
     static String reasonOf(Throwable error) {
         String refusal = HandshakeFailures.reason(error);

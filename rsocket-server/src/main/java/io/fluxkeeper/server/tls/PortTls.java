@@ -1,7 +1,5 @@
 package io.fluxkeeper.server.tls;
 
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelFuture;
 import io.fluxkeeper.link.tls.CertificateCheck;
 import io.fluxkeeper.link.tls.ClientTls;
 import io.fluxkeeper.link.tls.ReloadingTlsContexts;
@@ -10,7 +8,9 @@ import io.fluxkeeper.server.front.ThrottledLog;
 import io.fluxkeeper.server.loop.PeerMeters;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
@@ -44,7 +44,7 @@ public final class PortTls implements AutoCloseable {
     private static final int HANDSHAKE = 0x16;
 
     private static final String NAME = "fluxkeeper.tls";
-private static final String SSL_NAME = "fluxkeeper.ssl";
+    private static final String SSL_NAME = "fluxkeeper.ssl";
 
     static final String VERSION = "TLSv1.3";
 
@@ -187,18 +187,18 @@ private static final String SSL_NAME = "fluxkeeper.ssl";
     }
 
     /** Keeps a refused handshake, which is already logged, from Reactor Netty, whose warning has no rate limit. */
-private static final class RefusalFilter extends ChannelInboundHandlerAdapter {
- @Override
- public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-   if (HandshakeFailures.reason(cause) == null) {
-     context.fireExceptionCaught(cause);
-   } else {
-     ChannelFuture unused = context.close();
-   }
- }
-}
+    private static final class RefusalFilter extends ChannelInboundHandlerAdapter {
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            if (HandshakeFailures.reason(cause) == null) {
+                context.fireExceptionCaught(cause);
+            } else {
+                ChannelFuture unused = context.close();
+            }
+        }
+    }
 
-/** Inspects the first byte of a connection, installs the TLS handler if needed, and removes itself. */
+    /** Inspects the first byte of a connection, installs the TLS handler if needed, and removes itself. */
     private final class TlsDetector extends ByteToMessageDecoder {
         private final ReloadedTls inUse;
         private final Duration timeout;
@@ -237,7 +237,9 @@ private static final class RefusalFilter extends ChannelInboundHandlerAdapter {
                         logFailure(connection, done.cause());
                     }
                 });
-                context.pipeline().addAfter(context.name(), SSL_NAME, handler).addAfter(SSL_NAME, null, new RefusalFilter());
+                context.pipeline()
+                        .addAfter(context.name(), SSL_NAME, handler)
+                        .addAfter(SSL_NAME, null, new RefusalFilter());
             } else if (acceptsPlain) {
                 plain.add(context.channel());
             } else {

@@ -245,7 +245,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
      * ZooKeeper's connect response has no field for it.
      */
     private void refusePlain(Object message) {
-PortTls.logMissing(channel);
+        PortTls.logMissing(channel);
         if (message instanceof ByteBuf) {
             close("this port requires TLS");
         } else {

@@ -1,5 +1,7 @@
 package io.fluxkeeper.link.tls;
 
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -42,19 +44,14 @@ public interface CertificateCheck {
     }
 
     private static @Nullable String outOfDate(Stream<X509Certificate> certificates) {
-        return certificates
-                .filter(each -> !CertificateChains.isCurrent(each))
-                .findFirst()
-                .map(each -> {
-                    Instant end = each.getNotAfter().toInstant();
-                    return "the certificate of "
-                            + each.getSubjectX500Principal().getName()
-                            + (end.isBefore(Instant.now())
-                                    ? " expired at " + end
-                                    : " is not valid before "
-                                            + each.getNotBefore().toInstant());
-                })
-                .orElse(null);
+        for (X509Certificate each : certificates.toList()) {
+ try {
+  each.checkValidity();
+ } catch (CertificateException invalid) {
+  return "the certificate of " + each.getSubjectX500Principal().getName() + (invalid instanceof CertificateExpiredException ? " has expired: " : " is not valid yet: ") + invalid.getMessage();
+ }
+}
+return null;
     }
 
     private static @Nullable String missingUsage(TlsMaterial material, String name, String oid) {

@@ -1,10 +1,5 @@
 package io.fluxkeeper.link.tls;
 
-import javax.crypto.spec.PBEKeySpec;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.EncryptedPrivateKeyInfo;
-import javax.crypto.Cipher;
-import java.security.AlgorithmParameters;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.AlgorithmParameters;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.interfaces.ECPrivateKey;
@@ -19,6 +15,10 @@ import java.security.spec.ECGenParameterSpec;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
+import javax.crypto.Cipher;
+import javax.crypto.EncryptedPrivateKeyInfo;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,21 +63,28 @@ class PemTest {
     }
 
     /** The format of {@code openssl pkcs8 -topk8}: PBES2 with AES. */
-@Test
-void encryptedKeyIsReadWithItsPassword() throws Exception {
-  PrivateKey key = rsa();
-  String algorithm = "PBEWithHmacSHA256AndAES_256";
-  Cipher cipher = Cipher.getInstance(algorithm);
-  cipher.init(Cipher.ENCRYPT_MODE, SecretKeyFactory.getInstance(algorithm).generateSecret(new PBEKeySpec("secret".toCharArray())));
-  AlgorithmParameters parameters = AlgorithmParameters.getInstance("PBES2");
-  parameters.init(cipher.getParameters().getEncoded());
-  Files.writeString(file, pem("ENCRYPTED PRIVATE KEY", new EncryptedPrivateKeyInfo(parameters, cipher.doFinal(key.getEncoded())).getEncoded()));
+    @Test
+    void encryptedKeyIsReadWithItsPassword() throws Exception {
+        PrivateKey key = rsa();
+        String algorithm = "PBEWithHmacSHA256AndAES_256";
+        Cipher cipher = Cipher.getInstance(algorithm);
+        cipher.init(
+                Cipher.ENCRYPT_MODE,
+                SecretKeyFactory.getInstance(algorithm).generateSecret(new PBEKeySpec("secret".toCharArray())));
+        AlgorithmParameters parameters = AlgorithmParameters.getInstance("PBES2");
+        parameters.init(cipher.getParameters().getEncoded());
+        Files.writeString(
+                file,
+                pem(
+                        "ENCRYPTED PRIVATE KEY",
+                        new EncryptedPrivateKeyInfo(parameters, cipher.doFinal(key.getEncoded())).getEncoded()));
 
-  assertThat(Pem.privateKey(file, Password.parse("secret"))).isEqualTo(key);
-  assertThatThrownBy(() -> Pem.privateKey(file, Password.parse("other"))).hasMessageContaining("password is missing or wrong");
-}
+        assertThat(Pem.privateKey(file, Password.parse("secret"))).isEqualTo(key);
+        assertThatThrownBy(() -> Pem.privateKey(file, Password.parse("other")))
+                .hasMessageContaining("password is missing or wrong");
+    }
 
-/** The format of {@code openssl ecparam -genkey}: a separate block with the curve precedes the key. */
+    /** The format of {@code openssl ecparam -genkey}: a separate block with the curve precedes the key. */
     @Test
     void anEllipticKeyNamesItsCurve() throws Exception {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");

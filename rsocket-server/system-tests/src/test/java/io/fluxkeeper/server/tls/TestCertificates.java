@@ -1,10 +1,10 @@
 package io.fluxkeeper.server.tls;
 
-import java.io.OutputStream;
 import io.fluxkeeper.core.process.ChildProcess;
 import io.fluxkeeper.core.process.Launcher;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -40,18 +40,19 @@ public final class TestCertificates {
      */
     public Path of(String name, String... options) throws IOException, InterruptedException {
         return issuedBy("ca", name, options);
-}
+    }
 
-/** Like {@link #of}, with an intermediate CA. */
-public Path issuedBy(String issuer, String name, String... options) throws IOException, InterruptedException {
-List<String> more = new ArrayList<>(List.of("-signer", issuer, "-ext", "san=dns:localhost,ip:127.0.0.1"));
-more.addAll(List.of(options));
+    /** Like {@link #of}, with an intermediate CA. */
+    public Path issuedBy(String issuer, String name, String... options) throws IOException, InterruptedException {
+        List<String> more = new ArrayList<>(List.of("-signer", issuer, "-ext", "san=dns:localhost,ip:127.0.0.1"));
+        more.addAll(List.of(options));
         make(name, more.toArray(String[]::new));
         return write(name, true);
     }
 
     private void make(String name, String... options) throws IOException, InterruptedException {
-        ChildProcess.Result keytool = Launcher.command(Launcher.jdkTool("keytool"), "-J-XX:TieredStopAtLevel=1", "-genkeypair")
+        ChildProcess.Result keytool = Launcher.command(
+                        Launcher.jdkTool("keytool"), "-J-XX:TieredStopAtLevel=1", "-genkeypair")
                 .arguments("-alias", name, "-dname", "CN=" + name, "-keyalg", "EC")
                 .arguments("-storetype", "PKCS12", "-storepass", PASSWORD, "-keystore", store, List.of(options))
                 .run();
@@ -78,25 +79,30 @@ more.addAll(List.of(options));
     }
 
     /** Writes a store of the given type, with the keys or only the certificates of some names. */
-public Path export(String type, String password, boolean withKeys, String... names) throws IOException, GeneralSecurityException {
-  KeyStore all = store();
-  KeyStore some = KeyStore.getInstance(type);
-  some.load(null, null);
-  for (String name : names) {
-    if (withKeys) {
-      some.setKeyEntry(name, all.getKey(name, PASSWORD.toCharArray()), password.toCharArray(), all.getCertificateChain(name));
-    } else {
-      some.setCertificateEntry(name, all.getCertificate(name));
+    public Path export(String type, String password, boolean withKeys, String... names)
+            throws IOException, GeneralSecurityException {
+        KeyStore all = store();
+        KeyStore some = KeyStore.getInstance(type);
+        some.load(null, null);
+        for (String name : names) {
+            if (withKeys) {
+                some.setKeyEntry(
+                        name,
+                        all.getKey(name, PASSWORD.toCharArray()),
+                        password.toCharArray(),
+                        all.getCertificateChain(name));
+            } else {
+                some.setCertificateEntry(name, all.getCertificate(name));
+            }
+        }
+        Path file = Files.createTempFile(directory, "store", "");
+        try (OutputStream out = Files.newOutputStream(file)) {
+            some.store(out, password.toCharArray());
+        }
+        return file;
     }
-  }
-  Path file = Files.createTempFile(directory, "store", "");
-  try (OutputStream out = Files.newOutputStream(file)) {
-    some.store(out, password.toCharArray());
-  }
-  return file;
-}
 
-/** Returns a key store with all certificates. */
+    /** Returns a key store with all certificates. */
     public KeyStore store() throws IOException, GeneralSecurityException {
         try (InputStream in = Files.newInputStream(store)) {
             KeyStore keys = KeyStore.getInstance("PKCS12");

@@ -1,27 +1,28 @@
 package io.fluxkeeper.server.tls;
 
-import io.fluxkeeper.link.tls.CertificateCheck;
-import java.io.IOException;
-import java.util.Random;
-import java.util.concurrent.atomic.AtomicBoolean;
-import io.fluxkeeper.link.tls.TlsFiles;
-import io.fluxkeeper.link.tls.TlsMaterial;
-import java.util.Collections;
-import java.nio.file.Path;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.io.TempDir;
-import io.fluxkeeper.link.tls.Password;
-import java.util.Arrays;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.nio.file.Files;
-import java.util.ArrayList;
-import io.fluxkeeper.link.tls.ReloadingTlsContexts;
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fluxkeeper.link.tls.CertificateCheck;
+import io.fluxkeeper.link.tls.Password;
+import io.fluxkeeper.link.tls.ReloadingTlsContexts;
+import io.fluxkeeper.link.tls.TlsFiles;
+import io.fluxkeeper.link.tls.TlsMaterial;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class TlsFilesTest {
@@ -57,8 +58,10 @@ class TlsFilesTest {
         for (int seed = 0; seed < 10; seed++) {
             Collections.shuffle(blocks, new Random(seed));
 
-            assertThat(load(Files.write(directory.resolve("shuffled.pem"), blocks), null).chain())
-                .extracting(each -> each.getSubjectX500Principal().getName()).containsExactly("CN=leaf", "CN=intermediate", "CN=ca");
+            assertThat(load(Files.write(directory.resolve("shuffled.pem"), blocks), null)
+                            .chain())
+                    .extracting(each -> each.getSubjectX500Principal().getName())
+                    .containsExactly("CN=leaf", "CN=intermediate", "CN=ca");
         }
     }
 
@@ -72,15 +75,18 @@ class TlsFilesTest {
         assertThatThrownBy(() -> load(store, "wrong")).hasMessageContaining("password is missing or wrong");
         assertThatThrownBy(() -> load(store, null)).hasMessageContaining("password is missing or wrong");
         assertThatThrownBy(() -> load(cut, SECRET)).hasMessageContaining("is damaged");
-        assertThatThrownBy(() -> load(certificates.export(type, SECRET, false, "ca"), SECRET)).hasMessageContaining("has no private key");
-        assertThatThrownBy(() -> load(certificates.export(type, SECRET, true, "ca", "leaf"), SECRET)).hasMessageContaining("[ca, leaf]");
+        assertThatThrownBy(() -> load(certificates.export(type, SECRET, false, "ca"), SECRET))
+                .hasMessageContaining("has no private key");
+        assertThatThrownBy(() -> load(certificates.export(type, SECRET, true, "ca", "leaf"), SECRET))
+                .hasMessageContaining("[ca, leaf]");
     }
 
     @Test
     void keyStoreAsTrustStoreDoesNotTrustTheIssuers() throws Exception {
         Path store = certificates.export("JKS", SECRET, true, "leaf");
 
-        assertThat(new TlsFiles(null, null, store).load().authorities()).containsExactly(load(leaf, null).chain().get(0));
+        assertThat(new TlsFiles(null, null, store).load().authorities())
+                .containsExactly(load(leaf, null).chain().get(0));
     }
 
     @Test
@@ -88,7 +94,8 @@ class TlsFilesTest {
         Path own = Files.copy(leaf, directory.resolve("own.pem"));
         AtomicBoolean due = new AtomicBoolean();
         CertificateCheck current = material -> due.get() ? null : CertificateCheck.CURRENT.problem(material);
-        ReloadingTlsContexts tls = new ReloadingTlsContexts(new TlsFiles(own, own, certificates.ca()), List.of(current, CertificateCheck.TRUSTED));
+        ReloadingTlsContexts tls = new ReloadingTlsContexts(
+                new TlsFiles(own, own, certificates.ca()), List.of(current, CertificateCheck.TRUSTED));
         TlsMaterial before = tls.material();
         List<String> withoutIntermediate = blocks(leaf);
         withoutIntermediate.remove(1);
