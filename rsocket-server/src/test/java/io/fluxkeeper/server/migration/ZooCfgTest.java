@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ZooCfgTest {
     private static final Path SAMPLES = Path.of("src/test/resources/zoocfg");
-    private static final String UNEXPLAINED = ".*(unknown key|has no equivalent).*";
+    private static final String UNEXPLAINED = ".*(unknown key|no counterpart).*";
 
     @TempDir
     private Path directory;

@@ -4,7 +4,6 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -45,13 +44,15 @@ public interface CertificateCheck {
 
     private static @Nullable String outOfDate(Stream<X509Certificate> certificates) {
         for (X509Certificate each : certificates.toList()) {
- try {
-  each.checkValidity();
- } catch (CertificateException invalid) {
-  return "the certificate of " + each.getSubjectX500Principal().getName() + (invalid instanceof CertificateExpiredException ? " has expired: " : " is not valid yet: ") + invalid.getMessage();
- }
-}
-return null;
+            try {
+                each.checkValidity();
+            } catch (CertificateException invalid) {
+                return "the certificate of " + each.getSubjectX500Principal().getName()
+                        + (invalid instanceof CertificateExpiredException ? " has expired: " : " is not valid yet: ")
+                        + invalid.getMessage();
+            }
+        }
+        return null;
     }
 
     private static @Nullable String missingUsage(TlsMaterial material, String name, String oid) {
