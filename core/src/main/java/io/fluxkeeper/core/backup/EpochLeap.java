@@ -10,7 +10,7 @@ import io.fluxkeeper.core.Zxid;
  * a restore skips more epochs the older the backup is. There are only 2^23 epochs, so the number skipped grows with the
  * square root of the backup's age and stays below a quarter of the remaining epochs.
  */
-final class EpochLeap {
+public final class EpochLeap {
     /**
      * The minimum number of epochs to skip. The original ensemble may have started new epochs after the backup was
      * taken, but is unlikely to have started this many in a short time.
@@ -27,7 +27,7 @@ final class EpochLeap {
      *
      * @param ageMillis the time since the backup's last transaction; negative if a clock is wrong
      */
-    static long after(long backupEpoch, long ageMillis) {
+    public static long after(long backupEpoch, long ageMillis) {
         long minimum = backupEpoch + EPOCHS_MIN;
         double leapMax = Math.max(1.0, (double) (Zxid.EPOCH_MAX - minimum) / SHARE_OF_REMAINING);
         double wanted = EPOCHS_PER_ROOT_SECOND * Math.sqrt(Math.max(0, ageMillis) / 1_000.0);

@@ -129,7 +129,8 @@ public final class Restoration {
         }
     }
 
-    private static StateMachine load(Source backup) throws IOException {
+    /** Verifies the whole backup, and returns its state with only an excerpt of the tree. */
+    public static StateMachine load(Source backup) throws IOException {
         // Keep only the member list, so that a restore needs no heap for the tree.
         StateMachine.Loader loader =
                 StateMachine.loader(EnsembleSettings.DEFAULT, new LocalState(Zxid.ZERO, Set.of(MemberList.PATH), 0));

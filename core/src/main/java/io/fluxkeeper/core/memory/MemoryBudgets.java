@@ -16,6 +16,12 @@ public record MemoryBudgets(long heap) {
     /** The smallest heap that holds all budgets. */
     public static final long HEAP_MIN = 256 * MIB;
 
+    /**
+     * The heap must be at least this many times the maximum request size. A request is copied several times, and each
+     * copy needs one contiguous block of memory.
+     */
+    public static final int HEAP_PER_REQUEST_BYTE = 16;
+
     /** The initial value of the ensemble's setting {@code replyBytesTotalMax}. */
     private static final long RECORDED_REPLIES = 8 * MIB;
 

@@ -31,10 +31,15 @@ public final class EntryBlobs implements ObjIntConsumer<byte[]> {
         }
     }
 
+    /** Whether this data of the znode is kept on disk instead of the heap. */
+    public static boolean isBlob(String path, byte[] data) {
+        return data.length >= BlobRef.LENGTH_MIN && !path.startsWith(SYSTEM_PREFIX);
+    }
+
     /** Replaces the data that this entry wrote to the znode with a blob reference, if the data qualifies as a blob. */
     Znode withBlobRef(String path, Znode znode) {
         byte[] data = znode.data();
-        if (data == null || data.length < BlobRef.LENGTH_MIN || path.startsWith(SYSTEM_PREFIX)) {
+        if (data == null || !isBlob(path, data)) {
             return znode;
         }
         int at = Invariant.present(offsets.get(data), "the data of %s was not decoded from this log entry", path);

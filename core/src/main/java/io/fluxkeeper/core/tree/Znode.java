@@ -170,7 +170,7 @@ public final class Znode {
     }
 
     /** Returns a copy that holds a blob reference instead of the data. */
-    Znode withBlobRef(BlobRef ref) {
+    public Znode withBlobRef(BlobRef ref) {
         return withContent(ref);
     }
 
@@ -270,7 +270,7 @@ public final class Znode {
     }
 
     /** The number of children ever created. */
-    int creates() {
+    public int creates() {
         return creates;
     }
 
@@ -283,11 +283,17 @@ public final class Znode {
     }
 
     /** The log time at which the TTL expires; null if the znode has no TTL or has children. */
-    @Nullable Long expiresAt() {
+    @Nullable
+    Long expiresAt() {
         return ephemeralOwner >= 0 || isContainer() || numChildren != 0 ? null : mtime - ephemeralOwner;
     }
 
-    boolean isContainer() {
+    /** Null if the znode has no TTL. */
+    public @Nullable Long ttlMillis() {
+        return ephemeralOwner >= 0 || isContainer() ? null : -ephemeralOwner;
+    }
+
+    public boolean isContainer() {
         return ephemeralOwner == CONTAINER;
     }
 

@@ -90,12 +90,6 @@ public record ServerConfig(
     /** The client address of a peer that has no ensemble configured. */
     public static final HostPort DEFAULT_CLIENTS = new HostPort("127.0.0.1", 7400);
 
-    /**
-     * The heap must be at least this many times the maximum request size. A request is copied several times, and each
-     * copy needs one contiguous block of memory.
-     */
-    private static final int HEAP_PER_REQUEST_BYTE = 16;
-
     public ServerConfig {
         ensemble = Collections.unmodifiableSortedMap(new TreeMap<>(ensemble));
         zooKeeperWords = List.copyOf(zooKeeperWords);
@@ -243,7 +237,7 @@ public record ServerConfig(
 
     private static int requestBytes(ConfigText text, ConfigKey<Integer> key) {
         int bytes = text.get(key);
-        long needed = (long) bytes * HEAP_PER_REQUEST_BYTE;
+        long needed = (long) bytes * MemoryBudgets.HEAP_PER_REQUEST_BYTE;
         if (needed > MemoryBudgets.ofThisJvm().heap()) {
             throw new ConfigException(key.name() + ": requests of " + bytes + " bytes need a heap of more than "
                     + (needed >> 20) + " MiB; use a smaller size, or give every peer a larger heap (-Xmx)");

@@ -2,6 +2,8 @@ package io.fluxkeeper.server.migration;
 
 import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.core.backup.BackupReader;
+import io.fluxkeeper.core.memory.MemoryBudgets;
+import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaConfig;
 import io.fluxkeeper.server.migration.zoocfg.ZooCfg;
 import java.io.BufferedInputStream;
@@ -11,7 +13,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -60,6 +61,11 @@ public final class ImportZooKeeperCommand extends Tool {
     @Option(names = "--skip", description = "Skip znodes that cannot be imported, instead of failing.")
     private boolean skip;
 
+    @Option(
+            names = "--accept-loss",
+            description = "Import even if transactions may be missing, as with only a snapshot.")
+    private boolean acceptLoss;
+
     @Override
     public void run(TerminalOutput console) throws IOException, InterruptedException {
         if (Files.isRegularFile(data)) {
@@ -75,15 +81,12 @@ public final class ImportZooKeeperCommand extends Tool {
         if (out != null) {
             AtomicNewFile.requireAbsent(out);
         }
-        List<String> notes = new ArrayList<>();
-        ZooKeeperConversion conversion = new ZooKeeperConversion(new ZooKeeperData(data, logs).read(notes));
-        notes.forEach(console::println);
+        ZooKeeperConversion conversion =
+                new ZooKeeperConversion(new ZooKeeperData(data, logs, acceptLoss, console::println).read());
         console.println(conversion.znodes() + " znodes with " + conversion.bytes() + " bytes, as of zxid 0x"
                 + Long.toHexString(conversion.last().value()));
         console.println(conversion.ephemerals + " ephemeral znodes and their sessions are not imported");
-        long tree = conversion.heapBytes();
-        console.println("the tree takes " + mebibytes(tree) + " MiB of the heap: each peer needs -Xmx"
-                + mebibytes(ReplicaConfig.Bounds.heapFor(tree)) + "m, and more for the tree to grow");
+        printSizing(conversion, console);
         List<String> problems = conversion.problems;
         problems.stream().limit(SHOWN_MAX).forEach(problem -> console.println("cannot import: " + problem));
         if (problems.size() > SHOWN_MAX) {
@@ -105,6 +108,19 @@ public final class ImportZooKeeperCommand extends Tool {
             }
         });
         console.println("wrote and verified " + file + "; restore it with fluxkeeper server restore " + file);
+    }
+
+    private static void printSizing(ZooKeeperConversion conversion, TerminalOutput console) {
+        long tree = conversion.heapBytes();
+        long request = Math.min(conversion.largest.bytes(), FifoRequest.BYTES_MAX);
+        // The factor is one higher, because a JVM can use a little less than its -Xmx.
+        long heap = Math.max(ReplicaConfig.Bounds.heapFor(tree), request * (MemoryBudgets.HEAP_PER_REQUEST_BYTE + 1));
+        console.println("the tree takes " + mebibytes(tree) + " MiB of the heap: each peer needs -Xmx" + mebibytes(heap)
+                + "m, and more for the tree to grow");
+        if (conversion.largest.exceedsDefault()) {
+            console.println("set zookeeper.requestBytesMax to at least " + request + ", so that clients can rewrite "
+                    + conversion.largest.path());
+        }
     }
 
     private static long mebibytes(long bytes) {

@@ -17,6 +17,9 @@ final class JuteFileReader {
     /** The maximum length of an array; a larger one indicates corruption. */
     static final int BYTES_MAX = 256 << 20;
 
+    /** The format number in the header of snapshots and logs. */
+    static final int FORMAT = 2;
+
     private final DataInputStream in;
 
     JuteFileReader(InputStream in) {
@@ -25,6 +28,18 @@ final class JuteFileReader {
 
     JuteFileReader(byte[] bytes) {
         this(new ByteArrayInputStream(bytes));
+    }
+
+    void requireHeader(int magic) throws IOException {
+        if (readInt() != magic || readInt() != FORMAT) {
+            throw new DamagedFileException("the file header is invalid");
+        }
+        readLong();
+    }
+
+    /** The number of unread bytes, for a reader of an array. */
+    int remaining() throws IOException {
+        return in.available();
     }
 
     long readLong() throws IOException {
@@ -85,7 +100,8 @@ final class JuteFileReader {
     }
 
     /** Reads an ACL; null if it is open or empty. */
-    @Nullable List<Acl> readAcl() throws IOException {
+    @Nullable
+    List<Acl> readAcl() throws IOException {
         List<Acl> acl = new ArrayList<>();
         for (int left = readCount(); left > 0; left--) {
             int permissions = readInt();

@@ -6,6 +6,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.backup.BackupWriter;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.session.EnsembleSettings;
 import io.fluxkeeper.core.session.SettingDefinition;
 import io.fluxkeeper.core.state.StateDigest;
@@ -13,8 +14,10 @@ import io.fluxkeeper.core.state.StateMachine;
 import io.fluxkeeper.core.store.StateChunk;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.core.store.StateTable;
+import io.fluxkeeper.core.tree.EntryBlobs;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.Acls;
 import io.fluxkeeper.core.znode.MemberList;
 import io.fluxkeeper.core.znode.QuotaPaths;
@@ -27,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -36,11 +40,8 @@ final class ZooKeeperConversion {
     private static final String CONFIG = "/zookeeper/config";
     private static final long NO_ENSEMBLE = 1;
 
-    /**
-     * The largest value that can be imported. Imported values are stored inline, not as blobs, and no release has
-     * stored a larger value inline.
-     */
-    private static final int VALUE_BYTES_MAX = 1920 << 10;
+    /** The largest value that a peer can serve. */
+    private static final int VALUE_BYTES_MAX = FifoRequest.BYTES_MAX;
 
     /** The znodes that cannot be imported, each with the reason. */
     final List<String> problems = new ArrayList<>();
@@ -48,19 +49,23 @@ final class ZooKeeperConversion {
     /** The number of ephemeral znodes skipped. */
     int ephemerals;
 
+    final LargestWrite largest = new LargestWrite();
+
     /** The imported znodes, sorted by storage key. */
     private final TreeMap<String, ZooKeeperZnode> kept = new TreeMap<>();
 
     private final Map<String, Integer> children = new HashMap<>();
+
+    /** The references of the values that peers keep on disk, by path. */
+    private final Map<String, BlobRef> blobRefs = new HashMap<>();
+
+    private final TreeMap<BlobRef, byte[]> blobs = new TreeMap<>();
     private final long last;
     private long bytes;
     private long newest;
 
     ZooKeeperConversion(ZooKeeperTree tree) {
         last = tree.last;
-        for (String path : ZnodeTree.BUILT_IN) {
-            tree.znodes.computeIfAbsent(path, missing -> new ZooKeeperZnode());
-        }
         new TreeMap<>(tree.znodes).forEach(this::convert); // parents first
     }
 
@@ -85,8 +90,22 @@ final class ZooKeeperConversion {
         if (parent != null) {
             children.merge(parent, 1, Integer::sum);
         }
-        bytes += path.length() + (znode.data == null ? 0 : znode.data.length);
+        byte[] data = Objects.requireNonNullElse(znode.data, new byte[0]);
+        bytes += path.length() + data.length;
+        largest.add(path, data.length);
         newest = Math.max(newest, Math.max(znode.ctime, znode.mtime));
+        if (EntryBlobs.isBlob(path, data)) {
+            blobRefs.put(path, addBlob(znode.mzxid, data));
+        }
+    }
+
+    /** Peers find a blob by zxid and offset, so the values of one multi get consecutive ranges. */
+    private BlobRef addBlob(long zxid, byte[] data) {
+        BlobRef previous = blobs.lowerKey(new BlobRef(zxid + 1, 0, 0, 0));
+        int offset = previous != null && previous.zxid() == zxid ? previous.at() + previous.length() : 0;
+        BlobRef ref = BlobRef.of(new Zxid(zxid), offset, data);
+        blobs.put(ref, data);
+        return ref;
     }
 
     /** Returns the reason why the znode cannot be imported, or null if it can. */
@@ -136,26 +155,22 @@ final class ZooKeeperConversion {
     }
 
     void writeTo(OutputStream out) throws IOException {
-        BackupWriter backup = new BackupWriter();
-        StateDigest digest = new StateDigest();
-        out.write(backup.header(NO_ENSEMBLE));
-        Rows rows = new Rows(StateTable.ZNODES);
+        Rows rows = new Rows(out);
         for (Map.Entry<String, ZooKeeperZnode> each : kept.entrySet()) {
-            String path = StateTable.ZNODES.keyOf(each.getKey());
             BinaryWriter row = new BinaryWriter();
-            znode(path, each.getValue()).writeTo(row);
-            rows.add(each.getKey(), row.toByteArray());
-            if (rows.bytes > CHUNK_BYTES) {
-                rows.moveTo(backup, digest, out);
-            }
+            znode(StateTable.ZNODES.keyOf(each.getKey()), each.getValue()).writeTo(row);
+            rows.add(StateTable.ZNODES, each.getKey(), row.toByteArray());
         }
-        rows.moveTo(backup, digest, out);
-        Rows settings = new Rows(StateTable.SETTINGS);
-        settings()
-                .forEach((name, value) ->
-                        settings.add(name, new BinaryWriter().writeLong(value).toByteArray()));
-        settings.moveTo(backup, digest, out);
-        out.write(backup.end(new StateMeta(last(), 0, digest.value())));
+        for (Map.Entry<String, Long> each : settings().entrySet()) {
+            rows.add(
+                    StateTable.SETTINGS,
+                    each.getKey(),
+                    new BinaryWriter().writeLong(each.getValue()).toByteArray());
+        }
+        for (Map.Entry<BlobRef, byte[]> each : blobs.entrySet()) {
+            rows.add(StateTable.VALUES, each.getKey().key(), each.getValue());
+        }
+        rows.finish(last());
     }
 
     private Znode znode(String path, ZooKeeperZnode old) {
@@ -175,7 +190,9 @@ final class ZooKeeperConversion {
                 data == null ? 0 : data.length,
                 count,
                 new Zxid(old.pzxid));
-        return Znode.imported(data, old.acl, stat, old.creates, old.isContainer(), old.ttl());
+        Znode znode = Znode.imported(data, old.acl, stat, old.creates, old.isContainer(), old.ttl());
+        BlobRef ref = blobRefs.get(path);
+        return ref == null ? znode : znode.withBlobRef(ref);
     }
 
     private TreeMap<String, Long> settings() {
@@ -188,32 +205,42 @@ final class ZooKeeperConversion {
         return all;
     }
 
-    /** Collects the rows of one chunk. */
+    /** Writes rows as a backup, in chunks of one table each. */
     private static final class Rows {
-        private final StateTable table;
-        private List<String> keys = new ArrayList<>();
-        private List<byte[]> values = new ArrayList<>();
+        private final BackupWriter backup = new BackupWriter();
+        private final StateDigest digest = new StateDigest();
+        private final List<String> keys = new ArrayList<>();
+        private final List<byte[]> values = new ArrayList<>();
+        private final OutputStream out;
+        private StateTable table = StateTable.ZNODES;
         private long bytes;
 
-        Rows(StateTable table) {
-            this.table = table;
+        Rows(OutputStream out) throws IOException {
+            this.out = out;
+            out.write(backup.header(NO_ENSEMBLE));
         }
 
-        void add(String key, byte[] value) {
+        void add(StateTable rowTable, String key, byte[] value) throws IOException {
+            if (rowTable != table || bytes > CHUNK_BYTES) {
+                flush();
+            }
+            table = rowTable;
             keys.add(key);
             values.add(value);
             bytes += key.length() + value.length;
         }
 
-        void moveTo(BackupWriter backup, StateDigest digest, OutputStream out) throws IOException {
-            if (keys.isEmpty()) {
-                return;
-            }
+        void finish(Zxid applied) throws IOException {
+            flush();
+            out.write(backup.end(new StateMeta(applied, 0, digest.value())));
+        }
+
+        private void flush() throws IOException {
             StateChunk chunk = StateChunk.of(table, keys, values);
             digest.accept(chunk);
             out.write(backup.chunk(chunk));
-            keys = new ArrayList<>();
-            values = new ArrayList<>();
+            keys.clear();
+            values.clear();
             bytes = 0;
         }
     }

@@ -1,13 +1,17 @@
 package io.fluxkeeper.server.migration;
 
+import io.fluxkeeper.core.tree.WriteAuthorizer;
+import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.znode.Acl;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +29,7 @@ final class ZooKeeperTree {
     private static final int CREATE_CONTAINER = 19;
     private static final int DELETE_CONTAINER = 20;
     private static final int CREATE_TTL = 21;
+    private static final int CREATE_SESSION = -10;
     private static final int CLOSE_SESSION = -11;
     private static final int ERROR = -1;
 
@@ -36,6 +41,15 @@ final class ZooKeeperTree {
     /** The zxid of the last transaction applied. */
     long last;
 
+    /** The {@link TreeDigest} that ZooKeeper logged for this tree; null if it logged none. */
+    @Nullable
+    Long loggedDigest;
+
+    /** Creates the tree of a new server. */
+    ZooKeeperTree() {
+        ZnodeTree.BUILT_IN.forEach(path -> znodes.put(path, ZooKeeperZnode.created(new byte[0], null, 0, 0, 0)));
+    }
+
     void put(String path, ZooKeeperZnode znode) {
         znodes.put(path, znode);
         if (znode.isEphemeral()) {
@@ -45,21 +59,34 @@ final class ZooKeeperTree {
 
     /** Returns the highest zxid in any znode's stat. */
     long highestZxid() {
-        return znodes.values().stream()
-                .mapToLong(znode -> Math.max(znode.mzxid, znode.pzxid))
+        return logged().mapToLong(znode -> Math.max(znode.mzxid, znode.pzxid))
                 .max()
                 .orElse(0);
+    }
+
+    ZooKeeperZnode lastModified() {
+        return logged().max(Comparator.comparingLong(znode -> znode.mzxid)).orElseThrow();
+    }
+
+    /** Omits {@code /zookeeper/config}, which each server sets without a transaction. */
+    private Stream<ZooKeeperZnode> logged() {
+        ZooKeeperZnode config = znodes.get(WriteAuthorizer.CONFIG);
+        return znodes.values().stream().filter(znode -> znode != config);
     }
 
     /** Applies one transaction from the log. */
     void apply(long zxid, long timeMillis, long session, int type, JuteFileReader record) throws IOException {
         last = Math.max(last, zxid);
-        if (type == MULTI) {
-            multi(zxid, timeMillis, session, record);
-        } else if (type == CLOSE_SESSION) {
-            close(session, zxid, record);
-        } else {
-            operation(zxid, timeMillis, session, type, record);
+        boolean failed = false;
+        switch (type) {
+            case ERROR -> failed = true;
+            case MULTI -> failed = !multi(zxid, timeMillis, session, record);
+            case CREATE_SESSION -> record.readInt(); // the timeout
+            case CLOSE_SESSION -> close(session, zxid, record);
+            default -> operation(zxid, timeMillis, session, type, record);
+        }
+        if (!failed) {
+            loggedDigest = TreeDigest.read(record);
         }
     }
 
@@ -80,8 +107,8 @@ final class ZooKeeperTree {
         }
     }
 
-    /** Applies a multi. ZooKeeper also logs a failed multi, with an error in place of the failed operation. */
-    private void multi(long zxid, long timeMillis, long session, JuteFileReader record) throws IOException {
+    /** Applies a multi. Returns false for a failed one, which has an error in place of the failed operation. */
+    private boolean multi(long zxid, long timeMillis, long session, JuteFileReader record) throws IOException {
         int count = record.readCount();
         int[] types = new int[count];
         byte[][] parts = new byte[count][];
@@ -90,12 +117,13 @@ final class ZooKeeperTree {
             byte[] bytes = record.readBytes();
             parts[i] = bytes == null ? new byte[0] : bytes;
             if (types[i] == ERROR) {
-                return;
+                return false;
             }
         }
         for (int i = 0; i < count; i++) {
             operation(zxid, timeMillis, session, types[i], new JuteFileReader(parts[i]));
         }
+        return true;
     }
 
     private void operation(long zxid, long timeMillis, long session, int type, JuteFileReader record)
@@ -122,9 +150,10 @@ final class ZooKeeperTree {
             case SET_DATA, RECONFIG -> {
                 ZooKeeperZnode znode = znodes.get(record.readText());
                 byte[] data = record.readBytes();
+                int version = record.readInt();
                 if (znode != null) {
                     znode.data = data;
-                    znode.version = record.readInt();
+                    znode.version = version;
                     znode.mzxid = zxid;
                     znode.mtime = timeMillis;
                 }
@@ -132,12 +161,13 @@ final class ZooKeeperTree {
             case SET_ACL -> {
                 ZooKeeperZnode znode = znodes.get(record.readText());
                 List<Acl> acl = record.readAcl();
+                int aversion = record.readInt();
                 if (znode != null) {
                     znode.acl = acl;
-                    znode.aversion = record.readInt();
+                    znode.aversion = aversion;
                 }
             }
-            default -> {} // new sessions, checks and errors change no znode
+            default -> {} // a check changes no znode
         }
     }
 

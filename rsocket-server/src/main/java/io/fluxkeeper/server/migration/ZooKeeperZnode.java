@@ -1,10 +1,12 @@
 package io.fluxkeeper.server.migration;
 
+import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.Stat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A mutable ZooKeeper znode, used during log replay. */
+/** A znode as ZooKeeper stores it. Mutable, for log replay. */
 final class ZooKeeperZnode {
     /** The special ephemeralOwner value that marks a container. */
     private static final long CONTAINER = Long.MIN_VALUE;
@@ -18,7 +20,8 @@ final class ZooKeeperZnode {
      * Null for the open ACL. Empty if the snapshot refers to an ACL that is missing from its ACL table; replaying the
      * log may fill it in.
      */
-    @Nullable List<Acl> acl;
+    @Nullable
+    List<Acl> acl;
 
     long czxid;
     long mzxid;
@@ -49,6 +52,21 @@ final class ZooKeeperZnode {
         return znode;
     }
 
+    /** Converts a znode that is not ephemeral. */
+    static ZooKeeperZnode exported(Znode from, byte @Nullable [] data, @Nullable List<Acl> acl) {
+        Stat stat = from.stat();
+        Long ttl = from.ttlMillis();
+        long owner = from.isContainer() ? CONTAINER : ttl == null ? 0 : ownerOfTtl(ttl);
+        ZooKeeperZnode znode = created(data, acl, stat.czxid().value(), stat.ctime(), owner);
+        znode.mzxid = stat.mzxid().value();
+        znode.pzxid = stat.pzxid().value();
+        znode.mtime = stat.mtime();
+        znode.version = stat.version();
+        znode.creates = from.creates();
+        znode.aversion = stat.aversion();
+        return znode;
+    }
+
     static long ownerOfTtl(long ttlMillis) {
         return (long) TTL_BYTE << Long.SIZE - Byte.SIZE | ttlMillis;
     }
@@ -66,7 +84,8 @@ final class ZooKeeperZnode {
      * with 0xff as the first byte. The session ids of server 255 start with the same byte, so this method also checks
      * that the next two bytes are zero.
      */
-    @Nullable Long ttl() {
+    @Nullable
+    Long ttl() {
         return owner >>> TTL_BITS == ownerOfTtl(0) >>> TTL_BITS ? owner & (1L << TTL_BITS) - 1 : null;
     }
 

@@ -1,4 +1,4 @@
-/** Migration from ZooKeeper: converts its data files into a backup, from which a new ensemble is restored. */
+/** Migration from and to ZooKeeper: converts between its data files and a backup. */
 @NullMarked
 package io.fluxkeeper.server.migration;
 

@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.tool;
 
 import io.fluxkeeper.core.store.StateChunk;
+import io.fluxkeeper.core.store.StateTable;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.value.BlobRef;
 import io.fluxkeeper.core.znode.ZnodePath;
@@ -41,6 +42,9 @@ final class BackupBlobs implements Closeable {
 
     /** Stores the selected blobs of a chunk. */
     void accept(StateChunk chunk) throws IOException {
+        if (chunk.table() != StateTable.VALUES) {
+            return;
+        }
         for (int row = 0; row < chunk.keys().size(); row++) {
             BlobRef name = BlobRef.ofKey(chunk.keys().get(row));
             byte[] value = chunk.values().get(row);
@@ -49,6 +53,11 @@ final class BackupBlobs implements Closeable {
                 Channels.newOutputStream(file).write(value);
             }
         }
+    }
+
+    /** Whether the backup lacks a selected znode's data. Call this only after all chunks have been read. */
+    boolean isLost(Znode znode) {
+        return znode.blobRef() != null && !positions.containsKey(znode.blobRef());
     }
 
     /** Returns a znode's data. Call this only after all chunks have been read. */

@@ -54,9 +54,7 @@ final class ExtractCommand extends Tool {
             backup.read(
                     chunk -> { // the first pass verifies the whole file before any output
                         znodesOf(chunk, subtree).values().forEach(values::select);
-                        if (chunk.table() == StateTable.VALUES) {
-                            values.accept(chunk);
-                        }
+                        values.accept(chunk);
                     });
             backup.read(chunk -> print(znodesOf(chunk, subtree), values, out));
         }

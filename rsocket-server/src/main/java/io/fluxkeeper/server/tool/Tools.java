@@ -18,6 +18,8 @@ public final class Tools {
     private static final Map<String, Supplier<Tool>> ALL = Map.of(
             BackupCommand.NAME,
             BackupCommand::new,
+            ExportZooKeeperCommand.NAME,
+            ExportZooKeeperCommand::new,
             ExtractCommand.NAME,
             ExtractCommand::new,
             ImportZooKeeperCommand.NAME,

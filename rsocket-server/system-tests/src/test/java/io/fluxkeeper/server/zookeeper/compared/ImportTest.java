@@ -5,12 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.Main;
 import io.fluxkeeper.server.RestoredPeers;
 import io.fluxkeeper.server.config.ConfigKey;
-import io.fluxkeeper.server.migration.ImportZooKeeperCommand;
+import io.fluxkeeper.server.tool.Tools;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -39,7 +38,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.xerial.snappy.SnappyOutputStream;
-import picocli.CommandLine;
 
 /** Imports the data of a real ZooKeeper server. Each znode must match what ZooKeeper's client read from that server. */
 @Timeout(120)
@@ -111,6 +109,8 @@ class ImportTest {
         client.multi(List.of(
                 Op.create("/app/a", "a".getBytes(UTF_8), OPEN, CreateMode.PERSISTENT),
                 Op.setData("/app/a", "b".getBytes(UTF_8), 0),
+                Op.create("/app/blob", "c".repeat(600).getBytes(UTF_8), OPEN, CreateMode.PERSISTENT),
+                Op.create("/app/blob/2", "d".repeat(512).getBytes(UTF_8), OPEN, CreateMode.PERSISTENT),
                 Op.delete("/queue/n-0000000004", -1)));
         try {
             client.multi(List.of(
@@ -225,13 +225,15 @@ class ImportTest {
         }
     }
 
-    /** Runs the command, and returns what it prints. */
-    static String importing(Object... args) throws IOException, InterruptedException {
+    static String importing(Object... args) throws Tools.FailedException {
+        return tool("import-zookeeper", args);
+    }
+
+    /** Runs a subcommand, and returns what it prints. */
+    static String tool(String name, Object... args) throws Tools.FailedException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        CommandLine.populateCommand(
-                        new ImportZooKeeperCommand(),
-                        Stream.of(args).map(Object::toString).toArray(String[]::new))
-                .run(new TerminalOutput(new PrintStream(out, true, UTF_8)));
+        new Tools(new PrintStream(out, true, UTF_8))
+                .run(name, Stream.of(args).map(Object::toString).toArray(String[]::new));
         return out.toString(UTF_8);
     }
 

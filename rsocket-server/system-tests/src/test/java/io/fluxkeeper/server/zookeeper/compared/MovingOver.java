@@ -2,29 +2,16 @@ package io.fluxkeeper.server.zookeeper.compared;
 
 import static io.fluxkeeper.server.zookeeper.compared.ImportTest.connect;
 import static io.fluxkeeper.server.zookeeper.compared.ImportTest.importing;
-import static io.fluxkeeper.server.zookeeper.compared.TreePopulator.OPEN;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.RestoredPeers;
 import io.fluxkeeper.server.TestPorts;
 import io.fluxkeeper.server.config.ConfigKey;
-import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Map;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
@@ -34,13 +21,7 @@ import org.apache.curator.framework.recipes.leader.LeaderLatch;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 import org.apache.curator.framework.recipes.queue.SimpleDistributedQueue;
 import org.apache.curator.retry.RetryForever;
-import org.apache.zookeeper.CreateMode;
-import org.apache.zookeeper.KeeperException;
-import org.apache.zookeeper.Op;
 import org.apache.zookeeper.ZooKeeper;
-import org.apache.zookeeper.data.ACL;
-import org.apache.zookeeper.data.Stat;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,14 +30,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Kills a real ZooKeeper server with a large tree, and replaces it with three peers. Every znode must match what
- * ZooKeeper's client read before. A Kafka broker and a Curator client run throughout, and must keep working.
+ * ZooKeeper's client read before, also after an export. A Kafka broker and a Curator client run throughout, and must keep working.
  */
 @Timeout(1800)
 class MovingOver {
     private static final int ZNODES = Integer.getInteger("move.znodes", 100_000);
     private static final long SEED = Long.getLong("move.seed", 1);
     private static final int SESSIONS = 60;
-    private static final int READERS = 32;
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     private final List<Integer> ports = TestPorts.take(2);
@@ -65,8 +45,6 @@ class MovingOver {
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
-
-    private record Read(Stat stat, @Nullable ByteBuffer data, List<ACL> acl) {}
 
     @AfterEach
     void givePortsBack() {
@@ -83,7 +61,7 @@ class MovingOver {
                 "zookeeper.snapCount=2500",
                 "zookeeper.forceSync=no");
         try (RestoredPeers peers = new RestoredPeers(directory, System.getProperty("fault.consensus", "zab"));
-                RealKafka kafka = new RealKafka(directory, ports.get(1), address);
+                RealKafka kafka = new RealKafka(directory, ports.get(1), address, List.of(), List.of());
                 CuratorFramework curator = CuratorFrameworkFactory.newClient(address, new RetryForever(500));
                 LeaderLatch latch = new LeaderLatch(curator, "/curator/latch")) {
             curator.start();
@@ -94,15 +72,17 @@ class MovingOver {
             assertThat(kafka.use("old")).containsExactly("old has [old]");
             assertThat(countUnderLock(curator)).isEqualTo(1);
             grow();
-            Map<String, Read> before = withoutEphemerals(read(address));
+            TreeContents before = read(address).withoutEphemerals();
+            assertThat(before.size()).isGreaterThan(ZNODES);
             old.close();
 
-            peers.restore(1, imported());
+            Path backup = imported();
+            peers.restore(1, backup);
             peers.start(1);
             peers.start(2);
             String copy = peers.start(3).zooKeeperAddress().orElseThrow().toString();
             peers.awaitVotes();
-            compare(before, read(copy));
+            read(copy).assertSameAs(before);
 
             peers.start(2, ConfigKey.ZOOKEEPER_PORT, ports.get(0).toString())
                     .ready()
@@ -114,7 +94,10 @@ class MovingOver {
             assertThat(countUnderLock(curator)).isEqualTo(2);
             SimpleDistributedQueue queue = new SimpleDistributedQueue(curator, "/curator/queue");
             assertThat(List.of(queue.remove()[0], queue.remove()[0])).containsExactly((byte) 1, (byte) 2);
-            checkThatTheRulesGoOn();
+            try (ZooKeeper client = connect(address)) {
+                tree.checkRules(client);
+            }
+            exportAndRead(backup).assertSameAs(before);
         } finally {
             old.close();
         }
@@ -134,16 +117,7 @@ class MovingOver {
 
     private void grow() throws Exception {
         try (ZooKeeper client = connect(address)) {
-            client.multi(List.of(
-                    Op.create("/container", null, OPEN, CreateMode.CONTAINER),
-                    create("/container/child", ""),
-                    Op.create("/ttl", null, OPEN, CreateMode.PERSISTENT_WITH_TTL, 1_000),
-                    create("/ttl/child", ""),
-                    create("/limited", ""),
-                    create("/limited/child", "four"),
-                    create("/zookeeper/quota/limited", ""),
-                    create("/zookeeper/quota/limited/zookeeper_limits", "count=-1,bytes=-1=;countHardLimit=3"),
-                    create("/zookeeper/quota/limited/zookeeper_stats", "count=0,bytes=0")));
+            TreePopulator.createRules(client);
             tree.fill(client, ZNODES);
         }
         for (int i = 0; i < SESSIONS; i++) {
@@ -151,10 +125,6 @@ class MovingOver {
                 tree.change(client);
             }
         }
-    }
-
-    private static Op create(String path, String text) {
-        return Op.create(path, text.getBytes(UTF_8), OPEN, CreateMode.PERSISTENT);
     }
 
     /**
@@ -175,10 +145,7 @@ class MovingOver {
                 assertThat(Files.mismatch(backup, alone.resolve("backup")))
                         .as("%s", snapshot)
                         .isEqualTo(-1);
-                try {
-                    importing(alone, "--logs", alone, "--dry-run");
-                } catch (IOException aheadOfItsName) {
-                    assertThat(aheadOfItsName).hasMessageContaining("are missing from the logs");
+                if (importing(alone, "--accept-loss", "--dry-run").contains("are missing from the logs")) {
                     fuzzy++;
                 }
             }
@@ -188,70 +155,17 @@ class MovingOver {
         return backup;
     }
 
-    /** Reads everything except the servers' addresses. */
-    private static Map<String, Read> read(String server) throws Exception {
-        Map<String, Read> all = new ConcurrentHashMap<>();
-        ExecutorService readers = Executors.newFixedThreadPool(READERS);
+    private TreeContents exportAndRead(Path backup) throws Exception {
+        Path back = directory.resolve("back");
+        System.out.print(ImportTest.tool("export-zookeeper", backup, "--out", back.resolve("data")));
+        try (RealZooKeeper server = new RealZooKeeper(back, 0, "zookeeper.extendedTypesEnabled=true")) {
+            return read("127.0.0.1:" + server.port());
+        }
+    }
+
+    private static TreeContents read(String server) throws Exception {
         try (ZooKeeper client = connect(server)) {
-            Queue<Future<List<String>>> reading = new ArrayDeque<>();
-            reading.add(readers.submit(() -> read(client, "/", all)));
-            while (!reading.isEmpty()) {
-                for (String child : reading.remove().get()) {
-                    reading.add(readers.submit(() -> read(client, child, all)));
-                }
-            }
-        } finally {
-            readers.shutdownNow();
-        }
-        all.remove("/zookeeper/config");
-        return all;
-    }
-
-    /** Returns the paths of its children. */
-    private static List<String> read(ZooKeeper client, String path, Map<String, Read> into) throws Exception {
-        Stat stat = new Stat();
-        byte[] data = client.getData(path, false, stat);
-        into.put(path, new Read(stat, data == null ? null : ByteBuffer.wrap(data), client.getACL(path, null)));
-        return stat.getNumChildren() == 0
-                ? List.of()
-                : client.getChildren(path, false).stream()
-                        .map(name -> ZnodePath.of(path).child(name).value())
-                        .toList();
-    }
-
-    /** Removes the ephemeral znodes, and updates their parents' stats as for a deletion. */
-    private static Map<String, Read> withoutEphemerals(Map<String, Read> all) {
-        for (String path : List.copyOf(all.keySet())) {
-            if (all.get(path).stat.getEphemeralOwner() != 0) {
-                all.remove(path);
-                Stat parent = all.get(ZnodePath.of(path).parent().value()).stat;
-                parent.setNumChildren(parent.getNumChildren() - 1);
-                parent.setCversion(parent.getCversion() + 1);
-            }
-        }
-        return all;
-    }
-
-    private static void compare(Map<String, Read> before, Map<String, Read> after) {
-        before.forEach((path, znode) -> assertThat(after.get(path)).as(path).isEqualTo(znode));
-        assertThat(after.size()).isEqualTo(before.size()).isGreaterThan(ZNODES);
-        System.out.println(after.size() + " znodes are the same");
-    }
-
-    private void checkThatTheRulesGoOn() throws Exception {
-        try (ZooKeeper client = connect(address)) {
-            for (int i = 0; i < TreePopulator.BRANCHES; i++) {
-                assertThat(client.create(TreePopulator.branch(i) + "/", null, OPEN, CreateMode.PERSISTENT_SEQUENTIAL))
-                        .endsWith("/%010d".formatted(tree.creates(i)));
-            }
-            client.create("/limited/third", null, OPEN, CreateMode.PERSISTENT);
-            assertThatThrownBy(() -> client.create("/limited/fourth", null, OPEN, CreateMode.PERSISTENT))
-                    .isInstanceOf(KeeperException.QuotaExceededException.class);
-            client.delete("/container/child", -1);
-            client.delete("/ttl/child", -1);
-            await().atMost(PATIENCE)
-                    .untilAsserted(
-                            () -> assertThat(client.getChildren("/", false)).doesNotContain("container", "ttl"));
+            return TreeContents.read(client, "/");
         }
     }
 }

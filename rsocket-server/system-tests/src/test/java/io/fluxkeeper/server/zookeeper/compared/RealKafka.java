@@ -7,6 +7,7 @@ import io.fluxkeeper.core.process.Launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 
@@ -19,7 +20,8 @@ final class RealKafka implements AutoCloseable {
     private final String address;
     private final ChildProcess broker;
 
-    RealKafka(Path directory, int port, String zooKeeper) throws IOException {
+    RealKafka(Path directory, int port, String zooKeeper, List<String> moreSettings, List<String> jvmOptions)
+            throws IOException {
         assertThat(JARS).as("after mvn -f samples/distributions/kafka package").isDirectory();
         this.directory = directory;
         this.address = "127.0.0.1:" + port;
@@ -33,10 +35,11 @@ final class RealKafka implements AutoCloseable {
                         "auto.create.topics.enable=false",
                         "zookeeper.session.timeout.ms=40000",
                         "zookeeper.connect=" + zooKeeper + "/kafka"));
-        broker = java("broker", "kafka.Kafka", settings.toString()).start();
+        Files.write(settings, moreSettings, StandardOpenOption.APPEND);
+        broker = java("broker", jvmOptions, "kafka.Kafka", settings).start();
     }
 
-    private Launcher java(String name, String... program) {
+    private Launcher java(String name, Object... program) {
         return Launcher.java("-Xmx384m", "-XX:TieredStopAtLevel=1", "-cp", JARS + "/*", List.of(program))
                 .outputTo(directory.resolve(name + ".out"))
                 .errorsTo(directory.resolve(name + ".log"));

@@ -1,5 +1,11 @@
 package io.fluxkeeper.server.zookeeper.compared;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -19,6 +25,7 @@ final class TreePopulator {
     static final int BRANCHES = 100;
     static final List<ACL> OPEN = ZooDefs.Ids.OPEN_ACL_UNSAFE;
 
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final int BATCH = 100;
     private static final int ROUNDS_OF_A_SESSION = 20;
     private static final long DAY_MILLIS = 86_400_000;
@@ -40,9 +47,37 @@ final class TreePopulator {
         return "/branch-" + number;
     }
 
-    /** How many children were ever created in that branch, which is the number in its next sequential name. */
-    int creates(int branch) {
-        return creates[branch];
+    /** Creates a container, a TTL znode and a quota for {@link #checkRules}. */
+    static void createRules(ZooKeeper client) throws KeeperException, InterruptedException {
+        client.multi(List.of(
+                Op.create("/container", null, OPEN, CreateMode.CONTAINER),
+                persistent("/container/child", ""),
+                Op.create("/ttl", null, OPEN, CreateMode.PERSISTENT_WITH_TTL, 1_000),
+                persistent("/ttl/child", ""),
+                persistent("/limited", ""),
+                persistent("/limited/child", "four"),
+                persistent("/zookeeper/quota/limited", ""),
+                persistent("/zookeeper/quota/limited/zookeeper_limits", "count=-1,bytes=-1=;countHardLimit=3"),
+                persistent("/zookeeper/quota/limited/zookeeper_stats", "count=0,bytes=0")));
+    }
+
+    private static Op persistent(String path, String text) {
+        return Op.create(path, text.getBytes(UTF_8), OPEN, CreateMode.PERSISTENT);
+    }
+
+    /** Checks that sequence numbers continue, the quota applies, and the container and the TTL znode are deleted. */
+    void checkRules(ZooKeeper client) throws KeeperException, InterruptedException {
+        for (int i = 0; i < BRANCHES; i++) {
+            assertThat(client.create(branch(i) + "/", null, OPEN, CreateMode.PERSISTENT_SEQUENTIAL))
+                    .endsWith("/%010d".formatted(creates[i]));
+        }
+        client.create("/limited/third", null, OPEN, CreateMode.PERSISTENT);
+        assertThatThrownBy(() -> client.create("/limited/fourth", null, OPEN, CreateMode.PERSISTENT))
+                .isInstanceOf(KeeperException.QuotaExceededException.class);
+        client.delete("/container/child", -1);
+        client.delete("/ttl/child", -1);
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(client.getChildren("/", false)).doesNotContain("container", "ttl"));
     }
 
     void fill(ZooKeeper client, int znodes) throws KeeperException, InterruptedException {

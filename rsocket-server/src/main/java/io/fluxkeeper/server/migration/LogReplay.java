@@ -1,0 +1,141 @@
+package io.fluxkeeper.server.migration;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** Applies ZooKeeper's transaction logs to a snapshot, and checks that they continue it without a gap. */
+final class LogReplay {
+    private static final int MAGIC = 0x5a4b4c47; // ZKLG
+    private static final int BUFFER_BYTES = 1 << 20;
+
+    private final ZooKeeperTree tree;
+    private final long snapshot;
+
+    /** The snapshot's newest data change. A log of the same ensemble has the same time for that zxid. */
+    private final long changeZxid;
+
+    private final long changeMillis;
+
+    /** The highest zxid in the logs, even if the snapshot covers it. */
+    private long logged;
+
+    /** The first sign that transactions are missing or foreign. */
+    private @Nullable String problem;
+
+    LogReplay(ZooKeeperTree snapshot) {
+        this.tree = snapshot;
+        this.snapshot = snapshot.last;
+        ZooKeeperZnode newest = snapshot.lastModified();
+        this.changeZxid = newest.mzxid;
+        this.changeMillis = newest.mtime;
+    }
+
+    /**
+     * Replays one log. Returns false if its last transaction is torn, as after a crash.
+     *
+     * @param first the zxid in the log's name
+     */
+    boolean replay(InputStream log, long first) throws IOException {
+        checkFollows(first);
+        JuteFileReader reader = new JuteFileReader(log);
+        try {
+            reader.requireHeader(MAGIC);
+            while (log.available() > 0) {
+                long sum = reader.readLong();
+                int length = reader.readInt();
+                if (length <= 0) {
+                    requireOnlyZeros(log);
+                    return true;
+                }
+                TxnLogEntry entry = TxnLogEntry.read(log, sum, length);
+                if (!entry.isIntact()) {
+                    entry.requireTorn();
+                    requireOnlyZeros(log);
+                    return false;
+                }
+                apply(entry.body());
+            }
+            return true;
+        } catch (EOFException cut) {
+            return false;
+        }
+    }
+
+    /**
+     * Checks that the rest of the log holds only preallocated zeros. Any other bytes could be transactions, which the
+     * import would silently lose.
+     */
+    private static void requireOnlyZeros(InputStream rest) throws IOException {
+        byte[] zeros = new byte[BUFFER_BYTES];
+        byte[] found = new byte[BUFFER_BYTES];
+        for (int count = rest.read(found); count > 0; count = rest.read(found)) {
+            if (!Arrays.equals(found, 0, count, zeros, 0, count)) {
+                throw new DamagedFileException("a transaction in the middle of the log is unreadable");
+            }
+        }
+    }
+
+    private void apply(JuteFileReader entry) throws IOException {
+        try {
+            long session = entry.readLong();
+            entry.readInt();
+            long zxid = entry.readLong();
+            long timeMillis = entry.readLong();
+            int type = entry.readInt();
+            logged = Math.max(logged, zxid);
+            if (zxid == changeZxid && timeMillis != changeMillis) {
+                report("the logs and the snapshot are from different ensembles: they disagree about " + hex(zxid));
+            }
+            if (zxid > snapshot) {
+                checkFollows(zxid);
+                tree.apply(zxid, timeMillis, session, type, entry);
+            }
+        } catch (EOFException unknown) {
+            throw new DamagedFileException("a transaction has an unknown format");
+        }
+    }
+
+    private void checkFollows(long zxid) {
+        if (zxid > tree.last + 1 && (int) zxid != 1) { // counter 1 starts a new epoch, so it is no gap
+            reportMissing(tree.last, zxid - 1);
+        }
+    }
+
+    /**
+     * Returns the reason why the tree may lack writes, or null.
+     *
+     * @param newestSnapshot the zxid of the newest snapshot, even if it is damaged
+     */
+    @Nullable
+    String finish(long newestSnapshot) {
+        boolean onlyStartsEpoch = (int) newestSnapshot == 0;
+        long known = Math.max(tree.highestZxid(), onlyStartsEpoch ? 0 : newestSnapshot);
+        if (known > tree.last) {
+            reportMissing(tree.last, known);
+            tree.last = known;
+        } else if (logged == 0) {
+            report("the logs hold no transaction, so all writes after the snapshot would be missing");
+        } else if (logged < known) {
+            report("the logs end at " + hex(logged) + ", before the snapshot at " + hex(known));
+        } else if (tree.loggedDigest != null && !TreeDigest.matches(tree.znodes, tree.loggedDigest)) {
+            report(
+                    "the znodes do not match the digest in ZooKeeper's log, so a log is missing or from another ensemble");
+        }
+        return problem;
+    }
+
+    private void reportMissing(long after, long upTo) {
+        report("the transactions after " + hex(after) + " up to " + hex(upTo) + " are missing from the logs");
+    }
+
+    private void report(String found) {
+        problem = problem == null ? found : problem;
+    }
+
+    private static String hex(long zxid) {
+        return "0x" + Long.toHexString(zxid);
+    }
+}
