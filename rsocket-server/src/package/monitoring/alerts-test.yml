@@ -222,3 +222,62 @@ tests:
         exp_alerts:
           - exp_labels: {job: a, instance: "1", severity: critical}
             exp_annotations: {summary: "1 is in contact with peers of another ensemble."}
+  - name: ensembles that share a job are judged separately
+    interval: 1m
+    input_series:
+      - {series: 'fluxkeeper_role{job="pods", namespace="x", ensemble="a", instance="1"}', values: '2x15'}
+      - {series: 'fluxkeeper_serving{job="pods", namespace="x", ensemble="a", instance="1"}', values: '1x15'}
+      - {series: 'fluxkeeper_clock_seconds{job="pods", namespace="x", ensemble="a", instance="1"}', values: '0+60x15'}
+      - {series: 'up{job="pods", namespace="x", ensemble="a", instance="1"}', values: '1x15'}
+      - {series: 'fluxkeeper_backup_timestamp_seconds{job="pods", namespace="x", ensemble="a", instance="1"}', values: '60x15'}
+      - {series: 'fluxkeeper_role{job="pods", namespace="x", ensemble="b", instance="2"}', values: '0x15'}
+      - {series: 'fluxkeeper_serving{job="pods", namespace="x", ensemble="b", instance="2"}', values: '0x15'}
+      - {series: 'up{job="pods", namespace="x", ensemble="b", instance="2"}', values: '1x15'}
+      - {series: 'fluxkeeper_backup_timestamp_seconds{job="pods", namespace="x", ensemble="b", instance="2"}', values: '0x15'}
+      - {series: 'fluxkeeper_role{job="pods", namespace="y", ensemble="a", instance="3"}', values: '0x15'}
+      - {series: 'fluxkeeper_serving{job="pods", namespace="y", ensemble="a", instance="3"}', values: '0x15'}
+      - {series: 'fluxkeeper_role{job="pods", namespace="y", ensemble="b", instance="4"}', values: '2x15'}
+      - {series: 'fluxkeeper_serving{job="pods", namespace="y", ensemble="b", instance="4"}', values: '1x15'}
+      - {series: 'fluxkeeper_clock_seconds{job="pods", namespace="y", ensemble="b", instance="4"}', values: '9+60x15'}
+    alert_rule_test:
+      - {eval_time: 12m, alertname: FluxkeeperTwoLeaders, exp_alerts: []}
+      - {eval_time: 12m, alertname: FluxkeeperClocksApart, exp_alerts: []}
+      - eval_time: 12m
+        alertname: FluxkeeperNoLeader
+        exp_alerts:
+          - exp_labels: {job: pods, namespace: x, ensemble: b, severity: critical}
+            exp_annotations: {summary: "No leader in b. Writes are unavailable."}
+          - exp_labels: {job: pods, namespace: "y", ensemble: a, severity: critical}
+            exp_annotations: {summary: "No leader in a. Writes are unavailable."}
+    promql_expr_test:
+      - expr: fluxkeeper:last_backup == 0
+        eval_time: 12m
+        exp_samples:
+          - {labels: 'fluxkeeper:last_backup{job="pods", namespace="x", ensemble="b"}', value: 0}
+  - name: peer 1 loses its link to 2, pod 3 is deleted, 4 returns at another address, and 5 is removed from the members
+    interval: 1m
+    input_series:
+      - {series: 'fluxkeeper_role{job="pods", ensemble="a", instance="1", peer="1"}', values: '2x15'}
+      - {series: 'fluxkeeper_role{job="pods", ensemble="a", instance="2", peer="2"}', values: '1x15'}
+      - {series: 'fluxkeeper_role{job="pods", ensemble="a", instance="3", peer="3"}', values: '1 1 stale'}
+      - {series: 'fluxkeeper_role{job="pods", ensemble="b", instance="other", peer="3"}', values: '2x15'}
+      - {series: 'fluxkeeper_role{job="pods", ensemble="a", instance="old", peer="4"}', values: '1 1 stale'}
+      - {series: 'fluxkeeper_role{job="pods", ensemble="a", instance="new", peer="4"}', values: '_x4 1x11'}
+      - {series: 'fluxkeeper_role{job="pods", ensemble="a", instance="5", peer="5"}', values: '1 1 stale'}
+      - {series: 'fluxkeeper_peer_link_up{job="pods", ensemble="a", instance="1", peer="1", remote="2"}', values: '1 1 0x13'}
+      - {series: 'fluxkeeper_peer_link_up{job="pods", ensemble="a", instance="1", peer="1", remote="3"}', values: '1 1 0x13'}
+      - {series: 'fluxkeeper_peer_link_up{job="pods", ensemble="a", instance="1", peer="1", remote="4"}', values: '1 1 0 0 1x11'}
+      - {series: 'fluxkeeper_peer_link_up{job="pods", ensemble="a", instance="1", peer="1", remote="5"}', values: '1 1 stale'}
+    alert_rule_test:
+      - {eval_time: 6m, alertname: FluxkeeperPeerMissing, exp_alerts: []}
+      - {eval_time: 6m, alertname: FluxkeeperLinkDown, exp_alerts: []}
+      - eval_time: 8m
+        alertname: FluxkeeperPeerMissing
+        exp_alerts:
+          - exp_labels: {job: pods, ensemble: a, remote: "3", severity: warning}
+            exp_annotations: {summary: "Peer 3 of a is gone. Another failure may stop writes."}
+      - eval_time: 8m
+        alertname: FluxkeeperLinkDown
+        exp_alerts:
+          - exp_labels: {job: pods, ensemble: a, instance: "1", peer: "1", remote: "2", severity: warning}
+            exp_annotations: {summary: "1 has no link to peer 2, which is running."}
