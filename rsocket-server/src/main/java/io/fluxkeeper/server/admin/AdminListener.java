@@ -242,7 +242,9 @@ public final class AdminListener {
      * client that does not read.
      */
     private static Mono<Void> sendOneByOne(HttpServerResponse response, Flux<byte[]> parts) {
-        return response.sendHeaders()
+        // Without this header, nginx holds back events until its buffer is full, and spools backups to its disk.
+        return response.header("X-Accel-Buffering", "no")
+                .sendHeaders()
                 .then()
                 .thenMany(parts.concatMap(
                         part -> response.sendObject(new DefaultHttpContent(Unpooled.wrappedBuffer(part)))
