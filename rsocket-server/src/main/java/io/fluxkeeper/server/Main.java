@@ -10,6 +10,7 @@ import io.fluxkeeper.server.process.DataOverride;
 import io.fluxkeeper.server.process.Flags;
 import io.fluxkeeper.server.process.HeapExhausted;
 import io.fluxkeeper.server.process.ProcessLogging;
+import io.fluxkeeper.server.process.SystemdNotifier;
 import io.fluxkeeper.server.runtime.PeerAssembly;
 import io.fluxkeeper.server.runtime.PeerComponents;
 import io.fluxkeeper.server.tool.RestoreCommand;
@@ -194,6 +195,7 @@ public final class Main {
         process.onStopRequest(server, config.shutdownTimeout().plus(CLOSING_TIME), code);
         out.println(readyLine(server, bare));
         out.flush();
+        SystemdNotifier.start(server::status);
         warmup.accept(config);
         int exitCode = awaitEnd(server);
         code.complete(exitCode);

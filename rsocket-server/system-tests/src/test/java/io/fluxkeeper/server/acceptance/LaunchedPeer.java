@@ -36,6 +36,7 @@ final class LaunchedPeer {
     private final Path launcher;
     private final Path folder;
     private final Map<String, String> configuration = new LinkedHashMap<>();
+    private final Map<String, String> variables = new LinkedHashMap<>();
     private String jvmOptions = "-Xmx256m -XX:TieredStopAtLevel=1";
     private ChildProcess process;
     private ApiClient api;
@@ -51,6 +52,11 @@ final class LaunchedPeer {
 
     LaunchedPeer set(String key, Object value) {
         configuration.put(key, "'" + value + "'");
+        return this;
+    }
+
+    LaunchedPeer variable(String name, Object value) {
+        variables.put(name, value.toString());
         return this;
     }
 
@@ -84,8 +90,9 @@ final class LaunchedPeer {
                         .filter(entry -> !OMITTED.contains(entry.getKey()))
                         .map(entry -> entry.getKey() + ": " + entry.getValue())
                         .toList());
-        process = Launcher.command(launcher, "server", "--config", file)
-                .directory(folder)
+        Launcher command = Launcher.command(launcher, "server", "--config", file);
+        variables.forEach(command::environment);
+        process = command.directory(folder)
                 .environment("FLUXKEEPER_SERVER_OPTS", jvmOptions)
                 .outputTo(folder.resolve("stdout"))
                 .errorsTo(folder.resolve("stderr"))
