@@ -38,10 +38,6 @@
       <outputDirectory>systemd</outputDirectory>
     </file>
     <file>
-      <source>src/package/kubernetes/fluxkeeper.yaml</source>
-      <outputDirectory>kubernetes</outputDirectory>
-    </file>
-    <file>
       <source>src/package/monitoring/dashboard.json</source>
       <outputDirectory>monitoring</outputDirectory>
     </file>
@@ -56,6 +52,10 @@
     </file>
   </files>
   <fileSets>
+    <fileSet>
+      <directory>src/package/kubernetes</directory>
+      <outputDirectory>kubernetes</outputDirectory>
+    </fileSet>
     <fileSet>
       <directory>src/package/bin</directory>
       <outputDirectory>bin</outputDirectory>

@@ -1,4 +1,4 @@
-# A three-peer ensemble. Set your image, then run: kubectl apply -f fluxkeeper.yaml
+# A minimal three-peer ensemble; for production, use the Helm chart. Set your image, then run: kubectl apply -f fluxkeeper.yaml
 # Clients in the cluster connect to fluxkeeper:7400, or to the three names below.
 apiVersion: v1
 kind: ConfigMap
@@ -12,6 +12,8 @@ data:
       1: fluxkeeper-1.fluxkeeper-peers.${NAMESPACE}.svc.cluster.local:7500:7400
       2: fluxkeeper-2.fluxkeeper-peers.${NAMESPACE}.svc.cluster.local:7500:7400
       3: fluxkeeper-3.fluxkeeper-peers.${NAMESPACE}.svc.cluster.local:7500:7400
+    # The pod's DNS name may still point to the previous pod.
+    peer: 0.0.0.0:7500
     client: 0.0.0.0:7400
     admin: 0.0.0.0:7600
     data: /data/peer
@@ -70,7 +72,7 @@ spec:
     matchLabels: {app: fluxkeeper}
   template:
     metadata:
-      labels: {app: fluxkeeper}
+      labels: {app: fluxkeeper, ensemble: fluxkeeper}
       annotations:
         prometheus.io/scrape: "true"
         prometheus.io/port: "7600"
@@ -96,6 +98,8 @@ spec:
           image: fluxkeeper
           args: [server, --config, /etc/fluxkeeper/peer.yaml]
           env:
+            # The heap takes half of the memory limit, and the JVM itself needs a quarter.
+            - {name: FLUXKEEPER_SERVER_OPTS, value: "-XX:MaxDirectMemorySize=512m"}
             - name: PEER
               valueFrom:
                 fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}
@@ -113,6 +117,8 @@ spec:
             timeoutSeconds: 5
           readinessProbe:
             httpGet: {path: /readyz, port: admin}
+            # The other peers' cached DNS answers must expire before the next pod stops.
+            initialDelaySeconds: 30
             periodSeconds: 5
             timeoutSeconds: 5
           resources:

@@ -1,0 +1,108 @@
+{{/* The domain of the pods' DNS names. */}}
+{{- define "fluxkeeper.domain" -}}
+{{ .Release.Name }}-peers.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{- end }}
+
+{{/* Selects the peers' pods and volumes. */}}
+{{- define "fluxkeeper.selector" -}}
+{app: {{ .Release.Name | quote }}}
+{{- end }}
+
+{{- define "fluxkeeper.labels" -}}
+{app.kubernetes.io/name: fluxkeeper, app.kubernetes.io/instance: {{ .Release.Name | quote }}}
+{{- end }}
+
+{{/* The peer's configuration without the members, so that scaling restarts no pod. */}}
+{{- define "fluxkeeper.config" -}}
+{{- /* The peer binds all addresses, because its DNS name may still point to the previous pod. */}}
+{{- $own := dict "id" "${PEER}" "data" "/data/peer" "client" "0.0.0.0:7400" "peer" "0.0.0.0:7500" "admin" "0.0.0.0:7600" }}
+{{- if .Values.zookeeper.enabled }}
+  {{- $_ := set $own "zookeeper" (dict "clientPort" 2181) }}
+{{- end }}
+{{- if .Values.tls.secretName }}
+  {{- $files := dict "certificate" "/tls/tls.crt" "key" "/tls/tls.key" "ca" "/tls/ca.crt" }}
+  {{- $_ := set $own "tls" (merge $files (pick .Values.tls "clients" "peers")) }}
+{{- end }}
+{{- if .Values.backup.tokenSecretName }}
+  {{- $_ := set $own "access" (dict "super" (append (dig "access" "super" list .Values.config) "user:backup" | uniq)) }}
+{{- end }}
+{{- mergeOverwrite (dict "log" (dict "format" "json")) (deepCopy .Values.config) $own | toYaml }}
+{{- end }}
+
+{{- define "fluxkeeper.claim" -}}
+accessModes: [ReadWriteOnce]
+{{- with .Values.storage.className }}
+storageClassName: {{ quote . }}
+{{- end }}
+resources:
+  requests: {storage: {{ .Values.storage.size }}}
+{{- end }}
+
+{{/* The following parts are common to the pods of peers and jobs. */}}
+{{- define "fluxkeeper.pod" -}}
+automountServiceAccountToken: false
+enableServiceLinks: false
+securityContext: {{ toJson .Values.podSecurityContext }}
+imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
+priorityClassName: {{ quote .Values.priorityClassName }}
+nodeSelector: {{ toJson .Values.nodeSelector }}
+tolerations: {{ toJson .Values.tolerations }}
+{{- end }}
+
+{{- define "fluxkeeper.container" -}}
+image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+terminationMessagePolicy: FallbackToLogsOnError
+resources:
+  requests: {cpu: {{ quote .Values.cpu }}, memory: {{ int .Values.memoryMiB }}Mi}
+  limits: {memory: {{ int .Values.memoryMiB }}Mi}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: {drop: [ALL]}
+{{- end }}
+
+{{- define "fluxkeeper.env" -}}
+{{- $memory := printf "-Xmx%dm -XX:MaxDirectMemorySize=%dm" (div .Values.memoryMiB 2) (div .Values.memoryMiB 4) -}}
+- {name: RELEASE, value: {{ quote .Release.Name }}}
+- {name: DOMAIN, value: {{ include "fluxkeeper.domain" . }}}
+- {name: FLUXKEEPER_SERVER_OPTS, value: {{ print $memory " " .Values.jvmOptions | trim | quote }}}
+{{- if .Values.tls.secretName }}
+- {name: FLUXKEEPER_CA, value: /tls/ca.crt}
+{{- end }}
+{{- end }}
+
+{{- define "fluxkeeper.mounts" -}}
+- {name: configuration, mountPath: /etc/fluxkeeper}
+- {name: temporary, mountPath: /tmp}
+{{- if .Values.tls.secretName }}
+- {name: tls, mountPath: /tls}
+{{- end }}
+{{- end }}
+
+{{- define "fluxkeeper.volumes" -}}
+- name: configuration
+  configMap: {name: {{ quote .Release.Name }}, defaultMode: 0555}
+- name: temporary
+  emptyDir: {}
+{{- end }}
+
+{{/* The mounts and volumes of a container that reads the peer's configuration. */}}
+{{- define "fluxkeeper.peerMounts" -}}
+{{ include "fluxkeeper.mounts" . }}
+- {name: data, mountPath: /data}
+{{- range .Values.extraVolumeMounts }}
+- {{ toJson . }}
+{{- end }}
+{{- end }}
+
+{{- define "fluxkeeper.peerVolumes" -}}
+{{ include "fluxkeeper.volumes" . }}
+{{- with .Values.tls.secretName }}
+- name: tls
+  secret: {secretName: {{ quote . }}, defaultMode: 0440}
+{{- end }}
+{{- range .Values.extraVolumes }}
+- {{ toJson . }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,56 @@
+{{- /* Rejects mistakes that the schema cannot explain or see. Without a cluster, lookup finds nothing. */}}
+{{- $name := .Release.Name }}
+{{- $config := .Values.config }}
+{{- if not (regexMatch "^[a-z][a-z0-9-]{0,44}$" $name) }}
+  {{- fail "the release name must start with a letter and have at most 45 letters, digits and dashes" }}
+{{- end }}
+
+{{- range list "id" "ensemble" "data" "client" "peer" "admin" "acceptLoss" "found" "zookeeper.clientPort" "tls.certificate" "tls.key" "tls.ca" "tls.clients" "tls.peers" }}
+  {{- $path := splitList "." . }}
+  {{- if hasKey (contains "." . | ternary (get $config (first $path) | default dict) $config) (last $path) }}
+    {{- fail (printf "config.%s must not be set: the chart manages it (see values.yaml and kubernetes.md)" .) }}
+  {{- end }}
+{{- end }}
+{{- if regexMatch "-Xmx|MaxHeapSize|MaxRAM|MaxDirectMemorySize" .Values.jvmOptions }}
+  {{- fail "jvmOptions must not size the memory: set memoryMiB, which also sets the container's limit" }}
+{{- end }}
+
+{{- if and (or .Values.backup.tokenSecretName .Values.restore) (not .Values.backup.claimName) }}
+  {{- fail "backup.claimName must name the volume for backups" }}
+{{- end }}
+{{- if .Values.backup.tokenSecretName }}
+  {{- if not (or .Values.tls.secretName (dig "access" "plain" false $config)) }}
+    {{- fail "backups need tls.secretName, or config.access.plain=true to send the token unencrypted" }}
+  {{- end }}
+  {{- if and (eq (dig "tls" "clientCertificates" "" $config) "required") (not .Values.backup.certificateSecretName) }}
+    {{- fail "backups need backup.certificateSecretName, because client certificates are required" }}
+  {{- end }}
+{{- end }}
+
+{{- if .Values.restore }}
+  {{- if .Release.IsUpgrade }}
+    {{- fail "restore works only with helm install; to start the restored peers, pass --set restore=" }}
+  {{- end }}
+  {{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items }}
+    {{- if regexMatch (printf "^data-%s-[0-9]+$" $name) .metadata.name }}
+      {{- fail (printf "the volume %s exists: delete the peers' volumes, or restore under another release name" .metadata.name) }}
+    {{- end }}
+  {{- end }}
+{{- else }}
+  {{- with lookup "batch/v1" "Job" .Release.Namespace (print $name "-restore") }}
+    {{- if not .status.succeeded }}
+      {{- fail (printf "the restore has not succeeded, so the peers would start empty: see kubectl logs job/%s-restore" $name) }}
+    {{- end }}
+  {{- end }}
+{{- end }}
+
+{{- /* A removed peer stops serving, so a ready pod is still a member. */}}
+{{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "replicas" 0 }}
+{{- range untilStep (int .Values.replicas) (int $running) 1 }}
+  {{- $pod := printf "%s-%d" $name (add1 .) }}
+  {{- range lookup "v1" "Pod" $.Release.Namespace $pod | dig "status" "conditions" list }}
+    {{- if and (eq .type "Ready") (eq .status "True") }}
+      {{- fail (printf "%s still serves: run kubectl exec %s-1 -- /etc/fluxkeeper/resize %d, and wait until the pod is not ready" $pod $name (int $.Values.replicas)) }}
+    {{- end }}
+  {{- end }}
+{{- end }}

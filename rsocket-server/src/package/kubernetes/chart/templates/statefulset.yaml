@@ -1,0 +1,73 @@
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: "{{ .Release.Name }}"
+  labels: {{ include "fluxkeeper.labels" . }}
+spec:
+  serviceName: {{ .Release.Name }}-peers
+  replicas: {{ if .Values.restore }}0{{ else }}{{ .Values.replicas }}{{ end }}
+  ordinals: {start: 1}
+  # With ordered startup, the first pod would wait for a quorum forever.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels: {{ include "fluxkeeper.selector" . }}
+  template:
+    metadata:
+      # The alert rules group peers by "ensemble".
+      labels: {app: {{ quote .Release.Name }}, ensemble: {{ quote .Release.Name }}}
+      annotations:
+        checksum/config: {{ include "fluxkeeper.config" . | sha256sum | quote }}
+        {{- merge (dict) .Values.podAnnotations (dict "prometheus.io/scrape" "true" "prometheus.io/port" "7600") | toYaml | nindent 8 }}
+    spec:
+      {{- include "fluxkeeper.pod" . | nindent 6 }}
+      # Longer than shutdownTimeout: a stopping leader first transfers leadership.
+      terminationGracePeriodSeconds: 30
+      topologySpreadConstraints:
+        {{- range $key, $policy := .Values.spread }}
+        - topologyKey: {{ $key }}
+          whenUnsatisfiable: {{ $policy }}
+          maxSkew: 1
+          nodeTaintsPolicy: Honor
+          labelSelector:
+            matchLabels: {{ include "fluxkeeper.selector" $ }}
+        {{- end }}
+      containers:
+        - name: peer
+          {{- include "fluxkeeper.container" . | nindent 10 }}
+          command: [/etc/fluxkeeper/start]
+          env:
+            {{- include "fluxkeeper.env" . | nindent 12 }}
+            - name: PEER
+              valueFrom:
+                fieldRef: {fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']"}
+            # Commands run by kubectl exec share the peer's memory limit.
+            - {name: FLUXKEEPER_OPTS, value: -Xmx64m}
+            {{- if .Values.tls.secretName }}
+            - {name: FLUXKEEPER_CERT, value: /tls/tls.crt}
+            - {name: FLUXKEEPER_KEY, value: /tls/tls.key}
+            {{- end }}
+          ports:
+            - {name: clients, containerPort: 7400}
+            - {name: peers, containerPort: 7500}
+            - {name: admin, containerPort: 7600}
+            {{- if .Values.zookeeper.enabled }}
+            - {name: zookeeper, containerPort: 2181}
+            {{- end }}
+          livenessProbe:
+            httpGet: {path: /livez, port: admin}
+            initialDelaySeconds: 30
+            periodSeconds: 10
+            timeoutSeconds: 5
+          readinessProbe:
+            httpGet: {path: /readyz, port: admin}
+            initialDelaySeconds: {{ .Values.dnsCacheSeconds }}
+            periodSeconds: 5
+            timeoutSeconds: 5
+          volumeMounts:
+            {{- include "fluxkeeper.peerMounts" . | nindent 12 }}
+      volumes:
+        {{- include "fluxkeeper.peerVolumes" . | nindent 8 }}
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec:
+        {{- include "fluxkeeper.claim" . | nindent 8 }}

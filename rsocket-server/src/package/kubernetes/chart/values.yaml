@@ -1,0 +1,87 @@
+# The number of peers. To change it later, follow "Scale" in the manual's kubernetes.md.
+replicas: 3
+
+# Built from the archive's Containerfile. The tag defaults to the chart's version.
+image:
+  repository: fluxkeeper
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# A peer's memory request and limit: half for the heap, a quarter for network buffers, and a quarter for the JVM itself.
+memoryMiB: 2048
+cpu: 500m
+jvmOptions: ""
+
+# Each peer's volume. Kubernetes does not allow changing these values after installation.
+storage:
+  size: 10Gi
+  className: ""
+
+# More keys of the peer's configuration file, nested, such as {access: {required: user}}.
+config: {}
+
+# Port 2181, for ZooKeeper clients.
+zookeeper:
+  enabled: true
+
+tls:
+  # A Secret with tls.crt, tls.key and ca.crt, as cert-manager writes it. Empty: no TLS.
+  secretName: ""
+  # "both" also accepts plaintext, for enabling TLS without downtime.
+  clients: required
+  peers: required
+
+# Only peers reach the peer port. These lists, in the format of a NetworkPolicy's "from", say who else reaches the
+# client ports and the admin port. The default is the release's namespace, and an empty list is nobody.
+networkPolicy:
+  enabled: true
+  clients:
+    - podSelector: {}
+  admin:
+    - podSelector: {}
+
+# DoNotSchedule enforces an even spread, and ScheduleAnyway prefers it. Enforcing needs the label on every node.
+spread:
+  topology.kubernetes.io/zone: ScheduleAnyway
+  kubernetes.io/hostname: DoNotSchedule
+
+backup:
+  # An existing PersistentVolumeClaim for the backup files.
+  claimName: ""
+  # A Secret whose key "token" holds a token of the user "backup". Setting it schedules backups, and makes that user an operator.
+  tokenSecretName: ""
+  # A Secret with tls.crt and tls.key, if config.tls.clientCertificates is "required".
+  certificateSecretName: ""
+  schedule: "17 2 * * *"
+  keep: 14
+
+# The name of a file in backup.claimName. While it is set, no peer runs, and a Job restores that file for peer 1.
+restore: ""
+
+# For the Prometheus Operator. Other setups use the pods' prometheus.io annotations.
+podMonitor:
+  enabled: false
+  labels: {}
+
+clusterDomain: cluster.local
+# How long DNS may return a pod's previous address. A new pod is not ready before then, so that all peers can reach it
+# by the time the next pod stops.
+dnsCacheSeconds: 30
+
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  # Otherwise each mount would make the operator token and the backups readable by the group.
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+podAnnotations: {}
+priorityClassName: ""
+nodeSelector: {}
+tolerations: []
+
+# For files that config names, such as access.jaas.
+extraVolumes: []
+extraVolumeMounts: []

@@ -1,0 +1,103 @@
+package io.fluxkeeper.server.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fluxkeeper.server.kubernetes.TestCluster;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Checks the archive's chart with Helm and a real API server. {@link KubernetesProcedures} also runs its pods. */
+@Tag("slow")
+class HelmChartIT extends Installation {
+    private static final String EVERYTHING = "replicas=5,tls.secretName=tls,storage.className=fast,config.webSocketPort=7800,"
+            + "backup.claimName=backups,backup.tokenSecretName=token,backup.certificateSecretName=job,"
+            + "extraVolumes[0].name=jaas,extraVolumes[0].secret.secretName=jaas,"
+            + "extraVolumeMounts[0].name=jaas,extraVolumeMounts[0].mountPath=/jaas";
+
+    private static TestCluster cluster;
+
+    @BeforeAll
+    @Timeout(240)
+    static void startApiServer(@TempDir Path folder) {
+        cluster = new TestCluster(folder, home);
+        cluster.awaitApiServer();
+        cluster.run("kubectl label namespace default pod-security.kubernetes.io/warn=restricted");
+    }
+
+    @AfterAll
+    static void stopApiServer() {
+        cluster.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"replicas=3", "replicas=1,zookeeper.enabled=false,networkPolicy.enabled=false", EVERYTHING, EVERYTHING + ",restore=file"})
+    void passesLintTheSchemasAndTheRestrictedPodSecurityStandard(String values) {
+        cluster.run("helm lint --strict kubernetes/chart --set '" + values + "'");
+        cluster.run(template(values) + " | kubectl create --dry-run=server --validate=strict --warnings-as-errors -f -");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            replica=5                                   | replica
+            memoryMiB=512                               | memoryMiB
+            tls.peers=off                               | peers
+            jvmOptions=-Xmx2g                           | set memoryMiB
+            config.acceptLoss=true                      | config.acceptLoss must not be set
+            config.tls.clients=required                 | config.tls.clients must not be set
+            restore=file                                | backup.claimName must
+            backup.claimName=b,backup.tokenSecretName=t | backups need tls.secretName
+            """)
+    void rejectsWrongValues(String values, String message) {
+        assertThat(cluster.refusal(template(values))).contains(message);
+    }
+
+    @Test
+    void aRestoreNeitherStartsEmptyPeersNorReusesVolumes() {
+        String install = "helm install lost kubernetes/chart --set backup.claimName=backups,restore=file";
+        cluster.run(install);
+
+        assertThat(cluster.refusal("helm upgrade lost kubernetes/chart --reuse-values --set restore=")).contains("the restore has not succeeded");
+        cluster.run("helm uninstall lost");
+        assertThat(cluster.refusal(install)).contains("the volume data-lost-1 exists");
+    }
+
+    @Test
+    void theMemoryLimitLeavesRoomForTheJvm() {
+        assertThat(home.resolve("kubernetes/fluxkeeper.yaml")).content().contains("-XX:MaxDirectMemorySize=512m", "limits: {memory: 2Gi}");
+        assertThat(cluster.run(template("memoryMiB=4096"))).contains("-Xmx2048m -XX:MaxDirectMemorySize=1024m", "limits: {memory: 4096Mi}");
+    }
+
+    @Test
+    void emptyListsAdmitOnlyThePeersAndTheBackupJob() {
+        String rules = cluster.run("""
+                helm template a kubernetes/chart -s templates/networkpolicy.yaml --set-json 'networkPolicy={"clients":[],"admin":[]}' |
+                  kubectl create --dry-run=server -f - -o jsonpath='{range .spec.ingress[*]}{.ports[*].port} from {.from..app};{end}'
+                """);
+
+        assertThat(rules).isEqualTo("7500 7400 from a;7600 from a-backup;");
+    }
+
+    @Test
+    void prometheusGetsTheLabelThatTheAlertsGroupBy() {
+        assertThat(cluster.run(template("podMonitor.enabled=true"))).contains("ensemble: \"fluxkeeper\"", "podTargetLabels: [ensemble]");
+    }
+
+    @Test
+    void theImageHasTheVersionOfTheArchive() throws Exception {
+        String version = fluxkeeper("server", "--version").output().strip().replaceFirst("\\+.*", "").replace(' ', ':');
+
+        assertThat(cluster.run(template("replicas=3"))).contains("image: \"" + version + "\"");
+    }
+
+    private static String template(String values) {
+        return "helm template fluxkeeper kubernetes/chart --set '" + values + "'";
+    }
+}
