@@ -17,10 +17,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks the archive's chart with Helm and a real API server. {@link KubernetesProcedures} also runs its pods. */
 @Tag("slow")
 class HelmChartIT extends Installation {
-    private static final String EVERYTHING = "replicas=5,tls.secretName=tls,storage.className=fast,config.webSocketPort=7800,"
-            + "backup.claimName=backups,backup.tokenSecretName=token,backup.certificateSecretName=job,"
-            + "extraVolumes[0].name=jaas,extraVolumes[0].secret.secretName=jaas,"
-            + "extraVolumeMounts[0].name=jaas,extraVolumeMounts[0].mountPath=/jaas";
+    private static final String EVERYTHING =
+            "replicas=5,tls.secretName=tls,storage.className=fast,config.webSocketPort=7800,"
+                    + "backup.claimName=backups,backup.tokenSecretName=token,backup.certificateSecretName=job,"
+                    + "extraVolumes[0].name=jaas,extraVolumes[0].secret.secretName=jaas,"
+                    + "extraVolumeMounts[0].name=jaas,extraVolumeMounts[0].mountPath=/jaas";
 
     private static TestCluster cluster;
 
@@ -38,10 +39,17 @@ class HelmChartIT extends Installation {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"replicas=3", "replicas=1,zookeeper.enabled=false,networkPolicy.enabled=false", EVERYTHING, EVERYTHING + ",restore=file"})
+    @ValueSource(
+            strings = {
+                "replicas=3",
+                "replicas=1,zookeeper.enabled=false,networkPolicy.enabled=false",
+                EVERYTHING,
+                EVERYTHING + ",restore=file"
+            })
     void passesLintTheSchemasAndTheRestrictedPodSecurityStandard(String values) {
         cluster.run("helm lint --strict kubernetes/chart --set '" + values + "'");
-        cluster.run(template(values) + " | kubectl create --dry-run=server --validate=strict --warnings-as-errors -f -");
+        cluster.run(
+                template(values) + " | kubectl create --dry-run=server --validate=strict --warnings-as-errors -f -");
     }
 
     @ParameterizedTest
@@ -64,15 +72,19 @@ class HelmChartIT extends Installation {
         String install = "helm install lost kubernetes/chart --set backup.claimName=backups,restore=file";
         cluster.run(install);
 
-        assertThat(cluster.refusal("helm upgrade lost kubernetes/chart --reuse-values --set restore=")).contains("the restore has not succeeded");
+        assertThat(cluster.refusal("helm upgrade lost kubernetes/chart --reuse-values --set restore="))
+                .contains("the restore has not succeeded");
         cluster.run("helm uninstall lost");
         assertThat(cluster.refusal(install)).contains("the volume data-lost-1 exists");
     }
 
     @Test
     void theMemoryLimitLeavesRoomForTheJvm() {
-        assertThat(home.resolve("kubernetes/fluxkeeper.yaml")).content().contains("-XX:MaxDirectMemorySize=512m", "limits: {memory: 2Gi}");
-        assertThat(cluster.run(template("memoryMiB=4096"))).contains("-Xmx2048m -XX:MaxDirectMemorySize=1024m", "limits: {memory: 4096Mi}");
+        assertThat(home.resolve("kubernetes/fluxkeeper.yaml"))
+                .content()
+                .contains("-XX:MaxDirectMemorySize=512m", "limits: {memory: 2Gi}");
+        assertThat(cluster.run(template("memoryMiB=4096")))
+                .contains("-Xmx2048m -XX:MaxDirectMemorySize=1024m", "limits: {memory: 4096Mi}");
     }
 
     @Test
@@ -87,12 +99,17 @@ class HelmChartIT extends Installation {
 
     @Test
     void prometheusGetsTheLabelThatTheAlertsGroupBy() {
-        assertThat(cluster.run(template("podMonitor.enabled=true"))).contains("ensemble: \"fluxkeeper\"", "podTargetLabels: [ensemble]");
+        assertThat(cluster.run(template("podMonitor.enabled=true")))
+                .contains("ensemble: \"fluxkeeper\"", "podTargetLabels: [ensemble]");
     }
 
     @Test
     void theImageHasTheVersionOfTheArchive() throws Exception {
-        String version = fluxkeeper("server", "--version").output().strip().replaceFirst("\\+.*", "").replace(' ', ':');
+        String version = fluxkeeper("server", "--version")
+                .output()
+                .strip()
+                .replaceFirst("\\+.*", "")
+                .replace(' ', ':');
 
         assertThat(cluster.run(template("replicas=3"))).contains("image: \"" + version + "\"");
     }

@@ -36,7 +36,8 @@ class KubernetesProcedures extends Installation {
     @Test
     void scalesUpAndDownWithoutRestarts() throws IOException {
         install("");
-        assertThat(cluster.run("kubectl exec fluxkeeper-1 -- bash -c 'exec 3<> /dev/tcp/fluxkeeper-2" + DOMAIN + "/2181; printf ruok >&3; cat <&3'"))
+        assertThat(cluster.run("kubectl exec fluxkeeper-1 -- bash -c 'exec 3<> /dev/tcp/fluxkeeper-2" + DOMAIN
+                        + "/2181; printf ruok >&3; cat <&3'"))
                 .isEqualTo("imok");
 
         cluster.run(commands("Scale", 0));
@@ -46,7 +47,9 @@ class KubernetesProcedures extends Installation {
 
         cluster.run(commands("Scale", 1));
         awaitVoters(3);
-        assertThat(cluster.run("kubectl exec fluxkeeper-1 -- curl -s 127.0.0.1:7600/metrics | grep ^fluxkeeper_peer_link_up").lines())
+        assertThat(cluster.run(
+                                "kubectl exec fluxkeeper-1 -- curl -s 127.0.0.1:7600/metrics | grep ^fluxkeeper_peer_link_up")
+                        .lines())
                 .as("removed peers raise no alert")
                 .hasSize(2)
                 .allMatch(link -> link.endsWith(" 1.0"));
@@ -75,7 +78,9 @@ class KubernetesProcedures extends Installation {
                 config: {consensus: multi-paxos, access: {required: user}, tls: {clientCertificates: required}}
                 """);
         cluster.run(commands("Back up", 0));
-        assertThat(events("started")).as("the new operator needs a rolling restart").hasSize(6);
+        assertThat(events("started"))
+                .as("the new operator needs a rolling restart")
+                .hasSize(6);
         String older = backUp("older");
         cluster.run(cli(1, "set /kept second"));
         String file = backUp("newer");
@@ -115,7 +120,9 @@ class KubernetesProcedures extends Installation {
     }
 
     private void install(String values) throws IOException {
-        Files.writeString(directory.resolve("my-values.yaml"), "dnsCacheSeconds: 1\njvmOptions: -XX:TieredStopAtLevel=1\n" + values);
+        Files.writeString(
+                directory.resolve("my-values.yaml"),
+                "dnsCacheSeconds: 1\njvmOptions: -XX:TieredStopAtLevel=1\n" + values);
         cluster.run(commands("Install", 0));
         cluster.run(cli(1, "create /kept first"));
     }
@@ -141,11 +148,14 @@ class KubernetesProcedures extends Installation {
     }
 
     private static String readyPods(int count) {
-        return "[ $(kubectl get pods -l app=fluxkeeper -o yaml | grep -B1 'type: Ready' | grep -c True) = " + count + " ]";
+        return "[ $(kubectl get pods -l app=fluxkeeper -o yaml | grep -B1 'type: Ready' | grep -c True) = " + count
+                + " ]";
     }
 
     private List<String> events(String kinds) throws IOException {
-        return Files.readAllLines(directory.resolve("kubelet.log")).stream().filter(line -> line.matches("(" + kinds + ") .*")).toList();
+        return Files.readAllLines(directory.resolve("kubelet.log")).stream()
+                .filter(line -> line.matches("(" + kinds + ") .*"))
+                .toList();
     }
 
     private static String cli(int peer, String arguments) {
@@ -154,6 +164,10 @@ class KubernetesProcedures extends Installation {
 
     private static String commands(String heading, int block) throws IOException {
         String page = Files.readString(home.resolve("manual/rsocket-server/docs/kubernetes.md"));
-        return BLOCK.matcher(page.substring(page.indexOf("## " + heading + "\n"))).results().toList().get(block).group(1);
+        return BLOCK.matcher(page.substring(page.indexOf("## " + heading + "\n")))
+                .results()
+                .toList()
+                .get(block)
+                .group(1);
     }
 }

@@ -36,17 +36,35 @@ class ReverseProxyIT extends Installation {
         TestCertificates certificates = new TestCertificates(directory);
         Path certificate = certificates.of("peer");
         Path ca = certificates.ca();
-        LaunchedPeer peer = peer().set("tls.certificate", certificate).set("tls.ca", ca).set("tls.clients", "both").start();
-        String authorization = "Authorization: Bearer " + Files.readString(peer.data.resolve("operator.token")).strip();
+        LaunchedPeer peer = peer().set("tls.certificate", certificate)
+                .set("tls.ca", ca)
+                .set("tls.clients", "both")
+                .start();
+        String authorization = "Authorization: Bearer "
+                + Files.readString(peer.data.resolve("operator.token")).strip();
         int port = port();
-        Path configuration = Files.writeString(directory.resolve("nginx.conf"), NGINX.formatted(port, certificate, peer.adminPort));
-        ChildProcess nginx = start(directory.resolve("nginx.log"), "nginx", "-e", "stderr", "-p", directory, "-c", configuration);
-        await().untilAsserted(() -> assertThat(directory.resolve("nginx.pid")).as(nginx.output()).exists());
+        Path configuration =
+                Files.writeString(directory.resolve("nginx.conf"), NGINX.formatted(port, certificate, peer.adminPort));
+        ChildProcess nginx =
+                start(directory.resolve("nginx.log"), "nginx", "-e", "stderr", "-p", directory, "-c", configuration);
+        await().untilAsserted(() ->
+                assertThat(directory.resolve("nginx.pid")).as(nginx.output()).exists());
 
         for (String upstream : List.of("http", "https")) {
             String url = "https://127.0.0.1:" + port + "/" + upstream + "/changes?path=/";
-            ChildProcess events = start(directory.resolve(upstream), "curl", "-sSN", "--noproxy", "*", "--cacert", ca, "-H", authorization, url);
-            await().untilAsserted(() -> assertThat(events.output()).as(nginx.output()).contains("BEGIN"));
+            ChildProcess events = start(
+                    directory.resolve(upstream),
+                    "curl",
+                    "-sSN",
+                    "--noproxy",
+                    "*",
+                    "--cacert",
+                    ca,
+                    "-H",
+                    authorization,
+                    url);
+            await().untilAsserted(
+                            () -> assertThat(events.output()).as(nginx.output()).contains("BEGIN"));
 
             peer.api().create("/" + upstream, 0);
 

@@ -27,7 +27,8 @@ class SystemdIT extends Installation {
         await().until(() -> Files.exists(socket));
         LaunchedPeer first = peer().set("id", 1).variable("NOTIFY_SOCKET", socket);
         LaunchedPeer second = peer().set("id", 2);
-        String ensemble = "1=127.0.0.1:%d:%d,2=127.0.0.1:%d:%d".formatted(port(), first.clientPort, port(), second.clientPort);
+        String ensemble =
+                "1=127.0.0.1:%d:%d,2=127.0.0.1:%d:%d".formatted(port(), first.clientPort, port(), second.clientPort);
 
         first.set("ensemble", ensemble).launch().awaitListening();
         await().untilAsserted(() -> assertThat(systemd.output()).contains("STATUS=LOOKING"));
@@ -41,7 +42,8 @@ class SystemdIT extends Installation {
 
     @Test
     void systemdAcceptsTheUnit() throws Exception {
-        Path installed = Files.writeString(directory.resolve("fluxkeeper.service"), unit().replace("/opt/fluxkeeper", home.toString()));
+        Path installed = Files.writeString(
+                directory.resolve("fluxkeeper.service"), unit().replace("/opt/fluxkeeper", home.toString()));
 
         Result verified = run("systemd-analyze", "verify", installed);
 
@@ -56,14 +58,17 @@ class SystemdIT extends Installation {
 
     @Test
     void aPeerThatCannotStartIsNotRestarted() throws IOException {
-        assertThat(unit().lines()).contains("RestartPreventExitStatus=" + Main.CANNOT_START + " " + Main.WRONG_CONFIGURATION);
+        assertThat(unit().lines())
+                .contains("RestartPreventExitStatus=" + Main.CANNOT_START + " " + Main.WRONG_CONFIGURATION);
     }
 
     @Test
     void theManualsJournalDirectoryIsMountedAndWritable() throws IOException {
         String journal = "/journal/fluxkeeper";
 
-        assertThat(home.resolve("manual/rsocket-server/docs/install.md")).content().contains(journal);
+        assertThat(home.resolve("manual/rsocket-server/docs/install.md"))
+                .content()
+                .contains(journal);
         assertThat(unit()).containsPattern("\nRequiresMountsFor=.*" + journal).contains("\nReadWritePaths=-" + journal);
     }
 

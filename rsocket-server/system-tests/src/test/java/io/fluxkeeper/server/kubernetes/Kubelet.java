@@ -50,7 +50,9 @@ public final class Kubelet {
             if (pod.path("spec").has("nodeName")) {
                 sync(pod);
             } else if (usableClaims.containsAll(pod.path("spec").findValuesAsText("claimName"))) {
-                api.send("POST", "pods/" + name(pod) + "/binding",
+                api.send(
+                        "POST",
+                        "pods/" + name(pod) + "/binding",
                         "{'metadata':{'name':'%s'},'target':{'name':'node'}}".formatted(name(pod)));
             }
         }
@@ -64,20 +66,29 @@ public final class Kubelet {
         PodProcess process = podsByUid.get(uid);
         if (isDeleted(pod)) {
             if (process.stop()) {
-                api.send("DELETE", "pods/" + name(pod), "{'gracePeriodSeconds':0,'preconditions':{'uid':'%s'}}".formatted(uid));
+                api.send(
+                        "DELETE",
+                        "pods/" + name(pod),
+                        "{'gracePeriodSeconds':0,'preconditions':{'uid':'%s'}}".formatted(uid));
             }
             return;
         }
         process.supervise();
         if (process.isListening()) {
-            publish(name(pod) + "." + pod.at("/spec/subdomain").asText() + ".default.svc.cluster.local", process.address());
+            publish(
+                    name(pod) + "." + pod.at("/spec/subdomain").asText() + ".default.svc.cluster.local",
+                    process.address());
         }
     }
 
     /** Rewrites the file in place, because the pods have mounted it. */
     private void publish(String name, String address) throws IOException {
         if (!address.equals(addressesByName.put(name, address))) {
-            Files.write(Path.of("hosts"), addressesByName.entrySet().stream().map(host -> host.getValue() + " " + host.getKey()).toList());
+            Files.write(
+                    Path.of("hosts"),
+                    addressesByName.entrySet().stream()
+                            .map(host -> host.getValue() + " " + host.getKey())
+                            .toList());
         }
     }
 

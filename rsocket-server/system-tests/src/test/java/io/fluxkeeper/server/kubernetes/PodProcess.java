@@ -42,7 +42,8 @@ final class PodProcess {
         this.name = Kubelet.name(pod);
         this.address = "10.1.0." + number;
         new PodSandbox(api, pod).prepare();
-        ChildProcess.Result network = Launcher.command("sh", "-ec", CREATE_NETWORK, name, number, address).run();
+        ChildProcess.Result network = Launcher.command("sh", "-ec", CREATE_NETWORK, name, number, address)
+                .run();
         assertThat(network.code()).as(network.output()).isZero();
         start();
     }
@@ -84,7 +85,8 @@ final class PodProcess {
         } else {
             report("Running", false);
             if (Instant.now().isAfter(restartAt)) {
-                System.out.println("crashed " + name + ": " + sandbox.output().lines().reduce("", (earlier, last) -> last));
+                System.out.println(
+                        "crashed " + name + ": " + sandbox.output().lines().reduce("", (earlier, last) -> last));
                 new PodSandbox(api, pod).prepare();
                 start();
             }
@@ -94,8 +96,10 @@ final class PodProcess {
     /** Sends SIGTERM at the first call, and SIGKILL after the grace period. Returns whether the process has exited. */
     boolean stop() {
         if (killAt == null) {
-            killAt = Instant.now().plusSeconds(pod.at("/spec/terminationGracePeriodSeconds").asInt());
-            ProcessHandle.of(sandbox.pid()).ifPresent(parent -> parent.children().forEach(ProcessHandle::destroy));
+            killAt = Instant.now()
+                    .plusSeconds(pod.at("/spec/terminationGracePeriodSeconds").asInt());
+            ProcessHandle.of(sandbox.pid())
+                    .ifPresent(parent -> parent.children().forEach(ProcessHandle::destroy));
         } else if (sandbox.isAlive() && Instant.now().isAfter(killAt)) {
             System.out.println("killed " + name);
             sandbox.close();
@@ -104,7 +108,8 @@ final class PodProcess {
     }
 
     private void report(String phase, boolean ready) throws IOException, InterruptedException {
-        String status = "{'status':{'phase':'%s','conditions':[{'type':'Ready','status':'%s'}]}}".formatted(phase, ready ? "True" : "False");
+        String status = "{'status':{'phase':'%s','conditions':[{'type':'Ready','status':'%s'}]}}"
+                .formatted(phase, ready ? "True" : "False");
         if (!status.equals(reported)) {
             api.send("PATCH", "pods/" + name + "/status", status);
             reported = status;

@@ -13,15 +13,20 @@ import java.util.Map;
 record PodSandbox(KubernetesApi api, JsonNode pod) {
     void prepare() throws IOException, InterruptedException {
         JsonNode container = pod.at("/spec/containers/0");
-        List<String> options = new ArrayList<>(List.of("--uid", pod.at("/spec/securityContext/runAsUser").asText()));
+        List<String> options = new ArrayList<>(
+                List.of("--uid", pod.at("/spec/securityContext/runAsUser").asText()));
         for (JsonNode variable : container.path("env")) {
             options.addAll(List.of("--setenv", variable.path("name").asText(), value(variable)));
         }
         for (JsonNode mount : container.path("volumeMounts")) {
             for (JsonNode volume : pod.at("/spec/volumes")) {
                 if (volume.path("name").equals(mount.path("name"))) {
-                    boolean readOnly = mount.path("readOnly").asBoolean() || volume.has("configMap") || volume.has("secret");
-                    options.addAll(List.of(readOnly ? "--ro-bind" : "--bind", provide(volume).toString(), mount.path("mountPath").asText()));
+                    boolean readOnly =
+                            mount.path("readOnly").asBoolean() || volume.has("configMap") || volume.has("secret");
+                    options.addAll(List.of(
+                            readOnly ? "--ro-bind" : "--bind",
+                            provide(volume).toString(),
+                            mount.path("mountPath").asText()));
                 }
             }
         }
@@ -31,7 +36,8 @@ record PodSandbox(KubernetesApi api, JsonNode pod) {
     private String value(JsonNode variable) throws IOException, InterruptedException {
         JsonNode secret = variable.at("/valueFrom/secretKeyRef");
         if (!secret.isMissingNode()) {
-            return decode(data("secrets", secret.path("name")).path(secret.path("key").asText()));
+            return decode(
+                    data("secrets", secret.path("name")).path(secret.path("key").asText()));
         }
         String field = variable.at("/valueFrom/fieldRef/fieldPath").asText();
         if (field.startsWith("metadata.labels['")) {
@@ -42,20 +48,32 @@ record PodSandbox(KubernetesApi api, JsonNode pod) {
 
     private Path provide(JsonNode volume) throws IOException, InterruptedException {
         if (volume.has("persistentVolumeClaim")) {
-            JsonNode claim = api.get("persistentvolumeclaims/" + volume.findValue("claimName").asText());
-            return directory("volumes", Kubelet.name(claim) + "." + claim.at("/metadata/uid").asText());
+            JsonNode claim = api.get(
+                    "persistentvolumeclaims/" + volume.findValue("claimName").asText());
+            return directory(
+                    "volumes",
+                    Kubelet.name(claim) + "." + claim.at("/metadata/uid").asText());
         }
-        Path directory = directory("volumes", volume.path("name").asText() + "." + pod.at("/metadata/uid").asText());
+        Path directory = directory(
+                "volumes",
+                volume.path("name").asText() + "." + pod.at("/metadata/uid").asText());
         if (volume.has("emptyDir")) {
             return directory;
         }
         boolean secret = volume.has("secret");
-        JsonNode files = secret ? data("secrets", volume.at("/secret/secretName")) : data("configmaps", volume.at("/configMap/name"));
+        JsonNode files = secret
+                ? data("secrets", volume.at("/secret/secretName"))
+                : data("configmaps", volume.at("/configMap/name"));
         List<String> selected = volume.findValuesAsText("key");
         for (Map.Entry<String, JsonNode> file : files.properties()) {
             if (selected.isEmpty() || selected.contains(file.getKey())) {
-                Files.writeString(directory.resolve(file.getKey()), secret ? decode(file.getValue()) : file.getValue().asText());
-                Files.setAttribute(directory.resolve(file.getKey()), "unix:mode", volume.findValue("defaultMode").asInt());
+                Files.writeString(
+                        directory.resolve(file.getKey()),
+                        secret ? decode(file.getValue()) : file.getValue().asText());
+                Files.setAttribute(
+                        directory.resolve(file.getKey()),
+                        "unix:mode",
+                        volume.findValue("defaultMode").asInt());
             }
         }
         return directory;

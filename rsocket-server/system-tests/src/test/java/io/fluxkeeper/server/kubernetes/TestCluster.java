@@ -9,7 +9,8 @@ import java.time.Duration;
 
 /** A cluster in its own user, process, mount and network namespaces. Closing it ends every process in them. */
 public final class TestCluster implements AutoCloseable {
-    private static final Path SCRIPTS = Path.of("system-tests/src/test/resources/kubernetes").toAbsolutePath();
+    private static final Path SCRIPTS =
+            Path.of("system-tests/src/test/resources/kubernetes").toAbsolutePath();
     private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(3);
     private static final int REPORTED_CHARACTERS_MAX = 3_000;
 
@@ -53,7 +54,9 @@ public final class TestCluster implements AutoCloseable {
     /** Runs Bash commands that must succeed, and returns their output. */
     public String run(String commands) {
         ChildProcess.Result result = attempt(commands);
-        assertThat(result.code()).as(() -> commands + "\n" + result.output() + logs()).isZero();
+        assertThat(result.code())
+                .as(() -> commands + "\n" + result.output() + logs())
+                .isZero();
         return result.output();
     }
 
@@ -70,7 +73,8 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private ChildProcess.Result attempt(String commands) {
-        return inside("timeout", COMMAND_TIMEOUT.toSeconds(), "bash", "-c", PRELUDE + commands).run();
+        return inside("timeout", COMMAND_TIMEOUT.toSeconds(), "bash", "-c", PRELUDE + commands)
+                .run();
     }
 
     private Launcher inside(Object... command) {
@@ -97,14 +101,18 @@ public final class TestCluster implements AutoCloseable {
     }
 
     private String logs() {
-        return Launcher.command("sh", "-c", "tail -v -c " + REPORTED_CHARACTERS_MAX + " *.log").directory(directory).run().output();
+        return Launcher.command("sh", "-c", "tail -v -c " + REPORTED_CHARACTERS_MAX + " *.log")
+                .directory(directory)
+                .run()
+                .output();
     }
 
     /** The first process of a namespace exits last, and {@code unshare} after it. */
     @Override
     public void close() {
         try (namespaces) {
-            ProcessHandle.of(namespaces.pid()).ifPresent(unshare -> unshare.children().forEach(ProcessHandle::destroyForcibly));
+            ProcessHandle.of(namespaces.pid())
+                    .ifPresent(unshare -> unshare.children().forEach(ProcessHandle::destroyForcibly));
             namespaces.awaitExit(COMMAND_TIMEOUT);
         }
     }
