@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.server.kubernetes.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs the commands of the archive's kubernetes.md, word for word. Use {@code .ci/long kubernetes}. */
+/** Runs the commands of rsocket-server/docs/kubernetes.md, word for word. Use {@code .ci/long kubernetes}. */
 @Timeout(900)
 class KubernetesProcedures extends Installation {
     private static final Pattern BLOCK = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
@@ -163,7 +164,7 @@ class KubernetesProcedures extends Installation {
     }
 
     private static String commands(String heading, int block) throws IOException {
-        String page = Files.readString(home.resolve("manual/rsocket-server/docs/kubernetes.md"));
+        String page = Files.readString(Path.of("docs/kubernetes.md"));
         return BLOCK.matcher(page.substring(page.indexOf("## " + heading + "\n")))
                 .results()
                 .toList()

@@ -66,9 +66,7 @@ class SystemdIT extends Installation {
     void theManualsJournalDirectoryIsMountedAndWritable() throws IOException {
         String journal = "/journal/fluxkeeper";
 
-        assertThat(home.resolve("manual/rsocket-server/docs/install.md"))
-                .content()
-                .contains(journal);
+        assertThat(Path.of("docs/install.md")).content().contains(journal);
         assertThat(unit()).containsPattern("\nRequiresMountsFor=.*" + journal).contains("\nReadWritePaths=-" + journal);
     }
 
