@@ -65,6 +65,8 @@ class RootPathResponsesTest {
             ServerReply.Owned.class, // its paths are emitted one by one
             ServerReply.Counted.class, // this and the following are only sent to ZooKeeper clients
             ServerReply.Paths.class,
+            ServerReply.StreamedNames.class,
+            ServerReply.StreamedCount.class,
             ServerReply.AllRead.class,
             ServerReply.WatchesFound.class,
             ServerReply.Overview.class);

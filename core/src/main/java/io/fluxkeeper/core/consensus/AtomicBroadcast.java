@@ -5,6 +5,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.membership.Lineage;
 import io.fluxkeeper.core.value.BlobSource;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,7 +62,8 @@ public interface AtomicBroadcast {
      *
      * @return the new entry's zxid; null, with no effect, if {@link #availability} is not READY
      */
-    @Nullable Zxid propose(byte[] payload, Effects effects);
+    @Nullable
+    Zxid propose(byte[] payload, Effects effects);
 
     /**
      * Requests a read index. The result is a ReadIndexReady or ReadIndexLost effect with the same token. Call only on
@@ -71,13 +73,14 @@ public interface AtomicBroadcast {
 
     Effect.Status status();
 
-    /** The number of this leader's followers that are serving; 0 if this peer is not the leader. */
-    default int servingFollowers() {
-        return 0;
+    /** On a leader, the serving followers, each with whether it is entitled to vote. */
+    default Map<PeerId, Boolean> servingFollowers() {
+        return Map.of();
     }
 
     /** The voting configuration as this peer knows it; null if it knows none yet. */
-    @Nullable JointConfig members();
+    @Nullable
+    JointConfig members();
 
     /**
      * Explains why a leader transfer cannot happen right now; null if it can.

@@ -11,6 +11,7 @@ import io.fluxkeeper.core.consensus.membership.Lineage;
 import io.fluxkeeper.core.consensus.membership.MembershipState;
 import io.fluxkeeper.core.consensus.membership.MembershipStatus;
 import io.fluxkeeper.core.value.BlobSource;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -317,9 +318,9 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     }
 
     @Override
-    public final int servingFollowers() {
+    public final Map<PeerId, Boolean> servingFollowers() {
         Leadership leading = leadership();
-        return leading == null ? 0 : leading.servingFollowers();
+        return leading == null ? Map.of() : leading.servingFollowers();
     }
 
     @Override

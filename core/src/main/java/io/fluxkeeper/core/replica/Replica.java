@@ -349,10 +349,12 @@ public final class Replica {
                 state.sessionCount(),
                 state.tree().ephemeralCount(),
                 state.treeBytes(),
-                context.broadcast.servingFollowers(),
+                context.broadcast.servingFollowers().size(),
                 state.settings().zooKeeperTimeoutMillisMin(),
                 state.settings().zooKeeperTimeoutMillisMax(),
-                context.operators.allows(OperatorPolicy.Action.LIST_CLIENTS, identities));
+                context.operators.allows(OperatorPolicy.Action.LIST_CLIENTS, identities),
+                members.quorumStats(reads.pendingReadIndexes()),
+                fifo.dataWatches());
     }
 
     private void consensus(Input input) {

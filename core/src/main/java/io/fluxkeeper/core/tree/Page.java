@@ -16,12 +16,26 @@ final class Page {
     byte[] bytes = new byte[0];
     int length;
 
-    @Nullable Page previous;
+    /** Whether a {@link SubtreeSnapshot} may share {@link #bytes}, so that the next change must copy the array. */
+    boolean copyOnWrite;
 
-    @Nullable Page next;
+    @Nullable
+    Page previous;
+
+    @Nullable
+    Page next;
 
     Page(byte[] low) {
         this.low = low;
+    }
+
+    /** Returns an unlinked page with the current records, which later changes to this page do not affect. */
+    Page snapshot() {
+        copyOnWrite = true;
+        Page copy = new Page(low);
+        copy.bytes = bytes;
+        copy.length = length;
+        return copy;
     }
 
     boolean covers(byte[] key) {
@@ -37,13 +51,16 @@ final class Page {
         int added = replacement.size();
         int newLength = length - (to - from) + added;
         byte[] target = bytes;
-        if (newLength > bytes.length || bytes.length > Math.max(capacityMin, newLength + newLength / 4)) {
+        if (copyOnWrite
+                || newLength > bytes.length
+                || bytes.length > Math.max(capacityMin, newLength + newLength / 4)) {
             target = new byte[Math.max(capacityMin, newLength + newLength / 8)];
             System.arraycopy(bytes, 0, target, 0, from);
         }
         System.arraycopy(bytes, to, target, from + added, length - to);
         System.arraycopy(replacement.array(), 0, target, from, added);
         bytes = target;
+        copyOnWrite = false;
         length = newLength;
     }
 

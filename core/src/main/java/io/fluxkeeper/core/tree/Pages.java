@@ -36,6 +36,7 @@ final class Pages {
     private long recordBytes;
     private long valueBytes;
     private long pageOverhead;
+    private long copiedBytes;
 
     Pages() {
         Page first = new Page(new byte[0]);
@@ -45,6 +46,11 @@ final class Pages {
 
     int size() {
         return size;
+    }
+
+    /** See {@link ZnodeTree#copiedOnWriteBytes}. */
+    long copiedBytes() {
+        return copiedBytes;
     }
 
     /** The heap that the map uses for everything but the values. */
@@ -57,8 +63,13 @@ final class Pages {
         return bytes + bytes / 8;
     }
 
+    static long heapBytesOf(Page page) {
+        return withSlack(page.length) + PAGE_OVERHEAD_BYTES + page.low.length;
+    }
+
     /** Returns a cursor whose value is that of the key, valid until the next call; null if the key is absent. */
-    @Nullable PageCursor find(byte[] key) {
+    @Nullable
+    PageCursor find(byte[] key) {
         return at.locate(pageOf(key), key) ? at : null;
     }
 
@@ -232,10 +243,11 @@ final class Pages {
 
     private void splice(Page page, int from, int to) {
         recordBytes += scratch.size() - (to - from);
+        copiedBytes += page.copyOnWrite ? heapBytesOf(page) : 0;
         page.splice(from, to, scratch, page.next == null ? PAGE_BYTES_MAX : 0); // the last page is about to fill
     }
 
-    private Page pageOf(byte[] key) {
+    Page pageOf(byte[] key) {
         if (!at.page.covers(key)) {
             at.page = index.floorEntry(key).getValue();
         }

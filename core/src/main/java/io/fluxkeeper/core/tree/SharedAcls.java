@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps one reference-counted copy of each ACL, under a number that packed znodes store instead of the ACL. */
@@ -87,8 +88,15 @@ final class SharedAcls {
         }
     }
 
-    @Nullable List<Acl> get(int id) {
+    @Nullable
+    List<Acl> get(int id) {
         return id == OPEN ? null : shared(id).acl;
+    }
+
+    /** Returns the current ACLs by id, other than {@link #OPEN}, for use on any thread. */
+    IntFunction<List<Acl>> snapshot() {
+        List<@Nullable Shared> copy = new ArrayList<>(byId);
+        return id -> Objects.requireNonNull(copy.get(id - 1)).acl;
     }
 
     private static String encode(List<Acl> acl) {

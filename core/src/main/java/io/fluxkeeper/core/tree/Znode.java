@@ -145,7 +145,7 @@ public final class Znode {
 
     /**
      * Returns a copy with new data and the next version. After {@code Integer.MAX_VALUE} the version wraps to 0 instead
-     * of becoming negative, because clients could not pass a negative version as the expected one.
+     * of becoming negative, because clients of earlier releases cannot pass a negative version as the expected one.
      */
     Znode withData(byte @Nullable [] newData, Zxid zxid, long timeMillis) {
         int next = version == Integer.MAX_VALUE ? 0 : version + 1;

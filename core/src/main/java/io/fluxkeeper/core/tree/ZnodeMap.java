@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Maps paths to znodes. All znodes are packed into {@link Pages}, behind a write-back cache of unpacked entries, so a
- * znode in frequent use costs one hash lookup. Creates and deletes go straight to the pages, whose keys are therefore
+ * znode in frequent use costs one hash lookup. Creates, deletes and ACL changes go straight to the pages, whose keys and ACL ids are therefore
  * always current. Not thread-safe, even for reads.
  */
 final class ZnodeMap {
@@ -51,13 +51,18 @@ final class ZnodeMap {
         return acls.contains(acl);
     }
 
+    SharedAcls acls() {
+        return acls;
+    }
+
     /** The pages, for reading keys. Call {@link #writeBackAll} before reading values. */
     Pages pages() {
         return pages;
     }
 
     /** Returns the cached entry of the path, unpacking it if necessary; null if the znode does not exist. */
-    @Nullable ZnodeEntry get(String path) {
+    @Nullable
+    ZnodeEntry get(String path) {
         ZnodeEntry entry = cache.get(path);
         if (entry != null || path.equals(lastAbsent)) {
             return entry;
@@ -78,7 +83,8 @@ final class ZnodeMap {
     }
 
     /** Returns null for the root, and while a transaction that has already removed the parent is being installed. */
-    @Nullable ZnodeEntry parentOf(ZnodeEntry entry) {
+    @Nullable
+    ZnodeEntry parentOf(ZnodeEntry entry) {
         ZnodeEntry parent = entry.parent;
         if ((parent == null || !parent.cached) && entry.path.length() > 1) {
             parent = get(ZnodeTree.parentOf(entry.path));
@@ -104,8 +110,8 @@ final class ZnodeMap {
 
     @SuppressWarnings("ReferenceEquality") // a znode keeps its ACL instance unless the ACL is set
     void replace(ZnodeEntry entry, Znode znode, long hash) {
+        int before = entry.aclId;
         if (znode.acl() != entry.znode.acl()) {
-            int before = entry.aclId;
             entry.aclId = acls.acquire(znode.acl());
             acls.release(before);
         }
@@ -113,6 +119,9 @@ final class ZnodeMap {
         entry.znode = znode;
         entry.hash = hash;
         changed(entry);
+        if (entry.aclId != before) {
+            writeBack(entry);
+        }
     }
 
     /** Notes that a cached entry has changed. */

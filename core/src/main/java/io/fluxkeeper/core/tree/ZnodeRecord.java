@@ -136,10 +136,10 @@ final class ZnodeRecord {
         return (int) (numbersOf(record).next() >>> KIND_BITS);
     }
 
-    static boolean hasAcl(PageCursor record) {
+    static int aclId(PageCursor record) {
         Varint.Reader numbers = numbersOf(record);
         numbers.next();
-        return (numbers.next() & 1 << ACL_ID) != 0;
+        return (numbers.next() & 1 << ACL_ID) == 0 ? SharedAcls.OPEN : (int) numbers.next();
     }
 
     private static Varint.Reader numbersOf(PageCursor record) {

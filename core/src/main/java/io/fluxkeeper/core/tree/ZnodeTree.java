@@ -155,12 +155,14 @@ public final class ZnodeTree {
     }
 
     /** Returns null if the znode does not exist. */
-    @Nullable ZnodeEntry entry(String path) {
+    @Nullable
+    ZnodeEntry entry(String path) {
         return znodes.get(path);
     }
 
     /** Returns null for the root. */
-    @Nullable ZnodeEntry parentOf(ZnodeEntry entry) {
+    @Nullable
+    ZnodeEntry parentOf(ZnodeEntry entry) {
         return znodes.parentOf(entry);
     }
 
@@ -440,6 +442,25 @@ public final class ZnodeTree {
      */
     public int descendants(String top, int max, Predicate<Znode> shown) {
         return top.equals(ROOT) ? znodes.size() - 1 : scans.descendants(top, max, shown);
+    }
+
+    /** Returns a snapshot of the sorted child names. */
+    public SubtreeSnapshot<String> snapshotChildren(String path) {
+        return SubtreeSnapshot.childNames(znodes, path);
+    }
+
+    /**
+     * Returns a snapshot of numbers that add up to the number of descendants.
+     *
+     * @param readable tests whether the children of a znode with this ACL are counted; runs on the scanning thread
+     */
+    public SubtreeSnapshot<Integer> snapshotDescendants(String path, Predicate<List<Acl>> readable) {
+        return SubtreeSnapshot.descendants(znodes, path, readable);
+    }
+
+    /** The total size of the pages that writes have replaced because a {@link SubtreeSnapshot} may share them. */
+    public long copiedOnWriteBytes() {
+        return znodes.pages().copiedBytes();
     }
 
     /**

@@ -2,6 +2,7 @@ package io.fluxkeeper.core.watch;
 
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.memory.WatchBudget;
+import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.PathTrie;
 import io.fluxkeeper.core.tree.Znode;
@@ -13,6 +14,7 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -73,6 +75,11 @@ public final class ZooKeeperWatches {
             return subject == other.subject ? path.compareTo(other.path) : subject.compareTo(other.subject);
         }
 
+        /** 1 if ZooKeeper counts the watch as a data watch, otherwise 0. */
+        int dataCount() {
+            return subject == WatchKind.CHILDREN ? 0 : 1;
+        }
+
         long heapBytes() {
             long pathBytes = WatchBudget.bytesOf(path);
             return WATCH_BYTES + pathBytes + (subject == WatchKind.RECURSIVE ? RECURSIVE_BYTES + pathBytes : 0);
@@ -80,7 +87,15 @@ public final class ZooKeeperWatches {
     }
 
     /** The watches of one connection. */
-    private record ConnectionWatches(Set<Key> keys, WatchBudget.Account memory) {}
+    private static final class ConnectionWatches {
+        final Set<Key> keys = new HashSet<>();
+        final WatchBudget.Account memory;
+        int dataWatches;
+
+        ConnectionWatches(WatchBudget.Account memory) {
+            this.memory = memory;
+        }
+    }
 
     private final Map<Key, Set<Long>> byKey = new HashMap<>();
 
@@ -92,6 +107,7 @@ public final class ZooKeeperWatches {
     private final ReadAuthorizer readers;
     private final WatchBudget budget;
     private int size;
+    private int dataKeys;
 
     public ZooKeeperWatches(Output output, ReadAuthorizer readers, WatchBudget budget) {
         this.output = output;
@@ -101,6 +117,15 @@ public final class ZooKeeperWatches {
 
     public int size() {
         return size;
+    }
+
+    public ServerReply.Overview.WatchStats dataWatches() {
+        IntSummaryStatistics perConnection = byConnection.values().stream()
+                .mapToInt(owned -> owned.dataWatches)
+                .filter(count -> count > 0)
+                .summaryStatistics();
+        return new ServerReply.Overview.WatchStats(
+                (int) perConnection.getCount(), dataKeys, (int) perConnection.getSum());
     }
 
     /** The number of watches that the connection has. */
@@ -116,8 +141,8 @@ public final class ZooKeeperWatches {
     /** Adds a watch. Returns false if the watch budget has no room for it. */
     public boolean add(long connection, WatchKind subject, String path) {
         Key key = new Key(subject, path);
-        ConnectionWatches owned = byConnection.computeIfAbsent(
-                connection, c -> new ConnectionWatches(new HashSet<>(), budget.newAccount()));
+        ConnectionWatches owned =
+                byConnection.computeIfAbsent(connection, c -> new ConnectionWatches(budget.newAccount()));
         if (owned.keys.contains(key)) {
             return true;
         }
@@ -125,7 +150,9 @@ public final class ZooKeeperWatches {
             return false;
         }
         owned.keys.add(key);
+        owned.dataWatches += key.dataCount();
         Set<Long> connections = byKey.computeIfAbsent(key, k -> new LinkedHashSet<>(2));
+        dataKeys += connections.isEmpty() ? key.dataCount() : 0;
         connections.add(connection);
         if (subject == WatchKind.RECURSIVE) {
             recursive.put(path, connections);
@@ -172,6 +199,7 @@ public final class ZooKeeperWatches {
             return false;
         }
         owned.memory.release(key.heapBytes());
+        owned.dataWatches -= key.dataCount();
         size--;
         if (owned.keys.isEmpty()) {
             byConnection.remove(connection);
@@ -290,6 +318,7 @@ public final class ZooKeeperWatches {
         if (connections == null) {
             return Set.of();
         }
+        dataKeys -= key.dataCount();
         for (Long connection : connections) {
             removeFromConnection(connection, key);
         }
@@ -300,6 +329,7 @@ public final class ZooKeeperWatches {
         Set<Long> watchers = byKey.get(key);
         if (watchers != null && watchers.remove(connection) && watchers.isEmpty()) {
             byKey.remove(key);
+            dataKeys -= key.dataCount();
             if (key.subject == WatchKind.RECURSIVE) {
                 recursive.remove(key.path);
             }

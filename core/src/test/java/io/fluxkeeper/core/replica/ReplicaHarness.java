@@ -80,6 +80,13 @@ public final class ReplicaHarness {
         this(settings, raisesNew, ReplicaConfig.Bounds.DEFAULT);
     }
 
+    /** Creates a leader with this budget for unread responses. */
+    public static ReplicaHarness withResponseBudget(long bytes) {
+        ReplicaConfig.Bounds bounds = new ReplicaConfig.Bounds(
+                20_000, 10_000, 100, 1_000, 8 << 20, 1_000, 20, 0, 1 << 20, 64 << 20, bytes, 1 << 20);
+        return new ReplicaHarness(EnsembleSettings.DEFAULT, false, bounds).leads();
+    }
+
     /** Creates a leader with the newest semantics version and ACLs enforced. */
     static ReplicaHarness withTreeOf(long treeBytesMax) {
         EnsembleSettings newest = EnsembleSettings.DEFAULT.with(

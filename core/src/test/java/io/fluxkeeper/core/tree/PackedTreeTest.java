@@ -11,11 +11,14 @@ import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -107,6 +110,56 @@ class PackedTreeTest {
         assertThat(tree.descendants("/p", 100, znode -> znode.acl() == null)).isEqualTo(3);
         assertThat(tree.descendants("/p", 100, znode -> true)).isEqualTo(4);
         assertThat(tree.descendants("/p", 2, znode -> true)).isGreaterThan(2);
+    }
+
+    @Test
+    void snapshotsKeepTheirResultsWhileTheTreeChanges() {
+        ZnodeTree cached = ZnodeTree.withBuiltIns(treeBytes -> 1 << 20); // its packed records can be out of date
+        SplittableRandom random = new SplittableRandom(1);
+        List<Runnable> checks = new ArrayList<>();
+        for (int step = 1; step <= 20_000; step++) {
+            zxid = zxid.next();
+            TreePlan plan = cached.plan(zxid, 0, SessionId.NONE, 0);
+            if (plan.execute(List.of(randomOperation(random)), false) == null) {
+                cached.install(plan, NO_STORE);
+            }
+            String top = "/é" + random.nextInt(12);
+            if (step % 100 == 0 && cached.get(top) != null) {
+                for (String parent : List.of("/", top)) {
+                    Iterable<String> names = cached.snapshotChildren(parent).results();
+                    List<String> listed =
+                            cached.children(parent, null, 100, 1 << 20).names();
+                    checks.add(() -> assertThat(names).containsExactlyElementsOf(listed));
+                }
+                List<Acl> hidden = acl("0");
+                Iterable<Integer> parts = cached.snapshotDescendants(top, acl -> !hidden.equals(acl))
+                        .results();
+                int count = cached.descendants(top, 1_000, znode -> !hidden.equals(znode.acl()));
+                checks.add(() -> assertThat(StreamSupport.stream(parts.spliterator(), false)
+                                .mapToInt(part -> part)
+                                .sum())
+                        .isEqualTo(count));
+            }
+        }
+
+        assertThat(checks).hasSizeGreaterThan(500).allSatisfy(Runnable::run);
+        assertThat(cached.snapshotChildren("/").heapBytes())
+                .as("a listing skips the pages of grandchildren")
+                .isLessThan(cached.heapBytes() / 4);
+        cached.audit();
+    }
+
+    private static Operation randomOperation(SplittableRandom random) {
+        String path = random.ints(random.nextInt(1, 4), 0, 12)
+                .mapToObj(name -> "/é" + name)
+                .collect(Collectors.joining());
+        byte[] data = new byte[random.nextInt(500)];
+        return switch (random.nextInt(6)) {
+            case 0 -> new Operation.Delete(ZnodePath.of(path), -1);
+            case 1 -> new Operation.SetData(ZnodePath.of(path), data, -1);
+            case 2 -> new Operation.SetAcl(ZnodePath.of(path), acl(Integer.toString(random.nextInt(3))), -1);
+            default -> new Operation.Create(path, data, CreateMode.PERSISTENT, null);
+        };
     }
 
     @Test

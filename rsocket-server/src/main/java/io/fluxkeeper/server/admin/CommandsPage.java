@@ -25,9 +25,9 @@ public record CommandsPage(AdminQuery adminQuery, HttpCommands commands) impleme
         }
         return adminQuery
                 .overview()
-                .map(overview -> overview.status().serving() || command.equals("ruok")
-                        ? AdminResponse.json(commands.answer(command, overview))
-                        : AdminResponse.json(HttpResponseStatus.SERVICE_UNAVAILABLE, notServing(command)));
+                .flatMap(overview -> overview.status().serving() || command.equals("ruok")
+                        ? commands.answer(command, overview).map(AdminResponse::json)
+                        : Mono.just(AdminResponse.json(HttpResponseStatus.SERVICE_UNAVAILABLE, notServing(command))));
     }
 
     private static Map<String, @Nullable Object> notServing(String command) {

@@ -502,6 +502,7 @@ public final class PeerAssembly implements PeerComponents {
                         config.id(),
                         alone,
                         config.data(),
+                        Objects.requireNonNullElse(config.journalDirectory(), config.data()),
                         config.zooKeeperRequestBytesMax(),
                         config.zooKeeperWords(),
                         sasl),

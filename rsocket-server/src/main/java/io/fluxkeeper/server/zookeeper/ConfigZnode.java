@@ -69,6 +69,8 @@ final class ConfigZnode implements Disposable {
      */
     private @Nullable Set<PeerId> members;
 
+    private boolean observer;
+
     private volatile boolean disposed;
 
     /**
@@ -125,6 +127,9 @@ final class ConfigZnode implements Disposable {
             return;
         }
         if (reply instanceof ServerReply.Members list) {
+            observer = list.members().stream()
+                    .anyMatch(member ->
+                            member.peer().equals(peer) && member.wanted().equals("observer"));
             members = list.version() == null
                     ? null
                     : list.members().stream()
@@ -135,7 +140,7 @@ final class ConfigZnode implements Disposable {
             submit(new ClientRequest.GetData(ZNODE, ReadStamp.NONE), thisTry);
         } else if (reply instanceof ServerReply.Data data) {
             String before = text(data.data());
-            String after = with(without(before, members), peer, address);
+            String after = with(without(before, members), peer, address, observer);
             if (after.equals(before)) {
                 onRegistered();
             } else {
@@ -165,7 +170,7 @@ final class ConfigZnode implements Disposable {
         Matcher servers = SERVER.matcher(text);
         while (members != null && servers.find()) {
             PeerId peer = new PeerId(Integer.parseInt(servers.group(1)));
-            left = members.contains(peer) ? left : with(left, peer, null);
+            left = members.contains(peer) ? left : with(left, peer, null, false);
         }
         return left;
     }
@@ -182,16 +187,17 @@ final class ConfigZnode implements Disposable {
         return port == 1 ? 2 : port - 1;
     }
 
-    private static String server(HostPort address) {
+    private static String server(HostPort address, boolean observer) {
         int port = address.port();
-        return address.host() + ":" + port + ":" + otherPort(port) + ":participant;" + address.host() + ":" + port;
+        return address.host() + ":" + port + ":" + otherPort(port) + (observer ? ":observer;" : ":participant;")
+                + address.host() + ":" + port;
     }
 
     /**
      * Returns the text with the peer's entry set to the address, or removed if the address is null. Uses ZooKeeper's
      * format, which also lists peer ports.
      */
-    static String with(String text, PeerId peer, @Nullable HostPort address) {
+    static String with(String text, PeerId peer, @Nullable HostPort address, boolean observer) {
         TreeMap<String, String> servers = new TreeMap<>();
         long version = 0;
         for (String line : text.split("\n")) {
@@ -203,7 +209,7 @@ final class ConfigZnode implements Disposable {
             }
         }
         String name = "server." + peer.value();
-        String before = address == null ? servers.remove(name) : servers.put(name, server(address));
+        String before = address == null ? servers.remove(name) : servers.put(name, server(address, observer));
         if (Objects.equals(before, servers.get(name))) {
             return text;
         }

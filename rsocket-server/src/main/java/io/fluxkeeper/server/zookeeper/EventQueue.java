@@ -13,7 +13,7 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Queues one connection's watch events, and the responses that must be sent after them. The queue holds events
+ * Queues one connection's watch events and streamed responses, and the responses that must be sent after them. The queue holds events
  * unencoded, and encodes them only as fast as the socket accepts them. A burst of events therefore does not have to be
  * buffered in encoded form for every connection. Confined to the connection's event loop.
  */
@@ -32,6 +32,8 @@ final class EventQueue implements UnsentEvents.Backlog {
     private sealed interface QueueItem {}
 
     private record Response(ByteBuf frame, ChannelPromise promise) implements QueueItem {}
+
+    private record Streamed(StreamedResponse response, ChannelPromise promise) implements QueueItem {}
 
     private static final class Events implements QueueItem {
         final EventBatch.Selection selection;
@@ -106,6 +108,13 @@ final class EventQueue implements UnsentEvents.Backlog {
         return promise;
     }
 
+    /** Like {@link #addResponse}, for a response that is encoded as fast as the socket accepts it. */
+    ChannelFuture addStreamed(StreamedResponse response) {
+        ChannelPromise promise = channel.newPromise();
+        entries.add(new Streamed(response, promise));
+        return promise;
+    }
+
     /** Writes and flushes as much as the socket accepts. */
     void drain() {
         if (draining) { // re-entered from a write callback
@@ -152,10 +161,13 @@ final class EventQueue implements UnsentEvents.Backlog {
         return bytesInFlight < CHUNK_BYTES;
     }
 
-    /** Writes the next response or the next chunk of events, and returns the number of bytes written. */
+    /** Writes the next response or chunk, and returns how many bytes of this turn it used. */
     private int writeHead() {
         if (entries.element() instanceof Events events) {
             return writeChunk(events);
+        } else if (entries.element() instanceof Streamed streamed) {
+            writeStep(streamed);
+            return TURN_BYTES; // the scan takes time even if it writes nothing
         }
         Response response = (Response) entries.remove();
         int bytes = response.frame.readableBytes();
@@ -173,10 +185,26 @@ final class EventQueue implements UnsentEvents.Backlog {
             entries.remove();
             uncount(events);
         }
+        return send(chunk, channel.newPromise());
+    }
+
+    private void writeStep(Streamed streamed) {
+        ByteBuf chunk = channel.alloc().ioBuffer();
+        if (streamed.response.step(chunk)) {
+            entries.remove();
+            send(chunk, streamed.promise);
+        } else if (chunk.isReadable()) {
+            send(chunk, channel.newPromise());
+        } else {
+            chunk.release();
+        }
+    }
+
+    private int send(ByteBuf chunk, ChannelPromise promise) {
         int bytes = chunk.readableBytes();
         long size = (long) chunk.capacity() + BUFFER_OVERHEAD_BYTES;
         bytesInFlight += size;
-        ChannelFuture unused = channel.write(chunk).addListener(sent -> {
+        ChannelFuture unused = channel.write(chunk, promise).addListener(sent -> {
             bytesInFlight -= size;
             if (awaitsSocket) {
                 awaitsSocket = false;
@@ -227,6 +255,8 @@ final class EventQueue implements UnsentEvents.Backlog {
             } else if (entry instanceof Response response) {
                 response.frame.release();
                 response.promise.tryFailure(new ClosedChannelException());
+            } else if (entry instanceof Streamed streamed) {
+                streamed.promise.tryFailure(new ClosedChannelException());
             }
         }
     }

@@ -39,10 +39,22 @@ final class FourLetterWords {
             case "mntr" -> words.monitor();
             case "conf" -> words.configuration(port);
             case "cons" -> words.connections(false);
+            case "wchs" -> words.watches();
             case "envi" -> words.environment();
             default -> words.server(word.equals("stat"));
         }
         return words.text.toString();
+    }
+
+    /** Returns a serving peer's response to {@code dirs}, the only word that needs the disk. */
+    static String directories(DirectorySizes sizes) {
+        return "datadir_size: " + sizes.data() + "\nlogdir_size: " + sizes.journal() + "\n";
+    }
+
+    private void watches() {
+        ServerReply.Overview.WatchStats watches = overview.dataWatches();
+        line(watches.connections() + " connections watching " + watches.paths() + " paths");
+        line("Total watches:" + watches.watches());
     }
 
     private void server(boolean withConnections) {
@@ -62,7 +74,7 @@ final class FourLetterWords {
         line("Connections: " + services.connections().size());
         line("Outstanding: " + ZooKeeperStats.outstanding(services));
         line("Zxid: 0x" + Long.toHexString(status.zxid().value()));
-        line("Mode: " + ZooKeeperStats.mode(status, services));
+        line("Mode: " + ZooKeeperStats.mode(overview, services));
         line("Node count: " + status.znodes());
     }
 
@@ -79,7 +91,7 @@ final class FourLetterWords {
         line("clientPort=" + port);
         line("secureClientPort=-1");
         line("dataDir=" + settings.dataDirectory());
-        line("dataLogDir=" + settings.dataDirectory());
+        line("dataLogDir=" + settings.journalDirectory());
         line("tickTime=" + ZooKeeperServices.TICK_MILLIS);
         line("maxClientCnxns=" + services.front().limits().connectionsPerAddressMax());
         line("minSessionTimeout=" + overview.timeoutMillisMin());

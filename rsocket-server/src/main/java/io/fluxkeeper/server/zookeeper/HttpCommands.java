@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
 
 /**
  * The HTTP commands of ZooKeeper's AdminServer, for Helm charts and probes written for ZooKeeper. They return the
@@ -26,6 +27,9 @@ public final class HttpCommands {
             Map.entry("lead", "leader"),
             Map.entry("connections", "connections"),
             Map.entry("cons", "connections"),
+            Map.entry("watch_summary", "watch_summary"),
+            Map.entry("wchs", "watch_summary"),
+            Map.entry("dirs", "dirs"),
             Map.entry("is_read_only", "is_read_only"),
             Map.entry("isro", "is_read_only"));
 
@@ -47,7 +51,7 @@ public final class HttpCommands {
      *
      * @param command a primary name, as returned by {@link #canonicalName}
      */
-    public Map<String, @Nullable Object> answer(String command, ServerReply.Overview overview) {
+    public Mono<Map<String, @Nullable Object>> answer(String command, ServerReply.Overview overview) {
         Map<String, @Nullable Object> answer = new LinkedHashMap<>();
         switch (command) {
             case "monitor" -> answer.putAll(ZooKeeperStats.of(overview, services));
@@ -58,9 +62,25 @@ public final class HttpCommands {
             }
             case "leader" -> leader(answer, overview.status());
             case "connections" -> answer.put("connections", connections());
+            case "watch_summary" -> {
+                answer.put("num_connections", overview.dataWatches().connections());
+                answer.put("num_paths", overview.dataWatches().paths());
+                answer.put("num_total_watches", overview.dataWatches().watches());
+            }
+            case "dirs" -> {
+                return services.directorySizes().map(sizes -> {
+                    answer.put("datadir_size", sizes.data());
+                    answer.put("logdir_size", sizes.journal());
+                    return succeeded(command, answer);
+                });
+            }
             case "is_read_only" -> answer.put("read_only", false);
             default -> {} // ruok has no fields: any response means success
         }
+        return Mono.just(succeeded(command, answer));
+    }
+
+    private static Map<String, @Nullable Object> succeeded(String command, Map<String, @Nullable Object> answer) {
         answer.put("command", command);
         answer.put("error", null);
         return answer;
@@ -76,7 +96,7 @@ public final class HttpCommands {
         stats.put("avg_latency", traffic.averageMillis());
         stats.put("max_latency", traffic.maxMillis());
         stats.put("outstanding_requests", ZooKeeperStats.outstanding(services));
-        stats.put("server_state", ZooKeeperStats.mode(status, services));
+        stats.put("server_state", ZooKeeperStats.mode(overview, services));
         stats.put("last_processed_zxid", status.zxid().value());
         stats.put("num_alive_client_connections", services.connections().size());
         stats.put("uptime", services.uptimeMillis());

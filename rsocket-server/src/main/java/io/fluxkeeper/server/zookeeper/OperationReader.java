@@ -21,20 +21,6 @@ import org.jspecify.annotations.Nullable;
 final class OperationReader {
     private static final List<Acl> OPEN = List.of(Acl.OPEN);
 
-    /** Indexed by ZooKeeper's create flags. */
-    private static final CreateMode[] MODES = {
-        CreateMode.PERSISTENT,
-        CreateMode.EPHEMERAL,
-        CreateMode.PERSISTENT_SEQUENTIAL,
-        CreateMode.EPHEMERAL_SEQUENTIAL,
-        CreateMode.CONTAINER,
-        CreateMode.PERSISTENT, // this mode and the next have a TTL
-        CreateMode.PERSISTENT_SEQUENTIAL
-    };
-
-    private static final int FLAGS_OF_TTL = 5;
-    private static final int FLAGS_OF_SEQUENTIAL_TTL = 6;
-
     private final Identities identities;
 
     OperationReader(Identities identities) {
@@ -46,14 +32,18 @@ final class OperationReader {
      *
      * @throws RejectedOperationException if the operation is invalid regardless of the tree's state
      */
-    Operation read(int kind, String path, JuteReader in) {
+    Operation read(int kind, String path, JuteReader in, boolean inMulti) {
         switch (kind) {
             case OpCode.CREATE, OpCode.CREATE_2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL -> {
                 byte[] data = in.readBytes();
                 List<@Nullable Acl> acl = readAcl(in);
                 int flags = in.readInt();
-                Long ttl = kind == OpCode.CREATE_TTL ? in.readLong() : null;
-                return create(path, data, acl, flags, ttl);
+                long ttl = kind == OpCode.CREATE_TTL ? in.readLong() : 0;
+                return create(
+                        path,
+                        data,
+                        acl,
+                        inMulti ? CreateType.inMulti(kind, flags, ttl) : CreateType.of(kind, flags, ttl));
             }
             case OpCode.SET_DATA -> {
                 byte[] data = in.readBytes();
@@ -61,15 +51,15 @@ final class OperationReader {
                 if (path.equals(ConfigZnode.PATH)) {
                     throw new RejectedOperationException(ErrorCode.NO_AUTH);
                 }
-                return new Operation.SetData(path(path), NullableBytes.of(data), version(version));
+                return new Operation.SetData(path(path), NullableBytes.of(data), version);
             }
             case OpCode.DELETE -> {
                 int version = in.readInt();
-                return new Operation.Delete(path(path), version(version));
+                return new Operation.Delete(path(path), version);
             }
             case OpCode.CHECK -> {
                 int version = in.readInt();
-                return new Operation.Check(path(path), version(version));
+                return new Operation.Check(path(path), version);
             }
             default -> throw new MalformedFrameException("operation " + kind + " is not a write operation");
         }
@@ -81,7 +71,7 @@ final class OperationReader {
 
     FifoRequest setAcl(String path, JuteReader in) {
         List<@Nullable Acl> wanted = readAcl(in);
-        int version = version(in.readInt());
+        int version = in.readInt();
         List<Acl> resolved = resolve(wanted);
         if (path.equals(ConfigZnode.PATH)) {
             throw new RejectedOperationException(ErrorCode.NO_AUTH);
@@ -113,15 +103,9 @@ final class OperationReader {
         return acl.equals(OPEN) ? null : acl;
     }
 
-    private Operation create(
-            String path, byte @Nullable [] data, List<@Nullable Acl> acl, int flags, @Nullable Long ttl) {
-        boolean withTtl = flags == FLAGS_OF_TTL || flags == FLAGS_OF_SEQUENTIAL_TTL;
-        boolean validTtl = ttl != null && ttl >= 1 && ttl <= Operation.Create.TTL_MILLIS_MAX;
-        if (flags < 0 || flags >= MODES.length || withTtl && !validTtl) {
-            throw new RejectedOperationException(ErrorCode.BAD_ARGUMENTS);
-        }
+    private Operation create(String path, byte @Nullable [] data, List<@Nullable Acl> acl, CreateType type) {
         List<Acl> resolved = resolve(acl);
-        CreateMode mode = MODES[flags];
+        CreateMode mode = type.mode();
         if (!mode.isSequential() && path.equals("/")) {
             throw new RejectedOperationException(ErrorCode.NODE_EXISTS);
         } else if (path.startsWith(ConfigZnode.PATH + "/")) {
@@ -129,7 +113,7 @@ final class OperationReader {
         }
         path(mode.isSequential() ? path + "1" : path);
         try {
-            return new Operation.Create(path, NullableBytes.of(data), mode, nullIfOpen(resolved), withTtl ? ttl : null);
+            return new Operation.Create(path, NullableBytes.of(data), mode, nullIfOpen(resolved), type.ttl());
         } catch (IllegalArgumentException tooLong) {
             throw new RejectedOperationException(ErrorCode.INVALID_ACL);
         }
@@ -153,13 +137,5 @@ final class OperationReader {
         } catch (IllegalArgumentException invalid) {
             throw new RejectedOperationException(ErrorCode.BAD_ARGUMENTS);
         }
-    }
-
-    /** Rejects versions below -1, which no znode can have. */
-    private static int version(int expected) {
-        if (expected < Operation.ANY_VERSION) {
-            throw new RejectedOperationException(ErrorCode.BAD_VERSION);
-        }
-        return expected;
     }
 }

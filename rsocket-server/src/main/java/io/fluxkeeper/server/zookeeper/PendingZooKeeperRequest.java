@@ -12,7 +12,7 @@ import java.util.List;
  *
  * @param xid the client's request number, which the response repeats
  * @param operation the request's {@link OpCode}
- * @param operations the opcodes of a multi, in order; empty for other requests
+ * @param operations the opcodes of a multi's results, in order; empty for other requests
  * @param paths the paths of a write multi's operations; empty for other requests
  * @param failedOperation the index of the multi operation that was rejected during decoding, or -1
  * @param baseCost from {@link RequestCost#base}

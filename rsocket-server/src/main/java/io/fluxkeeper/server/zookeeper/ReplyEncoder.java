@@ -119,7 +119,9 @@ final class ReplyEncoder {
         ByteBuf out = size == 0 ? begin() : begin((int) size);
         out.writeInt(requested.xid()).writeLong(applied.value());
         boolean absent = reply instanceof ServerReply.Existence existence && existence.stat() == null;
-        if (reply instanceof Refused refused && requested.operation() == OpCode.MULTI) {
+        if (reply instanceof Refused refused
+                && requested.operation() == OpCode.MULTI
+                && refused.code() != ErrorCode.MALFORMED) {
             out.writeInt(0);
             writeRefusedMulti(out, requested, refused);
         } else if (reply instanceof Refused refused) {
@@ -232,10 +234,7 @@ final class ReplyEncoder {
 
     private static void writeMulti(ByteBuf out, List<Integer> operations, List<OperationResult> results) {
         for (int i = 0; i < operations.size(); i++) {
-            int requested = operations.get(i);
-            int operation = requested == OpCode.CREATE_CONTAINER || requested == OpCode.CREATE_TTL
-                    ? OpCode.CREATE_2
-                    : requested;
+            int operation = operations.get(i);
             out.writeInt(operation).writeBoolean(false).writeInt(0);
             OperationResult result = results.get(i);
             if (result instanceof OperationResult.Created created) {
@@ -276,7 +275,7 @@ final class ReplyEncoder {
     }
 
     /** Maps an error to ZooKeeper's error code. */
-    private static int code(ErrorCode code) {
+    static int code(ErrorCode code) {
         return switch (code) {
             case NO_NODE -> -101;
             case NO_AUTH -> -102;
@@ -288,12 +287,13 @@ final class ReplyEncoder {
             case INVALID_ACL -> -114;
             case QUOTA_EXCEEDED, TOO_MANY_EPHEMERALS, TREE_FULL, LIMIT_REACHED, REPLY_TOO_LARGE -> -125;
             case UNIMPLEMENTED -> -6;
-            case BAD_ARGUMENTS, MALFORMED, TOO_LARGE -> -8;
+            case MALFORMED -> -5;
+            case BAD_ARGUMENTS, TOO_LARGE -> -8;
             default -> -1;
         };
     }
 
-    private static void writeStat(ByteBuf out, Stat stat) {
+    static void writeStat(ByteBuf out, Stat stat) {
         out.writeLong(stat.czxid().value()).writeLong(stat.mzxid().value());
         out.writeLong(stat.ctime()).writeLong(stat.mtime());
         out.writeInt(stat.version()).writeInt(stat.cversion()).writeInt(stat.aversion());
@@ -302,7 +302,7 @@ final class ReplyEncoder {
         out.writeLong(stat.pzxid().value());
     }
 
-    private static void writeString(ByteBuf out, String value) {
+    static void writeString(ByteBuf out, String value) {
         writeBytes(out, value.getBytes(StandardCharsets.UTF_8));
     }
 

@@ -85,7 +85,16 @@ final class ResponseWriter {
         }
         int bytes = frame.readableBytes();
         countedElsewhere += bytes;
-        ChannelFuture unused = write(frame).addListener(sent -> {
+        releaseWhenSent(write(frame), bytes, size);
+    }
+
+    void stream(StreamedResponse response, ServerReply reply) {
+        flushLater();
+        releaseWhenSent(events.addStreamed(response), 0, ResponseSize.counted(reply));
+    }
+
+    private void releaseWhenSent(ChannelFuture written, int bytes, long size) {
+        ChannelFuture unused = written.addListener(sent -> {
             countedElsewhere -= bytes;
             services.front().mailbox().internal(new ReplicaInput.ResponsesSent(connection, size));
             whenDrained.run();

@@ -349,6 +349,18 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         }
     }
 
+    private void answerFourLetterWord(String word, ServerReply.Overview overview) {
+        if (word.equals("dirs") && overview.status().serving()) {
+            closing = true; // a half-close must not end the connection while the directories are measured
+            services.directorySizes()
+                    .map(FourLetterWords::directories)
+                    .subscribe(answer -> channel.eventLoop().execute(() -> out.writeAndClose(answer)));
+        } else {
+            int port = ((InetSocketAddress) channel.localAddress()).getPort();
+            answerFourLetterWord(word, FourLetterWords.answer(word, overview, services, port));
+        }
+    }
+
     /**
      * Sends the response to a four-letter word and closes the connection. The response is built at once and may list
      * all connections, so it is charged to the request budget until the connection closes.
@@ -500,8 +512,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         budget.release(pending.cost(), false);
         awaitsCapacity = false; // this response has freed budget
         if (reply instanceof ServerReply.Overview overview) {
-            int port = ((InetSocketAddress) channel.localAddress()).getPort();
-            answerFourLetterWord(pending.path(), FourLetterWords.answer(pending.path(), overview, services, port));
+            answerFourLetterWord(pending.path(), overview);
             return;
         }
         measure(pending, reply, traffic.answered(pending, applied));
@@ -519,6 +530,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
             out.answer(writer.authenticationRequired(pending, applied), reply);
             closing = true;
             out.close();
+        } else if (reply instanceof ServerReply.Streamed streamed) {
+            out.stream(StreamedResponse.of(pending.xid(), pending.operation(), streamed, applied), reply);
         } else {
             out.answer(writer.answer(pending, reply, applied), reply);
             if (pending.operation() == OpCode.SASL && reply instanceof ServerReply.Refused) {

@@ -127,7 +127,7 @@ final class ZooKeeperRequestReader {
                     OpCode.CREATE_TTL,
                     OpCode.DELETE,
                     OpCode.SET_DATA,
-                    OpCode.CHECK -> new FifoRequest.Write(List.of(operations.read(operation, path, in)), false);
+                    OpCode.CHECK -> new FifoRequest.Write(List.of(operations.read(operation, path, in, false)), false);
             default -> new FifoRequest.Refuse(ErrorCode.UNIMPLEMENTED, path);
         };
     }
@@ -207,9 +207,13 @@ final class ZooKeeperRequestReader {
             String path = in.readString();
             paths.add(path);
             try {
-                wanted.add(operations.read(kind, path, in));
+                Operation operation = operations.read(kind, path, in, true);
+                wanted.add(operation);
+                if (operation instanceof Operation.Create create) {
+                    kinds.set(kinds.size() - 1, CreateType.resultOpcode(kind, create));
+                }
             } catch (RejectedOperationException why) {
-                if (refused == null) {
+                if (refused == null || why.code == ErrorCode.MALFORMED) {
                     refused = why.code;
                     failed = kinds.size() - 1;
                 }

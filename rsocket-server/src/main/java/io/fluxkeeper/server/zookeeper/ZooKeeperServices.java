@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
+import reactor.core.publisher.Mono;
 
 /**
  * The state that all connections of the ZooKeeper port share.
@@ -30,6 +31,7 @@ record ZooKeeperServices(
         TrafficStats ended,
         Set<ZooKeeperConnection> connections,
         UnsentEvents unsentEvents,
+        Mono<DirectorySizes> directorySizes,
         String builtOn,
         long startNanos,
         ThrottledLog closings,
@@ -50,6 +52,7 @@ record ZooKeeperServices(
                 new TrafficStats(),
                 ConcurrentHashMap.newKeySet(),
                 new UnsentEvents(MemoryBudgets.ofThisJvm().events()),
+                DirectorySizes.of(settings.dataDirectory(), settings.journalDirectory()),
                 BuildDate.read(),
                 System.nanoTime(),
                 new ThrottledLog(LoggerFactory.getLogger(ZooKeeperConnection.class), Level.INFO),

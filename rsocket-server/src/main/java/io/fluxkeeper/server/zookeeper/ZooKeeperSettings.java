@@ -17,6 +17,7 @@ public record ZooKeeperSettings(
         PeerId peer,
         boolean standalone,
         Path dataDirectory,
+        Path journalDirectory,
         int requestBytesMax,
         List<String> words,
         @Nullable SaslService sasl) {}

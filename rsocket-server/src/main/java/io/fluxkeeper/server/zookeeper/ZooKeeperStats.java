@@ -14,7 +14,7 @@ final class ZooKeeperStats {
     static Map<String, Object> of(ServerReply.Overview overview, ZooKeeperServices services) {
         ServerReply.Status status = overview.status();
         TrafficStats traffic = services.traffic();
-        String mode = mode(status, services);
+        String mode = mode(overview, services);
         Map<String, Object> figures = new LinkedHashMap<>();
         figures.put("version", version(status) + ", built on " + services.builtOn());
         figures.put("server_state", mode);
@@ -36,9 +36,18 @@ final class ZooKeeperStats {
             figures.put("open_file_descriptor_count", system.getOpenFileDescriptorCount());
             figures.put("max_file_descriptor_count", system.getMaxFileDescriptorCount());
         }
+        ServerReply.Overview.QuorumStats quorum = overview.quorum();
+        if (!services.settings().standalone()) {
+            figures.put("quorum_size", quorum.voters());
+        }
         if (mode.equals("leader")) {
             figures.put("learners", overview.followers());
-            figures.put("synced_followers", overview.followers());
+            figures.put("synced_followers", quorum.syncedVoters());
+            figures.put(
+                    "synced_non_voting_followers",
+                    overview.followers() - quorum.syncedVoters() - quorum.syncedObservers());
+            figures.put("synced_observers", quorum.syncedObservers());
+            figures.put("pending_syncs", quorum.pendingSyncs());
         }
         return figures;
     }
@@ -48,10 +57,13 @@ final class ZooKeeperStats {
         return "3.9.5-Fluxkeeper-" + status.version().replaceAll("[^A-Za-z0-9.]+", "-");
     }
 
-    static String mode(ServerReply.Status status, ZooKeeperServices services) {
-        return services.settings().standalone()
-                ? "standalone"
-                : String.valueOf(status.role()).equals("LEADING") ? "leader" : "follower";
+    static String mode(ServerReply.Overview overview, ZooKeeperServices services) {
+        if (services.settings().standalone()) {
+            return "standalone";
+        }
+        return "LEADING".equals(overview.status().role())
+                ? "leader"
+                : overview.quorum().observer() ? "observer" : "follower";
     }
 
     /** The number of pending requests. */

@@ -242,6 +242,9 @@ class AdminPortTest {
                         .get("uptime")
                         .asLong())
                 .isPositive();
+        assertThat(asOperator("/commands/wchs").get("num_total_watches").asInt())
+                .isZero();
+        assertThat(asOperator("/commands/dirs").get("datadir_size").asLong()).isPositive();
         assertThat(asOperator("/commands/connections").get("connections")).isEmpty();
     }
 }

@@ -27,7 +27,7 @@ public sealed interface Operation {
      */
     int ACL_CHARACTERS_MAX = 1_024;
 
-    /** An expected version that matches any version. */
+    /** An expected version that matches any version. Lower ones require {@link io.fluxkeeper.core.SemanticsVersion#NEGATIVE_VERSIONS}. */
     int ANY_VERSION = -1;
 
     /** The path that the operation changes or checks. For a sequential create, it excludes the sequence number. */
@@ -52,6 +52,11 @@ public sealed interface Operation {
         throw new IllegalStateException("only create and setAcl operations have an ACL, not " + this);
     }
 
+    /** The version that the target must have; {@link #ANY_VERSION} if the operation expects none. */
+    default Integer version() {
+        return ANY_VERSION;
+    }
+
     /** Whether the result includes the previous data and stat. */
     default boolean returnsPrevious() {
         return false;
@@ -66,17 +71,23 @@ public sealed interface Operation {
 
     /** A visitor for operations. A new operation type does not compile until every visitor handles it. */
     interface Handler<C, R> {
-        @Nullable R onCreate(C on, Create operation);
+        @Nullable
+        R onCreate(C on, Create operation);
 
-        @Nullable R onSetData(C on, SetData operation);
+        @Nullable
+        R onSetData(C on, SetData operation);
 
-        @Nullable R onDelete(C on, Delete operation);
+        @Nullable
+        R onDelete(C on, Delete operation);
 
-        @Nullable R onDeleteSubtree(C on, DeleteSubtree operation);
+        @Nullable
+        R onDeleteSubtree(C on, DeleteSubtree operation);
 
-        @Nullable R onCheck(C on, Check operation);
+        @Nullable
+        R onCheck(C on, Check operation);
 
-        @Nullable R onSetAcl(C on, SetAcl operation);
+        @Nullable
+        R onSetAcl(C on, SetAcl operation);
     }
 
     /**
@@ -347,11 +358,8 @@ public sealed interface Operation {
         }
     }
 
-    /** Validates an expected version. A missing version matches any. */
+    /** A missing expected version matches any. */
     private static Integer expected(@Nullable Integer version) {
-        if (version != null && version < ANY_VERSION) {
-            throw new IllegalArgumentException("the expected version must be -1 (any) or more, not " + version);
-        }
         return version == null ? ANY_VERSION : version;
     }
 

@@ -65,7 +65,7 @@ public final class OperationCodec {
         }
     }
 
-    /** @throws IllegalArgumentException if a path or version is invalid */
+    /** @throws IllegalArgumentException if a path is invalid */
     public static List<Operation> readOperations(BinaryReader in) {
         int count = in.readCount(OPERATION_BYTES_MIN);
         if (count == 0) {
@@ -89,7 +89,7 @@ public final class OperationCodec {
         }
     }
 
-    /** @throws IllegalArgumentException if a path or version is invalid */
+    /** @throws IllegalArgumentException if a path is invalid */
     public static List<Operation> readOptionalOperations(BinaryReader in) {
         return in.readBoolean() ? readOperations(in) : List.of();
     }

@@ -234,6 +234,15 @@ public sealed interface ServerReply {
         }
     }
 
+    /** A reply that is too costly to compute at once. The host computes it piece by piece, from a snapshot. Its {@link #readBytes} is the memory that the snapshot may retain. */
+    sealed interface Streamed extends ForZooKeeper {}
+
+    /** @param stat the parent's stat */
+    record StreamedNames(Zxid zxid, Iterable<String> names, Stat stat, long readBytes) implements Streamed {}
+
+    /** @param parts add up to the number of descendants */
+    record StreamedCount(Zxid zxid, Iterable<Integer> parts, long readBytes) implements Streamed {}
+
     record Paths(Zxid zxid, List<String> paths) implements ForZooKeeper {
         @Override
         public long readBytes() {
@@ -273,7 +282,7 @@ public sealed interface ServerReply {
      * @param sessions the number of sessions in the ensemble
      * @param ephemerals the number of ephemeral znodes across all sessions
      * @param treeBytes the estimated heap used by the tree
-     * @param followers on a leader, the number of serving followers
+     * @param followers on a leader, the number of serving followers, with or without a vote
      * @param timeoutMillisMin the minimum session timeout for ZooKeeper clients
      * @param timeoutMillisMax the maximum session timeout for ZooKeeper clients
      * @param mayListClients whether the requesting client may see the connections of other clients
@@ -287,8 +296,24 @@ public sealed interface ServerReply {
             int followers,
             int timeoutMillisMin,
             int timeoutMillisMax,
-            boolean mayListClients)
+            boolean mayListClients,
+            QuorumStats quorum,
+            WatchStats dataWatches)
             implements ForZooKeeper {
+
+        /**
+         * The ensemble as this peer sees it. Only a leader counts synced peers and pending syncs.
+         *
+         * @param observer whether this peer is an observer
+         * @param syncedVoters the serving followers that have a vote
+         * @param pendingSyncs the syncs and linearizable reads that wait for a quorum to confirm the leader
+         */
+        public record QuorumStats(
+                int voters, boolean observer, int syncedVoters, int syncedObservers, int pendingSyncs) {}
+
+        /** The watches of ZooKeeper clients, without child watches. A path counts once for each kind of watch on it. */
+        public record WatchStats(int connections, int paths, int watches) {}
+
         public Overview(
                 Zxid zxid,
                 Status status,
@@ -298,7 +323,18 @@ public sealed interface ServerReply {
                 int followers,
                 int timeoutMillisMin,
                 int timeoutMillisMax) {
-            this(zxid, status, sessions, ephemerals, treeBytes, followers, timeoutMillisMin, timeoutMillisMax, false);
+            this(
+                    zxid,
+                    status,
+                    sessions,
+                    ephemerals,
+                    treeBytes,
+                    followers,
+                    timeoutMillisMin,
+                    timeoutMillisMax,
+                    false,
+                    new QuorumStats(0, false, followers, 0, 0),
+                    new WatchStats(0, 0, 0));
         }
 
         @Override

@@ -476,7 +476,7 @@ class ApiCodecTest {
             {"operations":[{"op":"explode","path":"/a"}]}   | MALFORMED     | field 'operations[0].op' has the unknown value "explode"; valid values: create, set, delete, deleteSubtree, check, setAcl
             {"operations":[{"path":"/a"}]}                  | MALFORMED     | field 'operations[0].op' is missing; valid values: create, set, delete, deleteSubtree, check, setAcl
             {"operations":[{"op":"check"}]}                 | BAD_ARGUMENTS | operations[0]: required field 'path' is missing
-            {"operations":[{"path":"/a","op":"check","version":-2}]} | BAD_ARGUMENTS | operations[0]: the expected version must be -1 (any) or more, not -2
+            {"operations":[{"path":"/","op":"create"}]} | BAD_ARGUMENTS | operations[0]: cannot create the root znode /: it always exists
             {"operations":[{"op":"check","path":"/a","data":""}]} | MALFORMED | unknown field "operations[0].data"; valid fields: path, version
             {"operations":[{"op":"check","path":"/a/"}]}    | BAD_ARGUMENTS | operations[0].path: a path must not end with /: "/a/"
             {"operations":[null]}                           | MALFORMED     | field 'operations[0]' must not be null
@@ -515,7 +515,6 @@ class ApiCodecTest {
             Heartbeat   | {}                                           | BAD_ARGUMENTS | required field 'session' is missing
             GetData     | {"path":"/a","stamp":{"after":1}}             | BAD_ARGUMENTS | stamp: read stamp field 'after' must be 0 if field 'session' is not set, but is 1
             GetData     | {"path":"/a","stamp":{"session":1,"after":-1}} | BAD_ARGUMENTS | stamp: read stamp field 'after' must be at least 0, but is -1
-            SetData     | {"path":"/a","version":-2}                   | BAD_ARGUMENTS | the expected version must be -1 (any) or more, not -2
             Children    | {"path":"/a","limit":0}                      | BAD_ARGUMENTS | field 'limit' (the page size) must be between 1 and 10000, not 0
             Children    | {"path":"/a","limit":10001}                  | BAD_ARGUMENTS | field 'limit' (the page size) must be between 1 and 10000, not 10001
             GetHistory | {"path":"/a","limit":1001}                    | BAD_ARGUMENTS | field 'limit' (the page size) must be between 1 and 1000, not 1001

@@ -3,6 +3,7 @@ package io.fluxkeeper.core.protocol;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.fluxkeeper.core.SessionId;
 import io.fluxkeeper.core.Zxid;
@@ -349,12 +350,12 @@ class CompactCodecTest {
     @Test
     void recordValidationErrorIsReportedWithItsMessage() throws Exception {
         byte[] bytes = COMPACT.write(new ClientRequest.Delete(ZnodePath.of("/a"), -1, null));
-        bytes[bytes.length - 1] = (byte) 0xfe;
+        bytes[bytes.length - 1 - Integer.BYTES] = '.';
         assertThatThrownBy(() -> COMPACT.readRequest(ClientRequest.Delete.class, bytes, 0, bytes.length))
                 .isInstanceOfSatisfying(
                         MalformedRequestException.class,
                         refused -> assertThat(refused.code()).isEqualTo(ErrorCode.BAD_ARGUMENTS))
-                .hasMessage("the expected version must be -1 (any) or more, not -2");
+                .hasMessage(catchThrowable(() -> ZnodePath.of("/.")).getMessage());
     }
 
     @Test

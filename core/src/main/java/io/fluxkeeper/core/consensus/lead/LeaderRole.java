@@ -12,9 +12,11 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -267,8 +269,10 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     }
 
     @Override
-    public final int servingFollowers() {
-        return (int) followers.values().stream().filter(Follower::isServing).count();
+    public final Map<PeerId, Boolean> servingFollowers() {
+        return followers.values().stream()
+                .filter(Follower::isServing)
+                .collect(Collectors.toMap(Follower::id, Follower::isVoter));
     }
 
     @Override

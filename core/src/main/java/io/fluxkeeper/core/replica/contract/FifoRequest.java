@@ -100,7 +100,8 @@ public sealed interface FifoRequest {
     interface Answerer<C> {
         ServerReply refuse(C client, Refuse request);
 
-        @Nullable ServerReply read(C client, Read request);
+        @Nullable
+        ServerReply read(C client, Read request);
 
         ServerReply readAll(C client, ReadAll request);
 
@@ -108,13 +109,15 @@ public sealed interface FifoRequest {
 
         ServerReply keepAcl(C client, KeepAcl request);
 
-        @Nullable ServerReply watch(C client, Watch request);
+        @Nullable
+        ServerReply watch(C client, Watch request);
 
         ServerReply findWatches(C client, FindWatches request);
 
         ServerReply pass(C client, Pass request);
 
-        @Nullable ServerReply restore(C client, Restore request);
+        @Nullable
+        ServerReply restore(C client, Restore request);
     }
 
     /**
@@ -148,10 +151,18 @@ public sealed interface FifoRequest {
 
         /**
          * Versions before {@link SemanticsVersion#ACCESS_CONTROL} cannot change ACLs. For those versions, a single
-         * setACL becomes a {@link KeepAcl}, which succeeds only if the znode already has the requested ACL.
+         * setACL becomes a {@link KeepAcl}, which succeeds only if the znode already has the requested ACL. Before {@link SemanticsVersion#NEGATIVE_VERSIONS}, an expected version below -1 never matches.
          */
         @Override
         public FifoRequest knownTo(int semanticsVersion) {
+            if (semanticsVersion >= SemanticsVersion.NEGATIVE_VERSIONS) {
+                return this;
+            }
+            for (int i = 0; i < operations.size(); i++) {
+                if (operations.get(i).version() < Operation.ANY_VERSION) {
+                    return new Refuse(ErrorCode.BAD_VERSION, operations.get(i).target(), multi ? i : null);
+                }
+            }
             return semanticsVersion < SemanticsVersion.ACCESS_CONTROL
                             && !multi
                             && operations.get(0) instanceof Operation.SetAcl set
@@ -165,8 +176,15 @@ public sealed interface FifoRequest {
         }
     }
 
-    /** A request that is already known to fail. Its error is sent in FIFO order. */
-    record Refuse(ErrorCode code, String path) implements SmallLocalRequest {
+    /** A request that is already known to fail. Its error is sent in FIFO order.
+     *
+     * @param failedOperation the index of the operation that fails a multi, or null
+     */
+    record Refuse(ErrorCode code, String path, @Nullable Integer failedOperation) implements SmallLocalRequest {
+        public Refuse(ErrorCode code, String path) {
+            this(code, path, null);
+        }
+
         @Override
         public <C> ServerReply answeredBy(Answerer<C> answerer, C client) {
             return answerer.refuse(client, this);

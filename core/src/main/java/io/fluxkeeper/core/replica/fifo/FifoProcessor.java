@@ -421,6 +421,10 @@ public final class FifoProcessor
         return registrations.size();
     }
 
+    public ServerReply.Overview.WatchStats dataWatches() {
+        return registrations.dataWatches();
+    }
+
     public int watchesOf(long connection) {
         return registrations.sizeOf(connection);
     }

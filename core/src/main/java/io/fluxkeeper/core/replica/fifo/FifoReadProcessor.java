@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * never registered.
  */
 final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
-    /** The size limit for a listing or a multi-read. ZooKeeper has none, and its clients accept 1 to 4 MiB. */
+    /** The size limit for a multi-read. ZooKeeper has none, and its clients accept 1 to 4 MiB. */
     private static final int REPLY_BYTES_MAX = 16 << 20;
 
     private final ReplicaContext context;
@@ -41,14 +41,23 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
 
     @Override
     public ServerReply refuse(FifoQueue queue, FifoRequest.Refuse request) {
-        return Refused.at(context.state.applied(), request.code(), request.path(), request.path());
+        return new Refused(
+                context.state.applied(),
+                request.code(),
+                request.path(),
+                request.path(),
+                request.failedOperation(),
+                null,
+                null,
+                null);
     }
 
     @Override
     public ServerReply read(FifoQueue queue, FifoRequest.Read request) {
         context.aclDryRun.checkRead(request.request(), queue.identities);
-        int bytesMax = request.request() instanceof ClientRequest.GetData ? FifoRequest.BYTES_MAX : REPLY_BYTES_MAX;
-        ServerReply reply = context.state.read(request.request(), bytesMax, queue.identities);
+        ServerReply reply = request.request() instanceof ClientRequest.Children children
+                ? ZooKeeperQueries.children(context.state, children, queue.identities)
+                : context.state.read(request.request(), FifoRequest.BYTES_MAX, queue.identities);
         boolean absent = reply instanceof ServerReply.Existence existence && existence.stat() == null;
         ZooKeeperWatches.WatchKind watched = request.watched();
         if (watched == null || reply instanceof Refused || absent && !request.watchAbsent()) {

@@ -21,12 +21,15 @@ import io.fluxkeeper.core.replica.write.MemberChecks;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.znode.MemberList;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -268,6 +271,25 @@ public final class MembershipProcessor implements ReplicaProcessor {
         }
         Znode znode = context.state.tree().get(MemberList.PATH);
         return new ServerReply.Members(context.state.applied(), znode == null ? null : znode.version(), listed);
+    }
+
+    /** Counts the peers by role. A follower that is joining, or has lost its data, is neither voter nor observer. */
+    public ServerReply.Overview.QuorumStats quorumStats(int pendingSyncs) {
+        Ensemble ensemble = context.config.ensemble();
+        JointConfig members = context.broadcast.members();
+        Collection<PeerId> voters =
+                members == null ? ensemble.voters() : members.committed().peers();
+        Predicate<PeerId> observes =
+                peer -> !voters.contains(peer) && !ensemble.voters().contains(peer);
+        Map<PeerId, Boolean> serving = context.broadcast.servingFollowers();
+        return new ServerReply.Overview.QuorumStats(
+                voters.size(),
+                observes.test(ensemble.self()),
+                (int) voters.stream()
+                        .filter(peer -> serving.getOrDefault(peer, false))
+                        .count(),
+                (int) serving.keySet().stream().filter(observes).count(),
+                pendingSyncs);
     }
 
     private static boolean votes(VoterSet committed, List<VoterSet> proposed, PeerId peer) {

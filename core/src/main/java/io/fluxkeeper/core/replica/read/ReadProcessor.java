@@ -74,6 +74,11 @@ public final class ReadProcessor implements ReplicaProcessor {
         return waiting.size() + asked.size() + responseBudget.size() + history.size();
     }
 
+    /** On the leader: the number of read index requests that wait for a quorum. */
+    public int pendingReadIndexes() {
+        return requesters.size();
+    }
+
     /** Whether a history read is waiting for the next batch. */
     public boolean hasMoreToDo() {
         return history.hasMoreToDo();

@@ -10,6 +10,7 @@ import io.fluxkeeper.core.replica.contract.ResponseSize;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -60,6 +61,9 @@ public final class ResponseBudget implements ReplicaProcessor {
     private long smallHoldings;
 
     private int waiting;
+
+    /** For a connection whose unread snapshot is larger than the whole budget: the tree's copied-on-write bytes when the snapshot was taken. */
+    private final Map<ConnectionAccount, Long> oversizedSnapshots = new LinkedHashMap<>();
 
     public ResponseBudget(ReplicaContext context, BlobLoader values) {
         this.values = values;
@@ -152,6 +156,9 @@ public final class ResponseBudget implements ReplicaProcessor {
                 account.progressTick = context.tick;
             }
             add(account, size);
+            if (size > max && reply instanceof ServerReply.Streamed) {
+                oversizedSnapshots.put(account, context.state.tree().copiedOnWriteBytes());
+            }
         }
     }
 
@@ -205,6 +212,7 @@ public final class ResponseBudget implements ReplicaProcessor {
     /** Resumes throttled scans, and closes a connection that blocks others by not reading its responses. */
     @Override
     public void tick() {
+        limitRetainedPages();
         for (long connection : scans.reset()) {
             ConnectionAccount account = connections.get(connection);
             if (account != null) {
@@ -220,6 +228,24 @@ public final class ResponseBudget implements ReplicaProcessor {
                 .min(Comparator.comparingLong((ConnectionAccount account) -> account.progressTick)
                         .thenComparingLong(account -> account.connection))
                 .ifPresent(this::closeStalled);
+    }
+
+    /** A snapshot takes memory only as writes replace its pages, so it may exceed the budget until they do. */
+    private void limitRetainedPages() {
+        long copied = context.state.tree().copiedOnWriteBytes();
+        oversizedSnapshots.entrySet().removeIf(snapshot -> {
+            ConnectionAccount account = snapshot.getKey();
+            if (account.bytes <= max) {
+                return true; // the response has been read, or the connection is closed
+            }
+            boolean exceeded = copied - snapshot.getValue() > max;
+            if (exceeded) {
+                context.output.closeConnection(
+                        account.connection,
+                        "more than " + max + " bytes of znodes changed before the client had read its listing");
+            }
+            return exceeded;
+        });
     }
 
     private void closeStalled(ConnectionAccount account) {

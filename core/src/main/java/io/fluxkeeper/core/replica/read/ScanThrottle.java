@@ -31,7 +31,7 @@ final class ScanThrottle {
     void record(long connection, ServerReply reply) {
         int znodes = reply instanceof ServerReply.Counted counted
                 ? Math.min(counted.count(), ZooKeeperQueries.COUNTED_MAX)
-                : hasAbandonedScan(reply) ? ABANDONED_SCAN_ZNODES : 0;
+                : reply instanceof ServerReply.StreamedCount || hasAbandonedScan(reply) ? ABANDONED_SCAN_ZNODES : 0;
         if (znodes > 0) {
             scannedByConnection.merge(connection, znodes, Integer::sum);
         }

@@ -1,13 +1,18 @@
 package io.fluxkeeper.core.replica.read;
 
+import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.fifo.FifoQueue;
 import io.fluxkeeper.core.state.StateMachine;
+import io.fluxkeeper.core.tree.EffectiveIdentities;
+import io.fluxkeeper.core.tree.SubtreeSnapshot;
 import io.fluxkeeper.core.tree.Znode;
+import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.Users;
@@ -19,10 +24,30 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers the ZooKeeper queries that have no equivalent in the native API. */
 public final class ZooKeeperQueries {
-    /** Counting more znodes would block the replica for too long. */
-    static final int COUNTED_MAX = 100_000;
+    /** Counting more znodes would block the replica for too long, so the host counts them in a snapshot. */
+    static final int COUNTED_MAX = 10_000;
+
+    /** The host streams a longer listing from a snapshot. The response budget's reserve never admits such a listing. */
+    static final int LISTED_BYTES_MAX = ResponseBudget.CONNECTION_BYTES_MAX;
 
     private ZooKeeperQueries() {}
+
+    /** Lists all children, since ZooKeeper's protocol has no pagination. */
+    public static ServerReply children(StateMachine state, ClientRequest.Children request, List<Identity> identities) {
+        ServerReply reply = state.read(request, LISTED_BYTES_MAX, identities);
+        if (!(reply instanceof ServerReply.Refused refused) || refused.code() != ErrorCode.REPLY_TOO_LARGE) {
+            return reply;
+        }
+        String path = request.path().value();
+        Znode parent = Invariant.present(state.tree().get(path), "%s has children but does not exist", path);
+        SubtreeSnapshot<String> names = state.tree().snapshotChildren(path);
+        return new ServerReply.StreamedNames(state.applied(), names.results(), parent.stat(), chargeFor(names));
+    }
+
+    /** The minimum charge limits each connection to one snapshot at a time. */
+    private static long chargeFor(SubtreeSnapshot<?> snapshot) {
+        return Math.max(snapshot.heapBytes(), ResponseBudget.CONNECTION_BYTES_MAX);
+    }
 
     public static ServerReply answer(StateMachine state, FifoQueue queue, FifoRequest.LookUp lookUp) {
         return switch (lookUp.subject()) {
@@ -48,9 +73,14 @@ public final class ZooKeeperQueries {
             return noNode(state, path);
         }
         int count = state.tree().descendants(path, COUNTED_MAX, znode -> state.mayRead(znode, identities));
-        return count > COUNTED_MAX && !path.equals(ZnodePath.ROOT.value())
-                ? refused(state, ErrorCode.REPLY_TOO_LARGE, path, "has more than " + COUNTED_MAX + " znodes below it")
-                : new ServerReply.Counted(state.applied(), count);
+        if (count <= COUNTED_MAX || path.equals(ZnodePath.ROOT.value())) {
+            return new ServerReply.Counted(state.applied(), count);
+        }
+        List<Identity> reader = EffectiveIdentities.of(identities, state.tree());
+        boolean enforced = state.enforcesAcls();
+        SubtreeSnapshot<Integer> parts =
+                state.tree().snapshotDescendants(path, acl -> AccessRules.allow(acl, Acl.READ, reader, enforced));
+        return new ServerReply.StreamedCount(state.applied(), parts.results(), chargeFor(parts));
     }
 
     private static ServerReply ephemerals(StateMachine state, SessionId session, String prefix) {

@@ -22,6 +22,7 @@ import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -38,7 +39,7 @@ class ResponseBudgetTest {
     private static final ClientRequest.ReadRequest GET_BIG = new ClientRequest.GetData(BIG, ReadStamp.NONE);
     private static final ClientRequest.ReadRequest GET_SMALL = new ClientRequest.GetData(SMALL, ReadStamp.NONE);
 
-    private final ReplicaHarness peer = new ReplicaHarness().leads();
+    private ReplicaHarness peer = new ReplicaHarness().leads();
 
     ResponseBudgetTest() {
         create(BIG, BYTES);
@@ -219,6 +220,48 @@ class ResponseBudgetTest {
 
         ServerReply all = peer.asked(ReplicaEffect.FifoReply.class).get(1).reply();
         assertThat(all.readBytes()).isLessThanOrEqualTo((16L << 20) + 20_000L * ServerReply.READ_BYTES);
+    }
+
+    @Test
+    void streamedListingHoldsTheBudgetAndMayNotRetainMoreThanIt() {
+        peer = ReplicaHarness.withResponseBudget(1 << 20);
+        create(SMALL, 0);
+        int children = 300;
+        IntFunction<ZnodePath> child = i -> SMALL.child(i + "n".repeat(4_000));
+        applyAll(children, i -> new Operation.Create(child.apply(i).value(), null, CreateMode.PERSISTENT, null));
+        FifoRequest list = read(new ClientRequest.Children(SMALL, null, null, ReadStamp.NONE));
+        connect(1);
+        connect(2);
+        inLine(1, "read in time", list);
+        inLine(2, "never read", list);
+        assertThat(inLine()).endsWith("read in time");
+        ServerReply listing = peer.asked(ReplicaEffect.FifoReply.class).get(2).reply();
+        peer.drain(new ReplicaInput.ResponsesSent(1, listing.readBytes())).ticks(1);
+        assertThat(inLine()).endsWith("never read");
+        assertThat(peer.asked(ReplicaEffect.CloseConnection.class)).isEmpty();
+
+        applyAll(children, i -> new Operation.Delete(child.apply(i), -1));
+        peer.ticks(2);
+
+        assertThat(peer.asked(ReplicaEffect.CloseConnection.class))
+                .extracting(ReplicaEffect.CloseConnection::connection)
+                .containsExactly(2L);
+    }
+
+    private void applyAll(int count, IntFunction<Operation> operation) {
+        for (int from = 0; from < count; from += 100) {
+            ask(
+                    99,
+                    "multi",
+                    new ClientRequest.Multi(
+                            IntStream.range(from, Math.min(count, from + 100))
+                                    .mapToObj(operation)
+                                    .toList(),
+                            null));
+            peer.deliverAll();
+            assertThat(peer.takeReply("multi")).isInstanceOf(ServerReply.MultiDone.class);
+            peer.forgetEffects();
+        }
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
 import java.util.List;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +22,7 @@ class ZooKeeperQueriesTest {
     private final StateHarness harness = new StateHarness();
 
     @Test
-    void descendantCountIsRejectedAboveTheScanLimit() {
+    void descendantCountIsStreamedAboveTheScanLimit() {
         harness.tellsEach = false;
         create("/a", null);
         create("/a/b", null);
@@ -37,8 +38,12 @@ class ZooKeeperQueriesTest {
 
         assertThat(count("/a"))
                 .isInstanceOfSatisfying(
-                        ServerReply.Refused.class,
-                        refused -> assertThat(refused.message()).isEqualTo("/a has more than 100000 znodes below it"));
+                        ServerReply.StreamedCount.class,
+                        streamed -> assertThat(
+                                        StreamSupport.stream(streamed.parts().spliterator(), false)
+                                                .mapToInt(part -> part)
+                                                .sum())
+                                .isEqualTo(ZooKeeperQueries.COUNTED_MAX + 1));
         assertThat(count("/")).isInstanceOf(ServerReply.Counted.class);
     }
 

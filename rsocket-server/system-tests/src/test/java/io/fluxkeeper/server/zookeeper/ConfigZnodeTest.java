@@ -23,8 +23,8 @@ class ConfigZnodeTest {
 
     @Test
     void eachServerHasTwoDifferentPortsForPeersAndItsOwnForClients() {
-        String one = ConfigZnode.with("", new PeerId(1), new HostPort("one", 2181));
-        String both = ConfigZnode.with(one, new PeerId(2), new HostPort("two", 1));
+        String one = ConfigZnode.with("", new PeerId(1), new HostPort("one", 2181), false);
+        String both = ConfigZnode.with(one, new PeerId(2), new HostPort("two", 1), false);
 
         Matcher servers = SERVER.matcher(both);
         int found = 0;
@@ -39,19 +39,19 @@ class ConfigZnodeTest {
 
     @Test
     void peerWithoutAnAdvertisedAddressIsRemoved() {
-        String one = ConfigZnode.with("", new PeerId(1), new HostPort("one", 2181));
-        String both = ConfigZnode.with(one, new PeerId(2), new HostPort("two", 2181));
+        String one = ConfigZnode.with("", new PeerId(1), new HostPort("one", 2181), false);
+        String both = ConfigZnode.with(one, new PeerId(2), new HostPort("two", 2181), false);
 
-        assertThat(ConfigZnode.with(both, new PeerId(1), null))
+        assertThat(ConfigZnode.with(both, new PeerId(1), null, false))
                 .contains(";two:2181", "version=3")
                 .doesNotContain("one");
-        assertThat(ConfigZnode.with(one, new PeerId(2), null)).isEqualTo(one);
+        assertThat(ConfigZnode.with(one, new PeerId(2), null, false)).isEqualTo(one);
     }
 
     @Test
     void formerMemberIsRemoved() {
-        String one = ConfigZnode.with("", new PeerId(1), new HostPort("one", 2181));
-        String both = ConfigZnode.with(one, new PeerId(12), new HostPort("twelve", 2181));
+        String one = ConfigZnode.with("", new PeerId(1), new HostPort("one", 2181), false);
+        String both = ConfigZnode.with(one, new PeerId(12), new HostPort("twelve", 2181), false);
 
         assertThat(ConfigZnode.without(both, Set.of(new PeerId(12))))
                 .contains(";twelve:2181", "version=3")
@@ -82,9 +82,9 @@ class ConfigZnodeTest {
 
     @Test
     void unchangedEntryIsNotRewritten() {
-        String text = ConfigZnode.with("", new PeerId(1), new HostPort("one", 2181));
+        String text = ConfigZnode.with("", new PeerId(1), new HostPort("one", 2181), false);
 
-        assertThat(ConfigZnode.with(text, new PeerId(1), new HostPort("one", 2181)))
+        assertThat(ConfigZnode.with(text, new PeerId(1), new HostPort("one", 2181), false))
                 .isEqualTo(text);
     }
 }

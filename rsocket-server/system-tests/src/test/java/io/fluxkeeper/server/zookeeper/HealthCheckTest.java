@@ -55,7 +55,9 @@ class HealthCheckTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ruok", "srvr", "stat", "mntr", "conf", "isro", "cons", "envi", "ruok\n", "kill"})
+    @ValueSource(
+            strings = {"ruok", "srvr", "stat", "mntr", "conf", "isro", "cons", "envi", "wchs", "dirs", "ruok\n", "kill"
+            })
     void fourLetterWordIsAnsweredAfterAHalfClose(String word) throws IOException {
         for (int i = 0; i < 20; i++) {
             assertThat(RawZooKeeper.word(address, word, true)).isNotEmpty();

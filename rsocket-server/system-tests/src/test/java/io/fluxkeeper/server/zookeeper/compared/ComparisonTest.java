@@ -47,11 +47,16 @@ class ComparisonTest {
                     "ZooKeeper marks this znode of its own by a version that no client can set",
                     ".*: \\d+ a: (get|acl of) /zookeeper/config: aversion"),
             new Explained(
-                    "a multi with a version below -1 is refused for that, whatever stands before it",
-                    "multis that are refused: \\d+ a: multi of 2: (error|results.*error)"),
-            new Explained(
                     "a recursive watch reports nothing below a znode that the client may not read",
                     "what lists of rights hide: 14 b's events: .*"),
+            new Explained(
+                    "there are no sequential containers", "every create.*: \\d+ a: opcode19,flags[23],\\S+ remains: "),
+            new Explained(
+                    "a version overflows to 0, since native clients of earlier releases reject negative ones",
+                    "wrapped versions: \\d+ a: set (acl of )?/version2147483647: a?version"),
+            new Explained(
+                    "ZooKeeper's counter and pzxid stop at the overflow, so its sequence numbers repeat",
+                    "wrapped counters: \\d+ a: (exists /counter2147483647: (pzxid|cversion)|create /counter2147483647/n[1-3].*: path)"),
             new Explained("ZooKeeper has settings that are none here", "four-letter words: \\d+ conf: .*"),
             new Explained("nothing is told of the machine", "four-letter words: \\d+ envi: .*"),
             new Explained(
@@ -71,15 +76,12 @@ class ComparisonTest {
                 .toFuture();
         real = new RealZooKeeper(directory, 0, "zookeeper.extendedTypesEnabled=true");
         ours = starting.join();
-        keepContainers();
+        checkContainersEvery(CONTAINER_CHECK_MILLIS, ours);
     }
 
-    private static void keepContainers() {
-        Map<String, Long> settings = Map.of(
-                SemanticsVersion.SETTING,
-                (long) SemanticsVersion.known(),
-                "containerCheckMillis",
-                CONTAINER_CHECK_MILLIS);
+    static void checkContainersEvery(long millis, FluxkeeperServer ours) {
+        Map<String, Long> settings =
+                Map.of(SemanticsVersion.SETTING, (long) SemanticsVersion.known(), "containerCheckMillis", millis);
         FluxkeeperClient client = FluxkeeperClient.builder()
                 .addresses(ours.clientAddress().toString())
                 .connect()
@@ -113,6 +115,10 @@ class ComparisonTest {
     @ParameterizedTest
     @MethodSource("scenarios")
     void clientsSeeTheSameResultsAsWithZooKeeper(Scenario scenario) {
+        compare(scenario, real, ours);
+    }
+
+    static void compare(Scenario scenario, RealZooKeeper real, FluxkeeperServer ours) {
         CompletableFuture<Map<String, String>> there = CompletableFuture.supplyAsync(() -> play(scenario, real.port()));
         Map<String, String> here =
                 play(scenario, ours.zooKeeperAddress().orElseThrow().port());

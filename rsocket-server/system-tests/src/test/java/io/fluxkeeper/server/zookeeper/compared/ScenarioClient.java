@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 final class ScenarioClient implements AutoCloseable {
     /** An operation on ZooKeeper's client. */
     interface Call {
-        @Nullable Object with(ZooKeeper zooKeeper) throws Exception;
+        @Nullable
+        Object with(ZooKeeper zooKeeper) throws Exception;
     }
 
     private record Told(String watcher, WatchedEvent event) {}
@@ -79,7 +80,7 @@ final class ScenarioClient implements AutoCloseable {
         String address = "127.0.0.1:" + way.port() + root;
         Watcher session = event -> states.add(event.getState());
         client = before == null
-                ? new ZooKeeper(address, timeoutMillis, session)
+                ? new UncheckedClient(address, timeoutMillis, session)
                 : new ZooKeeper(
                         address,
                         timeoutMillis,

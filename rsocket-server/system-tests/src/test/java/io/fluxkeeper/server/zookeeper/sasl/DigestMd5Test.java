@@ -23,6 +23,7 @@ class DigestMd5Test {
               org.apache.zookeeper.server.auth.DigestLoginModule required
               user_anna="secret"
               user_otto="other"
+              user_super="nothing"
               user_admin="all";
             };
             """;
@@ -39,6 +40,9 @@ class DigestMd5Test {
             };
             Otto {
               org.apache.zookeeper.server.auth.DigestLoginModule required username="otto" password="other";
+            };
+            Super {
+              org.apache.zookeeper.server.auth.DigestLoginModule required username="super" password="nothing";
             };
             Admin {
               org.apache.zookeeper.server.auth.DigestLoginModule required username="admin" password="all";
@@ -72,6 +76,7 @@ class DigestMd5Test {
                                     "Wrong",
                                     "Nobody",
                                     "Otto",
+                                    "Super",
                                     "Admin")))
                     .as("%s", Files.readString(directory.resolve("clients.log")))
                     .containsExactly(
@@ -79,6 +84,7 @@ class DigestMd5Test {
                             "Wrong: AuthFailed",
                             "Nobody: AuthFailed",
                             "Otto: [sasl:otto] NOAUTH",
+                            "Super: [sasl:super] NOAUTH", // unlike in ZooKeeper, the name grants nothing
                             "Admin: [sasl:admin, super:] reads what is of sasl:anna");
         } finally {
             server.stop().block(SOON);
