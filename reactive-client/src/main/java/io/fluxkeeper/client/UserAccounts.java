@@ -96,13 +96,14 @@ public final class UserAccounts {
      */
     public Mono<String> addToken(String name, String tokenName) {
         return Mono.defer(() -> {
-            byte[] random = new byte[TOKEN_BYTES];
-            new SecureRandom().nextBytes(random);
-            String token = HexFormat.of().formatHex(random);
-            return validateName(tokenName)
-                    .then(change(name, account -> account.withToken(tokenName, token)))
-                    .thenReturn(token);
-        });
+                    byte[] random = new byte[TOKEN_BYTES];
+                    new SecureRandom().nextBytes(random);
+                    String token = HexFormat.of().formatHex(random);
+                    return validateName(tokenName)
+                            .then(change(name, account -> account.withToken(tokenName, token)))
+                            .thenReturn(token);
+                })
+                .subscribeOn(Schedulers.boundedElastic()); // SecureRandom reads a file
     }
 
     /** Revokes a token and closes the connections authenticated with it. Does nothing if there is no such token. */
