@@ -572,6 +572,11 @@ public final class Replica {
         }
 
         @Override
+        public void onInspect(ReplicaInput.Inspect input) {
+            input.reader().accept(new StateInspector(context, attachments, watches, fifo));
+        }
+
+        @Override
         public void onForeignPeer(ReplicaInput.ForeignPeer input) {
             members.foreignPeer(input);
         }

@@ -269,6 +269,19 @@ public final class Watches {
         return known == null ? 0 : known.subscriptions.size();
     }
 
+    /** Lists up to {@code limit} of the connection's watches and observations. */
+    public List<WatchedPath> pathsOf(long connection, int limit) {
+        WatchConnection known = connections.get(connection);
+        return known == null
+                ? List.of()
+                : known.subscriptions.stream()
+                        .limit(limit)
+                        .map(each -> new WatchedPath(
+                                each.interest.path().value(),
+                                each.interest.scope().name()))
+                        .toList();
+    }
+
     /** The connections that have watch state on this peer. */
     public Set<Long> connections() {
         return Collections.unmodifiableSet(connections.keySet());

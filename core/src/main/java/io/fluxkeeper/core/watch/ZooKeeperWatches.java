@@ -133,6 +133,14 @@ public final class ZooKeeperWatches {
         return keysOf(connection).size();
     }
 
+    /** Lists up to {@code limit} of the connection's watches, in no particular order. */
+    public List<WatchedPath> pathsOf(long connection, int limit) {
+        return keysOf(connection).stream()
+                .limit(limit)
+                .map(key -> new WatchedPath(key.path, key.subject.name()))
+                .toList();
+    }
+
     private Set<Key> keysOf(long connection) {
         ConnectionWatches owned = byConnection.get(connection);
         return owned == null ? Set.of() : owned.keys;

@@ -15,6 +15,7 @@ import io.fluxkeeper.core.znode.Identity;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** An event that the host passes to a replica. Connection, subscription and link numbers are never reused. */
 public sealed interface ReplicaInput {
@@ -68,6 +69,8 @@ public sealed interface ReplicaInput {
         void onDiskSpace(DiskSpace input);
 
         void onStoreBehind(StoreBehind input);
+
+        void onInspect(Inspect input);
 
         void onShutDown(ShutDown input);
     }
@@ -318,6 +321,14 @@ public sealed interface ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
             handler.onStoreBehind(this);
+        }
+    }
+
+    /** Lets the host look at the replica between two inputs. The reader must be quick, and must not throw. */
+    record Inspect(Consumer<ReplicaInspector> reader) implements ReplicaInput {
+        @Override
+        public void handledBy(Handler handler) {
+            handler.onInspect(this);
         }
     }
 

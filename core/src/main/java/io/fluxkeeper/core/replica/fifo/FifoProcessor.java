@@ -20,6 +20,7 @@ import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.EffectiveIdentities;
 import io.fluxkeeper.core.watch.EventBatch;
 import io.fluxkeeper.core.watch.PendingEvents;
+import io.fluxkeeper.core.watch.WatchedPath;
 import io.fluxkeeper.core.watch.ZooKeeperWatches;
 import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Acl;
@@ -427,5 +428,9 @@ public final class FifoProcessor
 
     public int watchesOf(long connection) {
         return registrations.sizeOf(connection);
+    }
+
+    public List<WatchedPath> watchedPaths(long connection, int limit) {
+        return registrations.pathsOf(connection, limit);
     }
 }

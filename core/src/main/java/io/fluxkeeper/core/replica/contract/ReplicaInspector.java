@@ -1,0 +1,50 @@
+package io.fluxkeeper.core.replica.contract;
+
+import io.fluxkeeper.core.SessionId;
+import io.fluxkeeper.core.watch.WatchedPath;
+import io.fluxkeeper.core.znode.QuotaLimits;
+import io.fluxkeeper.core.znode.QuotaUse;
+import io.fluxkeeper.core.znode.Stat;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A read-only view of the details that the client protocols do not carry. It ignores ACLs, so it is for operators only.
+ * The view is valid only during {@link ReplicaInput.Inspect}; its results are immutable.
+ */
+public interface ReplicaInspector {
+    /** Whether the peer answers reads. If not, only the methods about connections may be called. */
+    boolean servesReads();
+
+    /** Null if the znode does not exist. */
+    @Nullable ZnodeInfo znode(String path);
+
+    /**
+     * Returns the next path of a subtree in path order, or null at its end.
+     *
+     * @param after the exclusive lower bound, which need not exist
+     * @param depth the number of levels below {@code top} to include
+     */
+    @Nullable String nextPath(String top, String after, int depth);
+
+    /** Null if no quota is set on exactly this path. */
+    @Nullable QuotaInfo quota(String path);
+
+    /** Null if the session has ended. */
+    @Nullable SessionInfo session(SessionId id);
+
+    List<ZnodePath> ephemerals(SessionId id, int limit);
+
+    List<SessionId> sessionsOf(long connection);
+
+    int watchCountOf(long connection);
+
+    List<WatchedPath> watchesOf(long connection, int limit);
+
+    record ZnodeInfo(Stat stat, boolean container, @Nullable Long ttlMillis) {}
+
+    record QuotaInfo(String path, QuotaLimits limits, QuotaUse use) {}
+
+    record SessionInfo(SessionId id, int timeoutMillis, int ephemerals) {}
+}
