@@ -1,21 +1,28 @@
 // Signs the operator in, switches between views, and dispatches change events.
 
+import * as changes from "./changes.js";
+import * as clients from "./clients.js";
+import * as overview from "./overview.js";
 import { follow, get, signedIn, signIn } from "./peer.js";
-import * as lists from "./lists.js";
-import { $, made, shown } from "./text.js";
+import * as peers from "./peers.js";
+import * as quotas from "./quotas.js";
+import * as route from "./route.js";
+import * as search from "./search.js";
+import { $, shown } from "./text.js";
 import * as tree from "./tree.js";
+import * as users from "./users.js";
 import * as znode from "./znode.js";
 
 const RETRY_MILLIS = 2000;
-const LOOK_MILLIS = 3000;
+const POLL_MILLIS = 3000;
+const POLLED = { overview, peers, clients, users, quotas };
 
 const here = new AbortController();
-let view = "znodes";
+const polling = new Set(); // the views with a request in flight
+let view = null;
 
 $("entrance").addEventListener("submit", enter);
 $("leave").addEventListener("click", () => location.reload());
-$("search").addEventListener("submit", find);
-$("views").addEventListener("click", event => event.target.dataset.view && look(event.target.dataset.view));
 
 async function enter(event) {
   event.preventDefault();
@@ -30,38 +37,52 @@ async function enter(event) {
   $("who").textContent = shown("Signed in as " + signedIn());
   $("entrance").hidden = true;
   $("views").hidden = $("leave").hidden = false;
-  znode.start();
-  lists.startLog();
-  look("znodes");
-  await tree.start(znode.show);
-  znode.show("/");
-  setInterval(refresh, LOOK_MILLIS);
+  [tree, znode, search, changes, clients, users, quotas].forEach(module => module.start());
+  addEventListener("hashchange", navigate);
+  navigate();
+  setInterval(() => poll(view), POLL_MILLIS);
   listen();
 }
 
 /** Shows the peer's id and its warning, if any, such as an unprotected peer port. */
 function showStatus({ peer, note }) {
-  $("self").textContent = peer;
-  $("warning").hidden = !note;
+  document.querySelectorAll(".self").forEach(place => (place.textContent = peer));
   $("warning").textContent = shown(note ?? "");
 }
 
-function look(wanted) {
-  view = wanted;
-  for (const button of $("views").children) {
-    const isIt = button.dataset.view === wanted;
-    button.setAttribute("aria-pressed", isIt);
-    $(button.dataset.view).hidden = !isIt;
+async function navigate() {
+  const wanted = route.current();
+  const tabs = [...$("views").children];
+  view = tabs.some(tab => tab.dataset.view === wanted.view) ? wanted.view : "overview";
+  for (const tab of tabs) {
+    tab.setAttribute("aria-current", tab.dataset.view === view);
+    $(tab.dataset.view).hidden = tab.dataset.view !== view;
   }
-  refresh();
+  $("warning").hidden = view === "overview"; // which lists the warning among the problems
+  $("poll-said").textContent = "";
+  $("client").close();
+  poll(view);
+  if (view === "znodes") {
+    const path = wanted.path ?? znode.selected() ?? "/";
+    route.stayAt(path);
+    if (await znode.show(path)) {
+      tree.reveal(znode.selected());
+    } else {
+      route.stayAt(znode.selected());
+    }
+  }
 }
 
-function refresh() {
-  if (document.hidden) {
+async function poll(name) {
+  if (document.hidden || !POLLED[name] || polling.has(name)) {
     return;
   }
-  if (view === "peers" || view === "clients") {
-    lists[view]();
+  polling.add(name);
+  const failure = await Promise.all([get("status").then(showStatus), POLLED[name].refresh()])
+    .then(() => "", failed => failed.message);
+  polling.delete(name);
+  if (name === view) {
+    $("poll-said").textContent = shown(failure);
   }
 }
 
@@ -92,31 +113,8 @@ function hear(event) {
     tree.reload();
     znode.again();
   } else if (event.path && event.type !== "PRESENT") {
-    lists.happened(event);
+    changes.happened(event);
     tree.changed(event.path, event.type);
     znode.changed(event.path);
-  }
-}
-
-async function find(event) {
-  event.preventDefault();
-  $("sought-said").textContent = "";
-  if ($("sought").value.startsWith("/")) {
-    await znode.show($("sought").value); // also reaches the history of a deleted znode
-    return;
-  }
-  try {
-    const { items, complete } = await get("find", { name: $("sought").value });
-    $("found").replaceChildren(...items.map(path => {
-      const item = document.createElement("li");
-      const name = made("button", path, { type: "button" });
-      name.addEventListener("click", () => znode.show(path));
-      item.append(name);
-      return item;
-    }));
-    const count = items.length === 0 ? "Nothing found" : items.length + " found";
-    $("sought-said").textContent = count + (complete ? "." : "; there may be more.");
-  } catch (failed) {
-    $("sought-said").textContent = shown(failed.message);
   }
 }

@@ -1,7 +1,9 @@
 // The past values of the selected znode. They are loaded only while the section is open, since that scans the change log.
 
 import { get } from "./peer.js";
-import { $, made, shown, time } from "./text.js";
+import { $, made, reporting, shown } from "./text.js";
+import { time } from "./units.js";
+import { bytesOf, preview } from "./value.js";
 
 const ITEMS_PER_CLICK = 20;
 const PREVIEW_CHARACTERS = 200;
@@ -64,24 +66,14 @@ function revision(path, { zxid, type, stat, data }) {
   const details = stat ? `, version ${stat.version}, ${stat.dataLength} bytes, ${time(stat.mtime)}` : "";
   item.append(made("span", `${zxid} ${TYPES[type]}${details}`, { class: "hint" }));
   if (stat) {
-    const text = textOf(bytesOf(data));
+    const text = preview(bytesOf(data));
     const restore = made("button", "Restore …", { type: "button" });
-    restore.addEventListener("click", event => onRestore(event, path, zxid));
+    restore.addEventListener("click", reporting("history-said", () => onRestore(path, zxid)));
     item.append(
       zxid === view.mzxid ? made("span", "current", { class: "hint" }) : restore,
       made("code", text.length > PREVIEW_CHARACTERS ? text.slice(0, PREVIEW_CHARACTERS) + " …" : text));
   }
   return item;
-}
-
-const bytesOf = data => Uint8Array.from(atob(data ?? ""), byte => byte.charCodeAt(0));
-
-export function textOf(bytes) {
-  try {
-    return new TextDecoder("utf-8", { fatal: true }).decode(bytes, { stream: true }); // may end within a character
-  } catch (binary) {
-    return "(binary data)";
-  }
 }
 
 /** Reads the whole value that a transaction wrote, part by part. */

@@ -1,5 +1,11 @@
 // The HTTP client for the peer that served this page. The token is not stored in a cookie, so other pages cannot use it.
 
+export const GONE = 404;
+export const CONFLICT = 409;
+
+/** Longer than the peer's own timeouts. */
+const TIMEOUT_MILLIS = 35_000;
+
 let token = "";
 
 export function signIn(typed) {
@@ -20,7 +26,7 @@ export class Refusal extends Error {
   }
 }
 
-async function send(method, page, parameters, body, signal) {
+async function send(method, page, parameters, body, signal = AbortSignal.timeout(TIMEOUT_MILLIS)) {
   const query = new URLSearchParams(parameters);
   let answer;
   try {
@@ -39,12 +45,30 @@ export async function get(page, parameters = {}) {
   return (await send("GET", page, parameters)).json();
 }
 
+/** Reads pages until they have `wanted` items. Returns the first page with all items, and whether there are more. */
+export async function list(page, parameters, wanted) {
+  const first = await get(page, parameters);
+  const { items } = first;
+  let after = first.next;
+  while (after !== null && items.length < wanted) {
+    const following = await get(page, { ...parameters, after });
+    items.push(...following.items);
+    after = following.next;
+  }
+  return { ...first, more: after !== null };
+}
+
+/** The condition for writing a znode as it was read. It includes the czxid, since recreating restarts the versions. */
+export const exactly = ({ path, stat }) => ({ path, version: stat.version, czxid: stat.czxid });
+
 export async function change(method, page, parameters, body) {
   return (await send(method, page, parameters, body)).json();
 }
 
-export async function text(page) {
-  return (await send("GET", page, {})).text();
+/** Reads the metrics, and returns a function that looks one up by name and label; NaN if it is missing. */
+export async function metrics() {
+  const text = await (await send("GET", "metrics", {})).text();
+  return (name, label = "") => Number(new RegExp(`^fluxkeeper_${name}\\{\\S*${label}\\S* (\\S+)`, "m").exec(text)?.[1]);
 }
 
 /** Calls back for each server-sent event, and returns when the stream ends. */

@@ -40,55 +40,79 @@ export function laidOut(json) {
 
 /** Fills a description list. An array becomes one entry per element, so a string cannot fake a second entry. */
 export function describe(list, lines) {
-  list.replaceChildren(...Object.entries(lines).flatMap(([name, value]) => [
+  update(list, Object.entries(lines).flatMap(([name, value]) => [
     made("dt", name),
     ...(Array.isArray(value) ? entries("dd", value) : [made("dd", value)]),
   ]));
 }
 
-const entries = (tag, values) => values.map(value => made(tag, value, { class: "entry" }));
+export const entries = (tag, values) => values.map(value => made(tag, value, { class: "entry" }));
 
 export function isPlain(text) {
   return text.replace(/[\t\r\n]/g, "").search(UNSEEN) < 0;
 }
 
+/** Creates an element. The content is a text, an element, or an array of these. */
 export function made(tag, content, attributes = {}) {
   const element = document.createElement(tag);
-  if (content !== undefined && content !== null) {
-    element.textContent = shown(content);
-  }
+  element.append(...[content ?? []].flat().map(part => (part instanceof Node ? part : shown(part))));
   Object.entries(attributes).forEach(([name, value]) => element.setAttribute(name, value));
   return element;
 }
 
-export function head(names) {
-  const line = document.createElement("tr");
-  line.append(...names.map(name => made("th", name)));
-  return line;
+/** The label must identify the action's target, because update() keeps a button that looks the same. */
+export function button(text, label, action) {
+  const element = made("button", text, { type: "button", "aria-label": shown(label) });
+  element.addEventListener("click", action);
+  return element;
 }
 
-/** Each cell carries its column name, for the list layout on narrow screens. */
-export function row(names, cells) {
-  const line = document.createElement("tr");
-  line.append(...cells.map((value, place) => {
-    const cell = made("td", Array.isArray(value) ? null : value ?? "–", { "data-label": names[place] });
-    cell.append(...(Array.isArray(value) ? entries("div", value) : []));
-    return cell;
-  }));
-  return line;
+/** Replaces only the children that differ, so that polling keeps the focus and the selected text. */
+export function update(parent, children) {
+  [...parent.children].slice(children.length).forEach(extra => extra.remove());
+  children.forEach((child, index) => {
+    const old = parent.children[index];
+    if (!old) {
+      parent.append(child);
+    } else if (child.tagName === "TR" && old.className === child.className) {
+      update(old, [...child.children]);
+    } else if (!old.isEqualNode(child)) {
+      old.replaceWith(child);
+    }
+  });
 }
 
-export const time = millis => new Date(millis).toLocaleString();
+/** Returns an event listener that runs the action, and shows its failure in the element with that id. */
+export const reporting = (id, action) => async event => {
+  event?.preventDefault();
+  $(id).textContent = "";
+  try {
+    await action();
+  } catch (failed) {
+    $(id).textContent = shown(failed.message);
+  }
+};
 
-/** Shows a confirmation dialog, and resolves to whether the user confirmed. */
+/** Shows a confirmation dialog with a text or a form field, and resolves to whether the user confirmed. */
 export function ask(question, agree, content) {
   const dialog = $("question");
+  const isText = typeof content === "string";
   $("asked").textContent = shown(question);
   $("agree").textContent = agree;
-  $("shown").hidden = content === undefined;
-  $("shown").textContent = shownInLines(content ?? "");
+  $("shown").hidden = !isText;
+  $("shown").textContent = isText ? shownInLines(content) : "";
+  $("field").replaceChildren(content instanceof Node ? content : "");
+  $("cancel").onclick = () => dialog.close("no");
   dialog.returnValue = "no";
   dialog.showModal();
   return new Promise(resolve =>
     dialog.addEventListener("close", () => resolve(dialog.returnValue === "yes"), { once: true }));
+}
+
+/** Asks for one line of text, and resolves to null if the user cancels. */
+export async function askFor(question, agree, attributes) {
+  const field = made("input", null, { required: "", autofocus: "", "aria-labelledby": "asked", ...attributes });
+  const agreed = await ask(question, agree, field);
+  field.remove();
+  return agreed ? field.value : null;
 }

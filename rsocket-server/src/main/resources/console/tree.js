@@ -1,8 +1,10 @@
 // The tree view. A change reloads its parent's listing after a short delay, so that a burst of changes costs only one
 // request.
 
-import { get } from "./peer.js";
-import { $, made } from "./text.js";
+import { get, GONE, list } from "./peer.js";
+import { childOf, openZnode, parentOf } from "./route.js";
+import { $, button, made } from "./text.js";
+import { counted, number } from "./units.js";
 
 const PAGE = 100;
 const SOON_MILLIS = 300;
@@ -11,13 +13,11 @@ const branches = new Map(); // the displayed znodes, by path
 const stale = new Set();
 let timer = null;
 let chosen = null;
-let choose = () => {};
 
-export function start(whenChosen) {
-  choose = whenChosen;
-  $("tree").replaceChildren(add("/", "/", true).item);
+export function start() {
+  $("tree").replaceChildren(add("/", "/").item);
   $("tree").addEventListener("keydown", move);
-  return open(branches.get("/"));
+  open(branches.get("/"));
 }
 
 export function reload() {
@@ -26,37 +26,49 @@ export function reload() {
 
 export function changed(path, type) {
   const parent = branches.get(parentOf(path));
-  if (parent && parent.open) {
-    renew(parent);
-  } else if (parent && type === "CREATED") {
-    parent.toggle.hidden = false;
+  if (parent && (type === "CREATED" || type === "DELETED")) {
+    renew(parent.open ? parent : branches.get(parentOf(parent.path))); // a closed parent shows only a count
   }
 }
 
-/** Highlights the selected znode. */
-export function mark(path) {
+/** Highlights the selected znode, and opens its ancestors. */
+export async function reveal(path) {
   chosen = path;
   branches.forEach((branch, its) => branch.name.setAttribute("aria-current", its === path));
+  let branch = branches.get("/");
+  for (const name of path.split("/").filter(Boolean)) {
+    const child = childOf(branch.path, name);
+    if (!branches.has(child)) {
+      await open(branch);
+    }
+    branch = branches.get(child);
+    if (!branch || chosen !== path) {
+      return;
+    }
+  }
+  branch.name.scrollIntoView({ block: "nearest" });
 }
 
-export const parentOf = path => path.slice(0, Math.max(1, path.lastIndexOf("/")));
-export const childOf = (parent, name) => (parent === "/" ? "" : parent) + "/" + name;
-
-function add(path, name, hasChildren) {
+function add(path, name) {
   const branch = {
     path,
-    item: document.createElement("li"),
     toggle: made("button", "▸", { type: "button", "aria-expanded": "false", "aria-label": "Children", tabindex: "-1" }),
-    name: made("button", name, { type: "button" }),
-    children: document.createElement("ul"),
+    name: made("button", name, { type: "button", "aria-current": path === chosen }),
+    count: made("span", null, { class: "count", title: "Children" }),
+    filter: made("input", null, { type: "search", placeholder: "Filter children", "aria-label": "Filter children" }),
+    summary: made("span", null, { class: "hint", role: "status" }),
+    children: made("ul"),
     open: false,
     wanted: PAGE,
   };
-  branch.toggle.hidden = !hasChildren;
+  branch.tools = made("div", [branch.filter, branch.summary], { class: "tools", hidden: "" });
+  branch.item = made("li", [branch.toggle, branch.name, branch.count, branch.tools, branch.children], { "data-path": path });
   branch.toggle.addEventListener("click", () => (branch.open ? close(branch) : open(branch)));
-  branch.name.addEventListener("click", () => choose(path));
-  branch.name.setAttribute("aria-current", path === chosen);
-  branch.item.append(branch.toggle, branch.name, branch.children);
+  branch.name.addEventListener("click", () => openZnode(path));
+  branch.filter.addEventListener("input", () => {
+    branch.wanted = PAGE;
+    renew(branch);
+  });
   branches.set(path, branch);
   return branch;
 }
@@ -69,6 +81,7 @@ function open(branch) {
 
 function close(branch) {
   branch.open = false;
+  branch.tools.hidden = true;
   branch.toggle.setAttribute("aria-expanded", "false");
   forgetBelow(branch.path);
   branch.children.replaceChildren();
@@ -98,26 +111,50 @@ function renew(branch) {
 }
 
 async function read(branch) {
-  const items = [];
-  let after = null;
+  const { path } = branch;
+  const filter = branch.filter.value;
   try {
-    do {
-      const page = await get("znodes", { path: branch.path, limit: PAGE, ...(after === null ? {} : { after }) });
-      items.push(...page.items);
-      after = page.next;
-    } while (after !== null && items.length < branch.wanted);
+    const listing = await (filter ? list("children", { path, filter }, branch.wanted) : list("znodes", { path }, branch.wanted));
+    if (listing.more && !filter) {
+      await addChosen(path, listing.items);
+    }
+    if (branch.open && branches.get(path) === branch && branch.filter.value === filter) {
+      showCounts(branch, listing);
+      show(branch, listing);
+    }
   } catch (failed) {
-    if (failed.status !== 404) { // a deleted znode is removed when its parent is reloaded
+    if (failed.status !== GONE) { // a deleted znode is removed when its parent is reloaded
       branch.children.replaceChildren(made("li", failed.message, { class: "said" }));
     }
-    return;
-  }
-  if (branch.open) {
-    show(branch, items, after !== null);
   }
 }
 
-function show(branch, items, more) {
+/** Puts the child that leads to the selected znode first, if it is beyond the listed ones. */
+async function addChosen(parent, items) {
+  const prefix = childOf(parent, "");
+  const name = chosen?.startsWith(prefix) && chosen.slice(prefix.length).split("/")[0];
+  if (name && !items.some(item => item.name === name)) {
+    await get("znodes", { path: prefix + name, limit: 1 })
+      .then(({ stat }) => items.unshift({ name, stat }), () => {}); // the znode's panel reports the failure
+  }
+}
+
+function showStat(branch, { numChildren, ephemeralOwner }) {
+  branch.toggle.hidden = numChildren === 0 && !branch.open;
+  branch.count.textContent = numChildren === 0 ? "" : number(numChildren);
+  branch.name.title = ephemeralOwner ? "ephemeral" : "";
+}
+
+function showCounts(branch, { stat, items, matches, complete, more }) {
+  const total = counted(stat.numChildren, "child", "children");
+  showStat(branch, stat);
+  branch.tools.hidden = stat.numChildren <= PAGE && !branch.filter.value;
+  branch.summary.textContent = matches === undefined
+    ? `Showing ${number(items.length)} of ${total}`
+    : `${complete || !more ? "" : "At least "}${counted(Math.max(matches, items.length), "match", "matches")} among ${total}`;
+}
+
+function show(branch, { items, more }) {
   const paths = new Set(items.map(item => childOf(branch.path, item.name)));
   [...branches.keys()]
     .filter(path => path !== "/" && parentOf(path) === branch.path && !paths.has(path))
@@ -128,23 +165,18 @@ function show(branch, items, more) {
   const focused = document.activeElement;
   branch.children.replaceChildren(...items.map(item => {
     const path = childOf(branch.path, item.name);
-    const child = branches.get(path) ?? add(path, item.name, false);
-    child.toggle.hidden = item.stat.numChildren === 0 && !child.open;
-    child.name.title = item.stat.ephemeralOwner ? "ephemeral" : "";
+    const child = branches.get(path) ?? add(path, item.name);
+    showStat(child, item.stat);
     return child.item;
   }));
   if (more) {
-    const rest = made("button", "More …", { type: "button" });
-    rest.addEventListener("click", () => {
+    branch.children.append(made("li", button("More …", "More children", () => {
       branch.wanted += PAGE;
       read(branch);
-    });
-    const item = document.createElement("li");
-    item.append(rest);
-    branch.children.append(item);
+    })));
   }
   if (focused && focused.isConnected) {
-    focused.focus();
+    focused.focus({ preventScroll: true });
   }
 }
 

@@ -1,39 +1,38 @@
 // The znode editor. Writes are conditional on the version that was read; on a conflict, the user sees the newer value
 // and decides.
 
+import * as acl from "./acl.js";
 import * as history from "./history.js";
-import { change, get } from "./peer.js";
-import { $, ask, describe, isPlain, laidOut, made, shown, shownInLines, time } from "./text.js";
-import { childOf, mark, parentOf } from "./tree.js";
+import * as holders from "./holders.js";
+import { change, CONFLICT, exactly, GONE } from "./peer.js";
+import { remove } from "./remove.js";
+import { childOf, linkTo, openZnode, parentOf } from "./route.js";
+import * as stat from "./stat.js";
+import { $, ask, isPlain, laidOut, made, reporting, shown, shownInLines, update } from "./text.js";
+import { counted, number, size } from "./units.js";
+import { download, HEX_BYTES_MAX, hexDump, load, preview, WRITE_BYTES_MAX } from "./value.js";
 
-const CONFLICT = 409;
-const GONE = 404;
 const SOON_MILLIS = 300;
 
 let timer = null;
-let lines = 0; // counts requests for lock holders, so that stale responses are ignored
 let chosen = null; // the selected path
 let seen = null; // the chosen path, once its znode has been shown
 let at = null; // the znode as last read, or null
 
 export function start() {
-  $("edit").addEventListener("submit", event => act(event, $("said"), save));
-  $("remove").addEventListener("click", event => act(event, $("said"), remove));
+  $("edit").addEventListener("submit", reporting("said", () => write(at, fromField($("value").value, at.text))));
+  $("remove").addEventListener("click", reporting("said", removeShown));
+  $("download").addEventListener("click", reporting("said", () => download(at.path)));
+  $("upload").addEventListener("click", () => $("file").click());
+  $("file").addEventListener("change", reporting("said", upload));
   $("undo").addEventListener("click", undo);
   $("value").addEventListener("input", buttons);
-  $("create").addEventListener("submit", event => act(event, $("create-said"), create));
-  history.start((event, path, zxid) => act(event, $("history-said"), () => restore(path, zxid)));
+  $("create").addEventListener("submit", reporting("create-said", create));
+  acl.start(readAgain);
+  history.start(restore);
 }
 
-async function act(event, said, action) {
-  event.preventDefault();
-  said.textContent = "";
-  try {
-    await action();
-  } catch (failed) {
-    said.textContent = shown(failed.message);
-  }
-}
+export const selected = () => chosen;
 
 const isEdited = () => at !== null && at.text !== null && $("value").value !== forField(at.text);
 
@@ -45,20 +44,26 @@ const fromField = (typed, text) => (text.includes("\r\n") ? typed.replaceAll("\n
 
 const hasMixedLineEnds = text => fromField(forField(text), text) !== text;
 
+/** Selects a znode, unless the user wants to keep unsaved edits. Resolves to whether it is selected. */
 export async function show(path) {
-  if (isEdited() && (path === at.path || !await ask(`Leave ${at.path} without saving?`, "Leave"))) {
-    return;
+  if (at?.path === path && chosen === path) {
+    again();
+    return true;
+  }
+  if ((isEdited() || acl.isEdited()) && !await ask(`Leave ${at.path} without saving?`, "Leave")) {
+    return false;
   }
   chosen = path;
   seen = null;
-  mark(path);
+  $("said").textContent = "";
   await read(path);
+  return true;
 }
 
 /** Loads and shows the znode, unless another one is selected before the response arrives. */
 async function read(path) {
   try {
-    const now = await get("znode", { path });
+    const now = await load(path, at);
     if (chosen === path) {
       fill(now);
     }
@@ -71,13 +76,23 @@ async function read(path) {
 
 function empty(path, why) {
   at = null;
-  $("path").textContent = shown(path);
+  acl.discard();
+  showPath(path);
+  $("type").textContent = "";
   $("content").hidden = true;
   say(why);
   history.show(path, null);
 }
 
+/** Each segment links to its znode. */
+function showPath(path) {
+  const names = path.split("/");
+  update($("path"), path === "/" ? [linkTo(path)] : names.slice(1).map((name, index) =>
+    made("span", ["/", linkTo(names.slice(0, index + 2).join("/"), name)])));
+}
+
 function undo() {
+  $("said").textContent = "";
   fill(at);
   again(); // it may have changed during editing
 }
@@ -105,14 +120,14 @@ async function readAgain() {
   }
   const isStillShown = () => at === before && chosen === path;
   try {
-    const now = await get("znode", { path });
+    const now = await load(path, at);
     if (!isStillShown()) {
       again(); // the view changed during the request, and may be stale
     } else if (!isEdited() || at.path !== path) {
       fill(now);
     } else {
       say(now.stat.mzxid === before.stat.mzxid ? "" : `This znode has ${whatBecameOf(before, now)}.`);
-      line(now);
+      showDetails(now);
     }
   } catch (failed) {
     if (failed.status === GONE && isStillShown()) {
@@ -149,37 +164,33 @@ function fill(znode) {
   seen = znode.path;
   say("");
   $("content").hidden = false;
-  $("path").textContent = shown(znode.path);
-  $("version").textContent = `version ${znode.stat.version}, ${znode.stat.dataLength} bytes`;
-  const isText = znode.text !== null || znode.data === null;
-  at.text = isText ? znode.text ?? "" : null;
-  $("value").value = isText ? at.text : hex(znode.data);
-  $("value").readOnly = !isText || !znode.whole || hasMixedLineEnds(at.text);
-  $("value-hint").textContent = hint(znode, isText);
-  $("said").textContent = "";
+  showPath(znode.path);
+  $("version").textContent = `version ${znode.stat.version}, ${counted(znode.stat.dataLength, "byte")}`;
+  $("value").value = znode.text ?? hexDump(znode.bytes);
+  $("value").wrap = znode.text === null ? "off" : "soft";
+  $("value").readOnly = znode.text === null || !znode.whole || hasMixedLineEnds(znode.text);
+  $("value-hint").textContent = hint(znode);
   buttons();
-  layOut(at.text);
-  stat(znode);
-  line(znode);
+  layOut(znode.text);
+  showDetails(znode);
   history.show(znode.path, znode.stat.mzxid);
 }
 
-function hint(znode, isText) {
-  if (!znode.whole) {
-    return "Only the first bytes are shown. The value is too large to edit here.";
+const showDetails = znode => [stat, acl, holders].forEach(section => section.show(znode));
+
+function hint(znode) {
+  const first = count => `Showing the first ${number(count)} of ${number(znode.stat.dataLength)} bytes; Download gets them all.`;
+  if (znode.text === null) {
+    return "The value is binary; Upload replaces it. " + (znode.bytes.length > HEX_BYTES_MAX ? first(HEX_BYTES_MAX) : "");
   }
-  if (!isText) {
-    return "The value is binary. It is shown in hex and cannot be edited here.";
+  if (!znode.whole) {
+    return "The value is too large to edit here. " + first(znode.bytes.length);
   }
   if (hasMixedLineEnds(at.text)) {
     return "The value has line endings that the editor cannot preserve, so it cannot be edited here.";
   }
   return isPlain(at.text) ? "" : "The value has invisible characters. The JSON view shows them escaped.";
 }
-
-const hex = data => [...atob(data).slice(0, 4096)]
-  .map(byte => byte.charCodeAt(0).toString(16).padStart(2, "0"))
-  .join(" ");
 
 function buttons() {
   $("save").disabled = $("undo").disabled = !isEdited();
@@ -198,45 +209,21 @@ function layOut(text) {
   $("laid-out").textContent = shownInLines(json ?? "");
 }
 
-function stat({ stat, acl }) {
-  describe($("stat"), {
-    "Created": `${time(stat.ctime)}, at zxid ${stat.czxid}`,
-    "Changed": `${time(stat.mtime)}, at zxid ${stat.mzxid}`,
-    "Versions": `data ${stat.version}, children ${stat.cversion}, ACL ${stat.aversion}`,
-    "Children": stat.numChildren,
-    "Owner session": stat.ephemeralOwner ?? "none (persistent)",
-    "ACL": acl,
-  });
-}
-
-/** Shows the holders and waiters of a lock or election. */
-async function line({ path, stat }) {
-  const asked = ++lines;
-  const { items = [], more = 0, failure } = stat.numChildren === 0
-    ? {}
-    : await get("holders", { path }).catch(failed => ({ failure: failed.message }));
-  if (asked !== lines) {
-    return;
+async function upload() {
+  const known = at;
+  const [file] = $("file").files;
+  $("file").value = ""; // so that the same file can be chosen again
+  if (file.size > WRITE_BYTES_MAX) {
+    throw new Error(`An upload must be at most ${size(WRITE_BYTES_MAX)}, but ${file.name} has ${number(file.size)} bytes.`);
   }
-  $("line").hidden = items.length === 0 && !failure;
-  $("line-hint").textContent = shown(failure ?? (more > 0 ? `And ${more} more.` : ""));
-  $("waiting").replaceChildren(...items.map(place => {
-    const item = made("li", null, place.holds ? { class: "holds" } : {});
-    item.append(
-      made("span", `${place.name || "(unnamed)"} ${place.holds ? "holds" : "waits"}`),
-      " ",
-      made("span", `session ${place.session}, queued since ${time(place.since)}`, { class: "hint" }));
-    return item;
-  }));
+  if (await ask(`Replace the value of ${known.path} with ${file.name} (${size(file.size)})?`, "Replace")) {
+    await write(known, file);
+  }
 }
 
-/** Includes the czxid in the write's condition, because versions restart when a znode is recreated. */
-const exactly = ({ path, stat }) => ({ path, version: stat.version, czxid: stat.czxid });
-
-async function save() {
-  const { path } = at;
-  const value = fromField($("value").value, at.text);
-  for (let known = at; ;) {
+async function write(znode, value) {
+  const { path } = znode;
+  for (let known = znode; ;) {
     try {
       await change("PUT", "znode", exactly(known), value);
       break;
@@ -245,7 +232,7 @@ async function save() {
         throw failed;
       }
     }
-    const now = await get("znode", { path });
+    const now = await load(path, at);
     if (!await ask(`${path} has ${whatBecameOf(known, now)}. Overwrite this?`, "Overwrite", now.text ?? "(binary data)")) {
       return;
     }
@@ -258,18 +245,17 @@ async function restore(path, zxid) {
   const known = at;
   const value = await history.valueAt(path, zxid);
   const question = known ? `Set ${path} to this value?` : `Create ${path} with this value? It will be persistent and open to everyone.`;
-  if (await ask(question, "Restore", history.textOf(value))) {
+  if (await ask(question, "Restore", preview(value))) {
     await (known ? change("PUT", "znode", exactly(known), value) : change("POST", "znode", { path, parents: 1 }, value));
     await read(path);
   }
 }
 
-async function remove() {
-  const known = at;
-  if (await ask(`Permanently delete ${known.path}?`, "Delete")) {
-    await change("DELETE", "znode", exactly(known));
-    at = null;
-    await show(parentOf(known.path));
+async function removeShown() {
+  const { path } = at;
+  if (await remove(at) && chosen === path) {
+    empty(path, "This znode has been deleted.");
+    openZnode(parentOf(path));
   }
 }
 
@@ -277,5 +263,5 @@ async function create() {
   const path = childOf(at.path, $("child").value);
   await change("POST", "znode", { path }, $("child-value").value);
   $("create").reset();
-  await show(path);
+  openZnode(path);
 }

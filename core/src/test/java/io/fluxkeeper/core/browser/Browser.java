@@ -85,6 +85,18 @@ public final class Browser implements AutoCloseable {
         call("POST", element(selector, "value"), Map.of("text", text));
     }
 
+    /** Selects the file in a file input. */
+    public void upload(String selector, Path file) throws IOException, InterruptedException {
+        call(
+                "POST",
+                element(selector, "value"),
+                Map.of("text", file.toAbsolutePath().toString()));
+    }
+
+    public void downloadTo(Path directory) throws IOException, InterruptedException {
+        devTools("Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", directory.toString()));
+    }
+
     /** Sends keys to the focused element; WebDriver defines characters for special keys such as the arrows. */
     public void press(String keys) throws IOException, InterruptedException {
         call("POST", element(":focus", "value"), Map.of("text", keys));
@@ -100,6 +112,7 @@ public final class Browser implements AutoCloseable {
 
     public void awaitText(String selector, String part) {
         await().atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
                 .untilAsserted(() -> org.assertj.core.api.Assertions.assertThat(text(selector))
                         .contains(part));
     }
@@ -112,23 +125,20 @@ public final class Browser implements AutoCloseable {
 
     /** Resizes the viewport, because a window cannot be as narrow as a phone. */
     public void resize(int width, int height) throws IOException, InterruptedException {
-        emulate(
-                "setDeviceMetricsOverride",
+        devTools(
+                "Emulation.setDeviceMetricsOverride",
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
     }
 
     /** @param scheme light or dark */
     public void prefer(String scheme) throws IOException, InterruptedException {
-        emulate(
-                "setEmulatedMedia",
+        devTools(
+                "Emulation.setEmulatedMedia",
                 Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", scheme))));
     }
 
-    private void emulate(String command, Map<String, ?> parameters) throws IOException, InterruptedException {
-        call(
-                "POST",
-                URI.create(session + "/goog/cdp/execute"),
-                Map.of("cmd", "Emulation." + command, "params", parameters));
+    private void devTools(String command, Map<String, ?> parameters) throws IOException, InterruptedException {
+        call("POST", URI.create(session + "/goog/cdp/execute"), Map.of("cmd", command, "params", parameters));
     }
 
     private URI element(String selector, String action) throws IOException, InterruptedException {

@@ -1,9 +1,13 @@
 package io.fluxkeeper.server.admin;
 
+import io.fluxkeeper.core.znode.ZnodePath;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -61,6 +65,14 @@ public interface AdminEndpoint {
             return json(HttpResponseStatus.OK, value);
         }
 
+        /** @param next the {@code after} parameter of the next page; null on the last page */
+        static AdminResponse page(List<?> items, @Nullable Object next) {
+            Map<String, @Nullable Object> json = new LinkedHashMap<>();
+            json.put("items", items);
+            json.put("next", next);
+            return json(json);
+        }
+
         static AdminResponse error(HttpResponseStatus status, String message) {
             return json(status, Map.of("error", message));
         }
@@ -79,6 +91,19 @@ public interface AdminEndpoint {
         AdminRequestException(HttpResponseStatus status, String message) {
             super(message, null, false, false);
             this.status = status;
+        }
+
+        /** Builds a value from the client's input, and reports an invalid argument as a bad request. */
+        static <T> T validated(Supplier<T> builder) {
+            try {
+                return builder.get();
+            } catch (IllegalArgumentException wrong) {
+                throw new AdminRequestException(String.valueOf(wrong.getMessage()));
+            }
+        }
+
+        static AdminRequestException noZnode(ZnodePath path) {
+            return new AdminRequestException(HttpResponseStatus.NOT_FOUND, path + " does not exist");
         }
 
         static Predicate<Throwable> having(HttpResponseStatus status) {

@@ -165,10 +165,10 @@ public final class AdminListener {
         return AdminWrite.read(request, query, who)
                 .flatMap(change -> page.change(change)
                         .timeout(
-                                RESPONSE_TIMEOUT,
+                                page.timeout(),
                                 Mono.just(AdminResponse.error(
                                         HttpResponseStatus.GATEWAY_TIMEOUT,
-                                        "no answer within " + RESPONSE_TIMEOUT.toSeconds()
+                                        "no answer within " + page.timeout().toSeconds()
                                                 + " s: the change may or may not have been applied"))))
                 .onErrorResume(failed -> Mono.just(errorResponse(failed)));
     }

@@ -5,13 +5,18 @@ import io.fluxkeeper.core.protocol.ErrorCode;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
+import io.fluxkeeper.core.replica.contract.ReplicaInspector;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
 import io.fluxkeeper.core.replica.contract.ResponseSize;
+import io.fluxkeeper.core.replica.read.ReadProcessor;
 import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.ZnodePath;
 import io.fluxkeeper.server.front.FrontServices;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 import reactor.core.publisher.MonoSink;
 import reactor.core.scheduler.Scheduler;
@@ -59,10 +64,44 @@ public final class AdminQuery {
                         : Mono.just(reply));
     }
 
-    private static HttpResponseStatus statusOf(ErrorCode code) {
+    /** Runs a quick read of the tree or the sessions on the replica thread. Empty if the reader returns null. */
+    <T> Mono<T> inspect(Function<ReplicaInspector, @Nullable T> reader) {
+        return inspectConnections(replica -> {
+            if (!replica.servesReads()) {
+                throw new AdminEndpoint.AdminRequestException(
+                        HttpResponseStatus.SERVICE_UNAVAILABLE, ReadProcessor.NOT_SERVING);
+            }
+            return reader.apply(replica);
+        });
+    }
+
+    /** Like {@link #inspect}, but also works while the peer does not serve. */
+    <T> Mono<T> inspectConnections(Function<ReplicaInspector, @Nullable T> reader) {
+        return Mono.<T>create(sink -> {
+                    ReplicaInput input = new ReplicaInput.Inspect(replica -> {
+                        try {
+                            sink.success(reader.apply(replica));
+                        } catch (RuntimeException failed) {
+                            sink.error(failed);
+                        }
+                    });
+                    if (!front.mailbox().client(input)) {
+                        sink.error(tooBusy());
+                    }
+                })
+                .publishOn(scheduler);
+    }
+
+    Mono<ReplicaInspector.ZnodeInfo> znode(ZnodePath path) {
+        return this.<ReplicaInspector.ZnodeInfo>inspect(replica -> replica.znode(path.value()))
+                .switchIfEmpty(Mono.error(() -> AdminEndpoint.AdminRequestException.noZnode(path)));
+    }
+
+    static HttpResponseStatus statusOf(ErrorCode code) {
         return switch (code) {
             case NO_NODE -> HttpResponseStatus.NOT_FOUND;
-            case NODE_EXISTS, BAD_VERSION, NOT_EMPTY, NO_CHILDREN_FOR_EPHEMERALS -> HttpResponseStatus.CONFLICT;
+            case NODE_EXISTS, BAD_VERSION, NOT_EMPTY, NO_CHILDREN_FOR_EPHEMERALS, VALUE_CHANGED ->
+                HttpResponseStatus.CONFLICT;
             case NO_AUTH -> HttpResponseStatus.FORBIDDEN;
             case UNIMPLEMENTED -> HttpResponseStatus.NOT_IMPLEMENTED;
             case OUTCOME_UNKNOWN -> HttpResponseStatus.GATEWAY_TIMEOUT;
@@ -83,9 +122,13 @@ public final class AdminQuery {
         if (front.mailbox().client(input.apply(number, handle))) {
             sink.onDispose(() -> front.mailbox().internal(new ReplicaInput.ConnectionClosed(number)));
         } else {
-            sink.error(new AdminEndpoint.AdminRequestException(
-                    HttpResponseStatus.SERVICE_UNAVAILABLE,
-                    ErrorCode.TOO_BUSY + ": this peer has too many requests waiting; try again"));
+            sink.error(tooBusy());
         }
+    }
+
+    private static AdminEndpoint.AdminRequestException tooBusy() {
+        return new AdminEndpoint.AdminRequestException(
+                HttpResponseStatus.SERVICE_UNAVAILABLE,
+                ErrorCode.TOO_BUSY + ": this peer has too many requests waiting; try again");
     }
 }

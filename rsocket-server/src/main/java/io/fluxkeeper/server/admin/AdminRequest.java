@@ -6,6 +6,7 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /** The path, query parameters and relevant headers of a request. */
@@ -33,12 +34,17 @@ public final class AdminRequest {
     }
 
     /**
-     * Formats the request for the audit log. Only the {@code path} parameter is kept, since other parameters might hold
+     * Formats the request for the audit log. Only the parameters that name its target are kept, since others might hold
      * a secret.
      */
     String forAudit() {
-        List<String> znodes = parameters.getOrDefault("path", List.of());
-        return znodes.isEmpty() ? path : path + "?path=" + znodes.get(0);
+        StringJoiner kept = new StringJoiner("&", "?", "").setEmptyValue("");
+        for (String name : List.of("path", "recursive", "program")) {
+            parameters.getOrDefault(name, List.of()).stream()
+                    .findFirst()
+                    .ifPresent(value -> kept.add(name + "=" + value));
+        }
+        return path + kept;
     }
 
     /** Returns the Accept header. */
@@ -75,11 +81,16 @@ public final class AdminRequest {
     /** Parses a parameter as a znode path; the default is the root. */
     ZnodePath znode(String name) {
         String text = text(name);
-        try {
-            return new ZnodePath(text == null ? "/" : text);
-        } catch (IllegalArgumentException wrong) {
-            throw new AdminEndpoint.AdminRequestException(String.valueOf(wrong.getMessage()));
+        return AdminEndpoint.AdminRequestException.validated(() -> new ZnodePath(text == null ? "/" : text));
+    }
+
+    /** Parses the parameter {@code after} as a position in a subtree; the default is its top. */
+    ZnodePath after(ZnodePath top) {
+        ZnodePath after = text("after") == null ? top : znode("after");
+        if (!top.contains(after)) {
+            throw new AdminEndpoint.AdminRequestException("after must be a path below " + top + ", not " + after);
         }
+        return after;
     }
 
     /** Parses a parameter as {@code EPOCH:COUNTER}; null if it is absent. */

@@ -2,6 +2,7 @@ package io.fluxkeeper.server.admin;
 
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.server.front.Identities;
+import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.ByteArrayOutputStream;
@@ -12,10 +13,9 @@ import reactor.netty.http.server.HttpServerRequest;
 /**
  * An operator's write request.
  *
- * @param body the znode's new data
  * @param who the operator's identities
  */
-record AdminWrite(HttpMethod method, AdminRequest query, byte[] body, List<Identity> who) {
+record AdminWrite(HttpMethod method, AdminRequest query, byte[] body, List<Identity> who, Channel channel) {
     /** The same as ZooKeeper's default limit on znode data. */
     static final int BODY_BYTES_MAX = 1 << 20;
 
@@ -26,7 +26,31 @@ record AdminWrite(HttpMethod method, AdminRequest query, byte[] body, List<Ident
         return request.receive()
                 .asByteArray()
                 .collect(() -> new Body(AdminConnections.of(AdminListener.channelOf(request))), Body::add)
-                .map(body -> new AdminWrite(request.method(), query, body.whole(), who.known()));
+                .map(body -> new AdminWrite(
+                        request.method(), query, body.whole(), who.known(), AdminListener.channelOf(request)));
+    }
+
+    String text(int bytesMax) {
+        requireLength(body.length, bytesMax);
+        String text = PeerJson.text(body);
+        if (text == null) {
+            throw new AdminEndpoint.AdminRequestException("the request body must be UTF-8");
+        }
+        return text;
+    }
+
+    /** Returns the error for a method that is not among the {@code supported} ones. */
+    AdminEndpoint.AdminRequestException wrongMethod(String supported) {
+        return new AdminEndpoint.AdminRequestException(
+                HttpResponseStatus.METHOD_NOT_ALLOWED, query.path() + " supports only " + supported);
+    }
+
+    private static void requireLength(long length, int max) {
+        if (length > max) {
+            throw new AdminEndpoint.AdminRequestException(
+                    HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
+                    "the request body must be at most " + max + " bytes, not " + length);
+        }
     }
 
     private static final class Body {
@@ -47,11 +71,7 @@ record AdminWrite(HttpMethod method, AdminRequest query, byte[] body, List<Ident
         }
 
         byte[] whole() {
-            if (length > BODY_BYTES_MAX) {
-                throw new AdminEndpoint.AdminRequestException(
-                        HttpResponseStatus.REQUEST_ENTITY_TOO_LARGE,
-                        "the request body must be at most " + BODY_BYTES_MAX + " bytes, not " + length);
-            }
+            requireLength(length, BODY_BYTES_MAX);
             return kept.toByteArray();
         }
     }

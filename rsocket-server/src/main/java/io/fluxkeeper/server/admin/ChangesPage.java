@@ -17,7 +17,6 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /**
  * {@code /changes?path=/a}: streams the changes to a subtree as server-sent events. The first event gives the starting
@@ -47,11 +46,7 @@ public record ChangesPage(AdminQuery adminQuery, PeersByClient peers, String tok
 
     private Flux<byte[]> changes(ZnodePath path, Zxid after) {
         Flux<byte[]> events = Flux.usingWhen(
-                Mono.defer(() -> peers.localClient()
-                                .authenticate("super", token)
-                                .withoutSession()
-                                .connect())
-                        .subscribeOn(Schedulers.boundedElastic()),
+                peers.connectAsOperator(token),
                 client -> client.watch(
                                 WatchSpec.subtree(path.value()).after(after).conflate())
                         .map(ChangesPage::event),

@@ -4,6 +4,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -27,21 +28,37 @@ public record ConsolePage(String type, byte[] file) implements AdminEndpoint {
 
     private static final String SCRIPT = "text/javascript; charset=utf-8";
 
-    private static final Map<String, String> TYPES = Map.of(
-            "console.css", "text/css; charset=utf-8",
-            "console.js", SCRIPT,
-            "history.js", SCRIPT,
-            "lists.js", SCRIPT,
-            "peer.js", SCRIPT,
-            "text.js", SCRIPT,
-            "tree.js", SCRIPT,
-            "znode.js", SCRIPT);
+    private static final List<String> MODULES = List.of(
+            "acl",
+            "changes",
+            "chart",
+            "clients",
+            "console",
+            "health",
+            "history",
+            "holders",
+            "overview",
+            "peer",
+            "peers",
+            "quotas",
+            "remove",
+            "route",
+            "search",
+            "stat",
+            "table",
+            "text",
+            "tree",
+            "units",
+            "users",
+            "value",
+            "znode");
 
     /** Loads the console's files from the class path, indexed by URL path. */
     public static Map<String, AdminEndpoint> all() {
         Map<String, AdminEndpoint> pages = new TreeMap<>();
         pages.put("/console", new ConsolePage("text/html; charset=utf-8", read("console.html")));
-        TYPES.forEach((name, type) -> pages.put(FILES + name, new ConsolePage(type, read(name))));
+        pages.put(FILES + "console.css", new ConsolePage("text/css; charset=utf-8", read("console.css")));
+        MODULES.forEach(name -> pages.put(FILES + name + ".js", new ConsolePage(SCRIPT, read(name + ".js"))));
         return pages;
     }
 

@@ -7,17 +7,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** {@code /disks}: the free space and latency of each peer's journal disk, queried through its client port. */
-public record DisksPage(PeersByClient peers) implements AdminEndpoint {
+public record DisksPage(MemberAddresses members, PeersByClient peers) implements AdminEndpoint {
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
 
     @Override
     public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of());
-        return Flux.fromIterable(peers.addresses())
+        return members.list()
                 .flatMapSequential(address -> disk(address, query.token()))
                 .collectList()
                 .map(AdminResponse::json);

@@ -11,18 +11,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /** {@code /ensemble}: the status of each peer, queried through its client port. */
-public record EnsemblePage(PeersByClient peers) implements AdminEndpoint {
+public record EnsemblePage(MemberAddresses members, PeersByClient peers) implements AdminEndpoint {
     /** Shorter than the request timeout, so that one unresponsive peer does not fail the whole request. */
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
 
     @Override
     public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of());
-        return Flux.fromIterable(peers.addresses())
+        return members.list()
                 .flatMapSequential(address -> status(address, query.token()))
                 .collectList()
                 .map(peers -> {

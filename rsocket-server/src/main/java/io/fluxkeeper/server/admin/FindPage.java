@@ -6,7 +6,6 @@ import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** {@code /find?name=lock&path=/a}: finds the znodes below a path whose names contain a text, ignoring case. */
+/** {@code /find?name=lock&path=/a}: finds the znodes below a path whose names contain a text, ignoring case. A text with slashes also matches the names of the ancestors. */
 public record FindPage(AdminQuery adminQuery) implements AdminEndpoint {
     private static final int ITEMS_MAX = 100;
     private static final int ZNODES_MAX = 200_000;
@@ -28,9 +27,6 @@ public record FindPage(AdminQuery adminQuery) implements AdminEndpoint {
     private static final int CHARACTERS_MAX = 2 << 20;
 
     private static final int PAGE_SIZE = 1_000;
-
-    /** The time limit of a search; shorter than the request timeout, so that a partial result can still be sent. */
-    private static final Duration TIME_MAX = Duration.ofSeconds(3);
 
     @Override
     public Mono<AdminResponse> answer(AdminRequest query) {
@@ -56,7 +52,7 @@ public record FindPage(AdminQuery adminQuery) implements AdminEndpoint {
     /** A breadth-first search with one listing in flight at a time. */
     private final class Search {
         private final String part;
-        private final long until = System.nanoTime() + TIME_MAX.toNanos();
+        private final long until = System.nanoTime() + SubtreeScan.TIME_MAX.toNanos();
         private final List<String> found = new ArrayList<>();
         private int scanned;
         private long characters;
@@ -79,6 +75,12 @@ public record FindPage(AdminQuery adminQuery) implements AdminEndpoint {
                     .doOnTerminate(() -> listings--);
         }
 
+        /** A match must reach into the last segment, or it would be repeated for every descendant. */
+        private boolean matches(String path, String name) {
+            int from = Math.max(0, path.length() - name.length() - part.lastIndexOf('/') - 1);
+            return path.substring(from).toLowerCase(Locale.ROOT).contains(part);
+        }
+
         private boolean isFull() {
             return found.size() >= ITEMS_MAX
                     || scanned >= ZNODES_MAX
@@ -95,8 +97,7 @@ public record FindPage(AdminQuery adminQuery) implements AdminEndpoint {
                 }
                 scanned++;
                 ZnodePath path = listing.parent.child(child.name());
-                if (found.size() < ITEMS_MAX
-                        && child.name().toLowerCase(Locale.ROOT).contains(part)) {
+                if (found.size() < ITEMS_MAX && matches(path.value(), child.name())) {
                     found.add(path.value());
                     characters += path.value().length();
                 }
@@ -119,7 +120,7 @@ public record FindPage(AdminQuery adminQuery) implements AdminEndpoint {
         AdminResponse result() {
             Map<String, Object> json = new LinkedHashMap<>();
             json.put("items", found);
-            json.put("complete", listings == 0);
+            json.put("complete", listings == 0 && found.size() < ITEMS_MAX);
             return AdminResponse.json(json);
         }
     }

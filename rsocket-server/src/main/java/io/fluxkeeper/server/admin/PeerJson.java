@@ -4,6 +4,9 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.Stat;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,5 +64,17 @@ final class PeerJson {
         json.put("numChildren", stat.numChildren());
         json.put("pzxid", stat.pzxid().toString());
         return json;
+    }
+
+    /** Decodes the data; null if it is not UTF-8. */
+    static @Nullable String text(byte[] data) {
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(data))
+                    .toString();
+        } catch (CharacterCodingException binary) {
+            return null;
+        }
     }
 }

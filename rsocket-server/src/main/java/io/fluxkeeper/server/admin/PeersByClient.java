@@ -56,6 +56,16 @@ public record PeersByClient(
         return ofUser && safe ? builder(address, true).authenticate("user", token) : null;
     }
 
+    /** Connects to this peer, and to no other, with its operator token. */
+    Mono<FluxkeeperClient> connectAsOperator(String token) {
+        return Mono.defer(() -> localClient()
+                        .givenAddressesOnly()
+                        .authenticate("super", token)
+                        .withoutSession()
+                        .connect())
+                .subscribeOn(Schedulers.boundedElastic());
+    }
+
     private static boolean isLoopback(String address) {
         String host = address.substring(0, address.lastIndexOf(':'));
         InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);

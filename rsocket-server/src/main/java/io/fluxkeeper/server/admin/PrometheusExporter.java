@@ -58,6 +58,11 @@ public final class PrometheusExporter implements AutoCloseable {
         return all;
     }
 
+    /** Returns this peer's meters alone; an embedder's registry may be shared by several peers. */
+    MeterRegistry exported() {
+        return prometheus;
+    }
+
     Text text(@Nullable String accept) {
         String type = accept != null && accept.contains(OPEN_METRICS)
                 ? OPEN_METRICS + "; version=1.0.0; charset=utf-8"

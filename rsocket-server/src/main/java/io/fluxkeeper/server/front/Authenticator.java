@@ -98,6 +98,13 @@ public final class Authenticator {
         return accounts.register(connection);
     }
 
+    /** Whether users' passwords and tokens may travel on this connection. */
+    public boolean mayCarryCredentials(Channel channel) {
+        return plain
+                || ((InetSocketAddress) channel.remoteAddress()).getAddress().isLoopbackAddress()
+                || isEncrypted(channel);
+    }
+
     private void authenticate(
             FrontConnection connection,
             byte[] credentialBytes,
@@ -107,11 +114,10 @@ public final class Authenticator {
                 ? new String(credentialBytes, StandardCharsets.UTF_8)
                 : "";
         int colon = text.indexOf(':');
-        InetAddress address = ((InetSocketAddress) connection.channel().remoteAddress()).getAddress();
         if (colon < 0 || Users.validateName(text.substring(0, colon)) != null) {
             then.accept(AuthErrors.noAuth(
                     "a credential for the authentication scheme 'user' must be NAME:PASSWORD or NAME:TOKEN"));
-        } else if (!plain && !address.isLoopbackAddress() && !isEncrypted(connection.channel())) {
+        } else if (!mayCarryCredentials(connection.channel())) {
             then.accept(
                     AuthErrors.noAuth("this connection is not encrypted, so users can authenticate from the peer's own"
                             + " machine only; connect with TLS, or set access.plain in the peer's configuration"));

@@ -73,7 +73,7 @@ public final class Operators {
         return token.length > 0 && MessageDigest.isEqual(token, credential);
     }
 
-    boolean include(Identity identity) {
+    public boolean include(Identity identity) {
         return named.contains(identity);
     }
 }

@@ -1,24 +1,33 @@
 package io.fluxkeeper.server.runtime;
 
 import io.fluxkeeper.link.Loops;
+import io.fluxkeeper.server.admin.AclPage;
 import io.fluxkeeper.server.admin.AdminEndpoint;
 import io.fluxkeeper.server.admin.AdminListener;
 import io.fluxkeeper.server.admin.AdminQuery;
 import io.fluxkeeper.server.admin.BackupPage;
 import io.fluxkeeper.server.admin.ChangesPage;
+import io.fluxkeeper.server.admin.ChildrenPage;
 import io.fluxkeeper.server.admin.CommandsPage;
+import io.fluxkeeper.server.admin.ConnectionPage;
 import io.fluxkeeper.server.admin.ConnectionsPage;
 import io.fluxkeeper.server.admin.ConsolePage;
+import io.fluxkeeper.server.admin.CountPage;
 import io.fluxkeeper.server.admin.DisksPage;
 import io.fluxkeeper.server.admin.EnsemblePage;
 import io.fluxkeeper.server.admin.FindPage;
 import io.fluxkeeper.server.admin.HealthState;
 import io.fluxkeeper.server.admin.HistoryPage;
 import io.fluxkeeper.server.admin.HoldersPage;
+import io.fluxkeeper.server.admin.LocalAdminClient;
+import io.fluxkeeper.server.admin.MemberAddresses;
 import io.fluxkeeper.server.admin.PeersByClient;
 import io.fluxkeeper.server.admin.PrometheusExporter;
+import io.fluxkeeper.server.admin.QuotasPage;
+import io.fluxkeeper.server.admin.SamplesPage;
 import io.fluxkeeper.server.admin.SettingsPage;
 import io.fluxkeeper.server.admin.StatusPage;
+import io.fluxkeeper.server.admin.UsersPage;
 import io.fluxkeeper.server.admin.ZnodePage;
 import io.fluxkeeper.server.admin.ZnodesPage;
 import io.fluxkeeper.server.config.HostPort;
@@ -45,12 +54,14 @@ final class AdminPort {
     private final ServerConfig config;
     private final PortTls tls;
     private final LoopResources loops = Loops.create("fluxkeeper-admin", 1);
+    private final PrometheusExporter metrics;
     private final AdminListener listener;
     private final DisposableServer server;
 
     /** Blocks until the port is bound. */
     AdminPort(ServerConfig config, HostPort address, HealthState healthState, PrometheusExporter metrics) {
         this.config = config;
+        this.metrics = metrics;
         this.tls = TlsPorts.ofClients(config, true);
         this.listener = new AdminListener(healthState, metrics, loops, tls);
         this.server = Listening.listen(
@@ -107,11 +118,22 @@ final class AdminPort {
                 front.tls().dialling(true),
                 tlsRequired,
                 config.access().plain());
-        pages.put("/ensemble", new EnsemblePage(all));
-        pages.put("/disks", new DisksPage(all));
+        MemberAddresses members = new MemberAddresses(adminQuery, config.id(), all);
+        pages.put("/ensemble", new EnsemblePage(members, all));
+        pages.put("/disks", new DisksPage(members, all));
         pages.put("/settings", new SettingsPage(adminQuery));
         pages.put("/holders", new HoldersPage(adminQuery));
-        pages.put("/connections", new ConnectionsPage(front.port()));
+        pages.put("/connections", new ConnectionsPage(adminQuery, front.port()));
+        pages.put("/connection", new ConnectionPage(adminQuery, front.port()));
+        pages.put("/samples", SamplesPage.start(metrics, loops.onServer(true).next()));
+        LocalAdminClient client = new LocalAdminClient(all, front.operators().token());
+        UsersPage users = new UsersPage(adminQuery, client, front);
+        pages.put("/users", users);
+        pages.put(UsersPage.ONE_USER, users);
+        pages.put("/quotas", new QuotasPage(adminQuery, client));
+        pages.put("/acl", new AclPage(adminQuery));
+        pages.put("/children", new ChildrenPage(adminQuery));
+        pages.put("/count", new CountPage(adminQuery));
         pages.put("/znodes", new ZnodesPage(adminQuery));
         pages.put("/znode", new ZnodePage(adminQuery));
         pages.put("/history", new HistoryPage(adminQuery));

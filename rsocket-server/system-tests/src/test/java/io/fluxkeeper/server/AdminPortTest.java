@@ -210,7 +210,9 @@ class AdminPortTest {
         String operator = "Bearer " + token;
 
         assertThat(get("/nothing").statusCode()).isEqualTo(404);
-        assertThat(get("/nothing").body()).contains("/livez, /metrics, /readyz, /settings, /status, /znode, /znodes");
+        assertThat(get("/nothing").body())
+                .contains(
+                        "/livez, /metrics, /quotas, /readyz, /samples, /settings, /status, /users, /users/, /znode, /znodes");
         HttpResponse<String> limit = get("/znodes?limit=0", "Authorization", operator);
         assertThat(limit.statusCode()).isEqualTo(400);
         assertThat(limit.body()).contains("limit must be a whole number from 1 to 100, not \\\"0\\\"");

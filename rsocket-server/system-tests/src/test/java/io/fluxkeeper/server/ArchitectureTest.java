@@ -34,6 +34,8 @@ class ArchitectureTest {
             .and()
             .doNotHaveFullyQualifiedName("io.fluxkeeper.server.admin.ChangesPage") // watches the tree as a client
             .and()
+            .haveNameNotMatching(".*admin.(LocalAdminClient|UsersPage|QuotasPage)") // reuse the client's admin API
+            .and()
             .doNotHaveFullyQualifiedName("io.fluxkeeper.server.tool.AdminPortOptions") // reads the user's contexts
             .and()
             .doNotHaveFullyQualifiedName("io.fluxkeeper.server.EmbeddedEnsemble") // changes membership as an operator

@@ -23,11 +23,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.apache.zookeeper.ZooKeeper;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import reactor.core.publisher.Flux;
 
 /** Tests the HTTP routes that the console and scripts use, on a real peer. */
@@ -48,10 +52,13 @@ class ConsoleRoutesTest {
         server = FluxkeeperServer.builder()
                 .dataDirectory(directory)
                 .set(ConfigKey.ADMIN, "127.0.0.1:0")
+                .set(ConfigKey.ZOOKEEPER_PORT, "0")
                 .start()
                 .block(SOON);
         server.ready().block(SOON);
         token = Files.readString(directory.resolve("operator.token")).strip();
+        await().atMost(SOON)
+                .until(() -> done("GET", "/settings", null).get("enforceAcls").asInt() == 1);
     }
 
     @AfterAll
@@ -111,8 +118,7 @@ class ConsoleRoutesTest {
 
     @Test
     void recreatedZnodeIsTreatedAsADifferentZnode() throws Exception {
-        await().atMost(SOON)
-                .until(() -> done("GET", "/settings", null).get("enforceAcls").asInt() == 1);
+
         String first = "/znode?path=/again&version=0&czxid="
                 + done("POST", "/znode?path=/again", "").at("/stat/czxid").asText();
         done("DELETE", first, null);
@@ -188,6 +194,12 @@ class ConsoleRoutesTest {
         assertThat(read.get("text").isNull()).isTrue();
         assertThat(read.get("data").binaryValue()).hasSize(256 << 10);
         assertThat(read.at("/stat/dataLength").asInt()).isEqualTo(300_000);
+
+        String rest = "/znode?path=/long&offset=262144&mzxid="
+                + read.at("/stat/mzxid").asText();
+        assertThat(done("GET", rest, null).get("data").binaryValue()).hasSize(300_000 - (256 << 10));
+        done("PUT", "/znode?path=/long", "short");
+        refused(409, "/long", "GET", rest);
     }
 
     @Test
@@ -199,6 +211,7 @@ class ConsoleRoutesTest {
                 .isEqualTo("{\"items\":[\"/needles\",\"/shelf/deep/Needle-1\"],\"complete\":true}");
         assertThat(done("GET", "/find?name=needle&path=/shelf", null).get("items"))
                 .hasSize(1);
+        assertThat(done("GET", "/find?name=elf/de", null).get("items")).hasToString("[\"/shelf/deep\"]");
         refused(404, "/absent does not exist", "GET", "/find?name=needle&path=/absent");
     }
 
@@ -243,5 +256,112 @@ class ConsoleRoutesTest {
         assertThat(page.headers().firstValue("Content-Type")).hasValue("text/html; charset=utf-8");
         assertThat(page.headers().firstValue("Content-Security-Policy"))
                 .hasValueSatisfying(policy -> assertThat(policy).contains("default-src 'none'", "script-src 'self'"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/acl", "/children", "/count", "/connection", "/samples", "/users", "/users/a", "/quotas"})
+    void routesRequireAnOperatorAndKnownParameters(String page) throws Exception {
+        HttpRequest stranger =
+                HttpRequest.newBuilder(request("GET", page, NOTHING).uri()).build();
+        assertThat(HTTP.send(stranger, BodyHandlers.discarding()).statusCode()).isEqualTo(401);
+        refused(400, "unknown parameter", "GET", page + "?typo=1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "400, root, POST, /znode?path=/",
+        "400, /, DELETE, /znode?recursive=1",
+        "400, /zookeeper, DELETE, /znode?path=/zookeeper&recursive=1",
+        "400, SCHEME:ID:PERMISSIONS, PUT, /acl",
+        "405, GET and PUT, DELETE, /acl",
+        "404, does not exist, GET, /count?path=/absent",
+        "404, does not exist, GET, /children?path=/absent",
+        "400, after must be, GET, /count?path=/zookeeper&after=/a",
+        "400, id parameter, GET, /connection",
+        "404, not open, GET, /connection?id=999999999",
+        "400, user name, POST, /users",
+        "400, empty, PUT, /users/nobody",
+        "404, does not exist, DELETE, /users/nobody",
+        "400, at least one limit, PUT, /quotas?path=/a",
+        "400, cannot have a quota, PUT, /quotas?hardCount=1",
+        "404, does not exist, PUT, /quotas?path=/absent&hardCount=1"
+    })
+    void invalidAdministrationIsRejected(int status, String why, String method, String page) throws Exception {
+        refused(status, why, method, page);
+    }
+
+    @Test
+    void subtreeIsFilteredCountedAndDeletedInParts() throws Exception {
+        FluxkeeperClient client = FluxkeeperClient.builder()
+                .addresses(server.clientAddress().toString())
+                .connect()
+                .block(SOON);
+        done("POST", "/znode?path=/many/n/n-1&parents=1", "");
+        done("POST", "/znode?path=/many-more", "");
+        Flux.range(0, 1_100)
+                .flatMap(i -> client.raw().create("/many/N-" + i, null))
+                .blockLast(SOON);
+        client.close().block(SOON);
+
+        JsonNode first = done("GET", "/children?path=/many&filter=n-10", null);
+        assertThat(first.get("matches").asInt()).isEqualTo(111);
+        assertThat(first.get("items")).hasSize(100);
+        JsonNode last = done(
+                "GET",
+                "/children?path=/many&filter=n-10&after=" + first.get("next").asText(),
+                null);
+        assertThat(last.get("items")).hasSize(11);
+        assertThat(last.get("next").isNull()).isTrue();
+        assertThat(done("GET", "/count?path=/many", null)).hasToString("{\"count\":1102,\"next\":null}");
+
+        String delete = "/znode?path=/many&recursive=1";
+        refused(409, "version", "DELETE", delete + "&version=1");
+        refused(409, "created again", "DELETE", delete + "&czxid=0:1");
+        assertThat(done("DELETE", delete, null).toString()).contains("\"deleted\":1000,\"more\":true");
+        assertThat(done("DELETE", delete, null).toString()).contains("\"deleted\":103,\"more\":false");
+    }
+
+    @Test
+    void aclKeepsItsDigestsWhenReadAndWrittenBack() throws Exception {
+        String entry = "digest:anna:Wap/fLaD11BLJBT+7fkDcVxaT7c=:r";
+        done("POST", "/znode?path=/private", "");
+        done("PUT", "/acl?path=/private&version=0", entry);
+        assertThat(done("GET", "/acl?path=/private", null).at("/acl/0").asText())
+                .isEqualTo(entry);
+        assertThat(done("GET", "/znode?path=/private", null).at("/acl/0").asText())
+                .isEqualTo(entry);
+    }
+
+    @Test
+    void userGetsAPasswordAndIsListedWithoutItsHash() throws Exception {
+        assertThat(done("GET", "/users", null).get("items")).isEmpty();
+        done("POST", "/users/carl", "");
+        refused(409, "carl", "POST", "/users/carl");
+        done("PUT", "/users/carl", "sécret");
+
+        assertThat(done("GET", "/users", null).get("items"))
+                .hasToString("[{\"name\":\"carl\",\"password\":true,\"tokens\":[],\"operator\":false}]");
+        FluxkeeperClient.builder()
+                .addresses(server.clientAddress().toString())
+                .authenticate("user", "carl:sécret")
+                .connect()
+                .flatMap(FluxkeeperClient::close)
+                .block(SOON);
+        done("DELETE", "/users/carl", null);
+    }
+
+    @Test
+    void watchesOfAZooKeeperClientAreListed() throws Exception {
+        ZooKeeper client = new ZooKeeper(server.zooKeeperAddress().orElseThrow().toString(), 30_000, event -> {});
+        try {
+            client.exists("/awaited", true);
+            JsonNode all = done("GET", "/connections", null).get("items");
+            JsonNode details =
+                    done("GET", "/connection?id=" + all.get(all.size() - 1).get("id"), null);
+            assertThat(details.get("watches")).hasToString("[{\"path\":\"/awaited\",\"kind\":\"DATA\"}]");
+            assertThat(details.get("sessions")).hasSize(1);
+        } finally {
+            client.close();
+        }
     }
 }

@@ -4,16 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fluxkeeper.client.CreateSpec;
 import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.client.FluxkeeperClientBuilder;
+import io.fluxkeeper.client.MultiBuilder;
 import io.fluxkeeper.client.NodeExistsException;
+import io.fluxkeeper.client.WatchSpec;
 import io.fluxkeeper.client.cli.Cli;
 import io.fluxkeeper.client.recipe.lock.DistributedLock;
 import io.fluxkeeper.client.recipe.lock.LockSpec;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.browser.Browser;
 import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.AclFormat;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
+import io.fluxkeeper.core.znode.QuotaLimits;
 import io.fluxkeeper.server.EmbeddedEnsemble;
 import io.fluxkeeper.server.config.ConfigKey;
 import java.io.ByteArrayOutputStream;
@@ -25,22 +32,33 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.Disposable;
 
 /** Drives the console in headless Chromium as an operator would. Screenshots go to {@code target/console}. */
 @Timeout(180)
 @Tag("slow")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsoleIT {
     private static final Duration SOON = Duration.ofSeconds(40);
     private static final Path PICTURES = Path.of("target", "console");
+    private static final String BACKSPACE = "\ue003";
     private static final String ENTER = "\ue007";
     private static final String LEFT = "\ue012";
     private static final String RIGHT = "\ue014";
@@ -53,6 +71,7 @@ class ConsoleIT {
     private static FluxkeeperClient client;
     private static Browser browser;
     private static String annasToken;
+    private static PeerId shown;
 
     @BeforeAll
     static void start() throws IOException, InterruptedException {
@@ -101,7 +120,7 @@ class ConsoleIT {
     }
 
     private static void signInAtFollower() throws IOException, InterruptedException {
-        PeerId shown = ensemble.peers().stream()
+        shown = ensemble.peers().stream()
                 .filter(peer -> !peer.equals(ensemble.leader().orElseThrow()))
                 .findFirst()
                 .orElseThrow();
@@ -117,12 +136,50 @@ class ConsoleIT {
                         .strip());
         browser.press(ENTER);
         browser.awaitText("#who", "this peer's operator");
+        signOut();
+        signInAsAnna();
+        view("znodes");
+        browser.awaitText("#tree", "settings");
+    }
+
+    private static void signOut() throws IOException, InterruptedException {
         browser.click("#leave");
         browser.awaitText("#entrance", "Sign in");
+    }
+
+    private static void signInAsAnna() throws IOException, InterruptedException {
         browser.type("#token", "anna:" + annasToken + ENTER);
         browser.awaitText("#who", "Signed in as anna");
         browser.awaitText("#link", "live");
-        browser.awaitText("#tree", "settings");
+    }
+
+    @BeforeEach
+    void showTree() throws IOException, InterruptedException {
+        view("znodes");
+    }
+
+    private static void view(String name) throws IOException, InterruptedException {
+        browser.click("[data-view=" + name + "]");
+        await().atMost(SOON)
+                .pollDelay(Duration.ZERO)
+                .until(() -> !browser.text("#" + name).isEmpty());
+    }
+
+    private static void confirm(String question) throws IOException, InterruptedException {
+        browser.awaitText("#asked", question);
+        browser.click("#agree");
+    }
+
+    private static void press(String label) throws IOException, InterruptedException {
+        String button = "button[aria-label='" + label + "']";
+        await().atMost(SOON).until(() -> !browser.text(button).isEmpty());
+        browser.click(button);
+    }
+
+    private static FluxkeeperClientBuilder clientOfShownPeer() {
+        return FluxkeeperClient.builder()
+                .addresses(ensemble.peer(shown).orElseThrow().clientAddress().toString())
+                .givenAddressesOnly();
     }
 
     @AfterAll
@@ -152,7 +209,7 @@ class ConsoleIT {
         browser.type("#sought", path.substring(path.lastIndexOf('/') + 1));
         browser.click("#search button");
         browser.awaitText("#found", path);
-        browser.click("#found li:first-child button");
+        browser.click("#found li > *");
         browser.awaitText("#path", path);
     }
 
@@ -291,18 +348,17 @@ class ConsoleIT {
                         .blockOptional(SOON))
                 .isEmpty();
 
-        browser.click("#found button");
+        browser.click("#found a");
         browser.awaitText("#news", "does not exist");
         assertThat(browser.text("#stat")).as("that of the parent").isEmpty();
 
-        browser.click("[data-view=changes]");
+        view("changes");
         browser.type("#filter", "offspring");
         browser.awaitText("#log", "created");
         browser.click("#kind option[value=DELETED]");
         browser.awaitText("#log", "deleted");
         assertThat(browser.text("#log")).doesNotContain("created");
         browser.click("#kind option");
-        browser.click("[data-view=znodes]");
     }
 
     @Test
@@ -339,49 +395,314 @@ class ConsoleIT {
     }
 
     @Test
+    @Order(1) // for a tidy tree in light-znodes.png, the README's picture
     void everyViewFitsAPhoneScreenAndSupportsDarkMode() throws Exception {
-        String path = "/a-name-that-is-much-longer-than-a-telephone-is-wide_" + "x".repeat(40);
-        set(path, "{\"long\":\"" + "y".repeat(100) + "\"}");
-        choose(path);
-        browser.click("[data-view=changes]");
-        browser.type("#filter", "/");
+        FluxkeeperClient app = clientOfShownPeer()
+                .authenticate("user", "anna:" + annasToken)
+                .connect()
+                .block(SOON);
+        String longPath = "/jobs/a-name-that-is-much-longer-than-a-phone-is-wide_" + "x".repeat(40);
+        for (String path :
+                List.of("/config/features", "/config/limits", "/services/billing", "/services/mail", longPath)) {
+            app.raw().createWithParents(path, null).block(SOON);
+        }
+        app.raw()
+                .set(
+                        "/config/limits",
+                        "{\n  \"requests\": 100,\n  \"connections\": 10\n}".getBytes(StandardCharsets.UTF_8))
+                .block(SOON);
+        app.multi()
+                .setAcl("/config/limits", AclFormat.parse("user:anna:cdrwa,world:anyone:r"), -1)
+                .run()
+                .block(SOON);
+        app.admin().setQuota("/config", new QuotaLimits(8L, null, 10L, 1024L)).block(SOON);
+        choose("/config/limits");
+        browser.type("#sought", "x" + BACKSPACE);
+        unfold("#access");
         String ground = "return getComputedStyle(document.body).backgroundColor";
-        assertThat(browser.run(ground).asText()).isEqualTo("rgb(243, 245, 244)");
-        browser.prefer("dark");
-        assertThat(browser.run(ground).asText()).isEqualTo("rgb(16, 20, 18)");
-        browser.resize(360, 900);
         try {
-            assertThatItFits("peers", "semanticsVersion");
-            assertThatItFits("clients", "127.0.0.1:");
-            assertThatItFits("changes", path);
-            assertThatItFits("znodes", path);
+            assertThat(browser.run(ground).asText()).isEqualTo("rgb(243, 245, 244)");
+            visitAllViews("light", 1200, 720);
+            browser.prefer("dark");
+            assertThat(browser.run(ground).asText()).isEqualTo("rgb(16, 20, 18)");
+            visitAllViews("dark", 1200, 720);
+            visitAllViews("phone", 360, 1200);
+            view("znodes");
+            choose(longPath);
+            assertThatItFits("phone-long-path", 360);
         } finally {
             browser.prefer("light");
             browser.resize(1200, 800);
+            app.close().block(SOON);
         }
     }
 
-    private static void assertThatItFits(String view, String shown) throws IOException, InterruptedException {
-        browser.click("[data-view=" + view + "]");
-        browser.awaitText("#" + view, shown);
-        browser.photograph(PICTURES.resolve("telephone-" + view + ".png"));
-        assertThat(browser.run("return innerWidth").asInt()).isEqualTo(360);
+    private static void visitAllViews(String look, int width, int height) throws IOException, InterruptedException {
+        browser.resize(width, height);
+        Map<String, String> contents = Map.of(
+                "overview",
+                "peak",
+                "znodes",
+                "user:anna:cdrwa",
+                "peers",
+                "semanticsVersion",
+                "clients",
+                "user:anna",
+                "users",
+                "operator",
+                "quotas",
+                "3 of 10",
+                "changes",
+                "/jobs/a-name");
+        for (Map.Entry<String, String> content : new TreeMap<>(contents).entrySet()) {
+            view(content.getKey());
+            browser.awaitText("#" + content.getKey(), content.getValue());
+            assertThatItFits(look + "-" + content.getKey(), width);
+        }
+    }
+
+    private static void assertThatItFits(String picture, int width) throws IOException, InterruptedException {
+        browser.photograph(PICTURES.resolve(picture + ".png"));
+        assertThat(browser.run("return innerWidth").asInt()).isEqualTo(width);
         assertThat(browser.run("return document.documentElement.scrollWidth").asInt())
-                .as(view)
-                .isLessThanOrEqualTo(360);
+                .as(picture)
+                .isLessThanOrEqualTo(width);
+    }
+
+    @Test
+    void overviewShowsHealthAndGraphs() throws Exception {
+        view("overview");
+        browser.awaitText("#verdict", "3 of 3 peers serving");
+        browser.awaitText("#members", "leading");
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(browser.text("#graphs"))
+                        .containsPattern("Znodes\\s+[1-9]")
+                        .containsPattern("Tree memory\\s+[1-9][0-9.,]* (B|KiB|MiB)"));
+
+        JsonNode verdicts = browser.run("""
+   return import("/console/health.js").then(({ assess }) => [
+     assess([{ serving: true }], () => 0),
+     assess([{ serving: true }], name => ({ tree_bytes: 9, tree_bytes_max: 10 })[name]),
+     assess([{ serving: false }, { failure: "down" }], () => 0),
+   ]);
+   """);
+        assertThat(verdicts.findValuesAsText("verdict")).containsExactly("Healthy", "Needs attention", "Not serving");
+    }
+
+    @Test
+    void linkOpensItsZnodeAfterSignIn() throws Exception {
+        String path = "/linked/50% #1?/ü";
+        client.raw().createWithParents(path, null).block(SOON);
+        browser.awaitText("#tree", "linked");
+        browser.type("#sought", "#1?/Ü" + ENTER);
+        browser.awaitText("#found", path);
+        browser.click("#found a");
+        browser.awaitText("#path", path);
+
+        signOut();
+        signInAsAnna();
+        browser.awaitText("#tree [aria-current=true]", "ü");
+        browser.click("#path a");
+        browser.awaitText("#tree [aria-current=true]", "linked");
+        browser.run("history.back()");
+        browser.awaitText("#path", path);
+    }
+
+    @Test
+    void ttlAndContainerZnodesShowTheirType() throws Exception {
+        client.raw()
+                .create(CreateSpec.of("/fading").timeToLive(Duration.ofHours(2)))
+                .block(SOON);
+        client.raw().create("/crate", null, CreateMode.CONTAINER).block(SOON);
+        choose("/fading");
+        unfold("#about");
+        browser.awaitText("#znode", "TTL 2 h");
+        choose("/crate");
+        browser.awaitText("#znode", "container");
+    }
+
+    @Test
+    void megabyteOfTextIsShownAsText() throws Exception {
+        String text = ("€".repeat(33) + "\n").repeat(10_000);
+        set("/megabyte", text);
+        choose("/megabyte");
+        browser.awaitText("#version", "version 1");
+        String typed = typed();
+        assertThat(typed.equals(text))
+                .as("the value, which begins %s", typed.substring(0, 20))
+                .isTrue();
+        assertThat(browser.text("#value-hint")).isEmpty();
+        choose("/settings"); // the large text would slow down the next test
+    }
+
+    @Test
+    void binaryValueIsCutWithANoticeAndTransferredWhole() throws Exception {
+        byte[] bytes = new byte[600_000];
+        new Random(1).nextBytes(bytes);
+        client.raw().create("/image.bin", Arrays.copyOf(bytes, 5_000)).block(SOON);
+        choose("/image.bin");
+        browser.awaitText("#value-hint", "first 4,096 of 5,000 bytes");
+        browser.photograph(PICTURES.resolve("binary.png"));
+
+        browser.upload("#file", Files.write(directory.resolve("huge"), new byte[(1 << 20) + 1]));
+        browser.awaitText("#said", "at most 1 MiB");
+        browser.upload("#file", Files.write(directory.resolve("upload"), bytes));
+        confirm("Replace the value of /image.bin");
+        browser.awaitText("#version", "600,000 bytes");
+        browser.downloadTo(directory);
+        browser.click("#download");
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(directory.resolve("image.bin")).hasBinaryContent(bytes));
+    }
+
+    @Test
+    void settingsHaveUnits() throws Exception {
+        view("peers");
+        browser.awaitText("#settings", "changeLogBytesMax");
+        assertThat(browser.text("#settings")).contains("128 MiB", "1 min", "10,000 znodes");
+    }
+
+    @Test
+    void aclIsEditedUnlessItChangedMeanwhile() throws Exception {
+        set("/guarded", "");
+        choose("/guarded");
+        unfold("#access");
+        browser.click("#acl [value=w]");
+        command("setacl", "/guarded", "world:anyone:rw");
+        browser.click("#acl-save");
+        browser.awaitText("#acl-said", "changed meanwhile");
+        browser.click("#acl-undo");
+        await().atMost(SOON).until(() -> browser.text("#acl-said").isEmpty());
+
+        browser.click("#acl [value=w]");
+        browser.click("#acl-add");
+        browser.press("ip:10.0.0.0/33" + ENTER);
+        browser.awaitText("#acl-said", "10.0.0.0/33");
+        browser.type("#acl li:last-child [type=text]", "user:anna" + ENTER);
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(
+                                client.raw().acl("/guarded").block(SOON).acl())
+                        .isEqualTo(AclFormat.parse("world:anyone:r,user:anna:r")));
+        browser.awaitText("#acl-save:disabled", "Save");
+    }
+
+    private static void createChildren(String parent, int count) {
+        client.raw().createWithParents(parent, null).block(SOON);
+        for (int first = 0; first < count; first += 1_000) {
+            MultiBuilder batch = client.multi();
+            for (int i = first; i < Math.min(count, first + 1_000); i++) {
+                batch = batch.create(CreateSpec.of(parent + "/item-" + i));
+            }
+            batch.run().block(SOON);
+        }
+    }
+
+    @Test
+    void subtreeIsDeletedAfterItsCountIsConfirmed() throws Exception {
+        createChildren("/obsolete/queue", 1_100);
+        set("/obsolete-done", "");
+        browser.awaitText("#tree", "obsolete-done");
+        choose("/obsolete");
+        browser.click("#remove");
+        confirm("Permanently delete /obsolete and the 1,101 znodes below it?");
+        await().atMost(SOON).until(() -> browser.text("#path").equals("/"));
+        await().atMost(SOON)
+                .until(() -> browser.text("#tree [data-path='/obsolete']").isEmpty());
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE - 1) // the children slow down every search
+    void fiftyThousandChildrenAreFilteredAndCounted() throws Exception {
+        signOut();
+        createChildren("/wide", 50_000);
+        signInAsAnna();
+        String branch = "#tree [data-path='/wide']";
+        browser.awaitText(branch, "50,000");
+        browser.run("location.hash = '#/znodes/wide/item-777'");
+        browser.awaitText("#tree [aria-current=true]", "item-777");
+        browser.type(branch + " > .tools input", "M-4999");
+        browser.awaitText(branch, "11 matches among 50,000 children");
+        browser.photograph(PICTURES.resolve("filter.png"));
+
+        browser.click("#path a");
+        await().atMost(SOON).until(() -> browser.text("#path").equals("/wide"));
+        browser.click("#remove");
+        browser.awaitText("#asked", "the 50,000 znodes below it");
+        browser.click("#cancel");
+    }
+
+    @Test
+    void newUserConnectsAndIsShownWithSessionAndWatches() throws Exception {
+        view("users");
+        browser.type("#user-name", "bert" + ENTER);
+        press("New token for bert");
+        browser.press("worker" + ENTER);
+        browser.awaitText("#issued-token", "bert:");
+        FluxkeeperClient bert = clientOfShownPeer()
+                .authenticate("user", browser.text("#issued-token"))
+                .connect()
+                .block(SOON);
+        browser.click("#hide-token");
+        String session = bert.raw()
+                .create("/<i>bert", null, CreateMode.EPHEMERAL)
+                .block(SOON)
+                .stat()
+                .ephemeralOwner()
+                .toString();
+        Disposable watch = bert.watch(WatchSpec.subtree("/<i>inbox")).subscribe();
+        await().atMost(SOON)
+                .untilAsserted(
+                        () -> assertThat(browser.text("#user-table")).containsPattern("worker\\s+Revoke\\s+1\t1\t"));
+
+        view("clients");
+        browser.type("#client-filter", "user:bert");
+        browser.awaitText("#client-table", session);
+        browser.click("#client-table button");
+        browser.awaitText("#client-details", "/<i>inbox subtree");
+        browser.photograph(PICTURES.resolve("client.png"));
+        browser.click("#client-details a");
+        browser.awaitText("#path", "/<i>bert");
+        browser.awaitText("#type", "ephemeral");
+        watch.dispose();
+        bert.close().block(SOON);
+
+        view("users");
+        press("Revoke worker of bert");
+        confirm("Revoke the token");
+        await().atMost(SOON).until(() -> !browser.text("#user-table").contains("worker"));
+        press("Remove bert");
+        confirm("Remove bert");
+        await().atMost(SOON).until(() -> !command("users").contains("bert"));
+    }
+
+    @Test
+    void quotaIsSetEditedAndRemoved() throws Exception {
+        set("/tenant", "12345");
+        view("quotas");
+        browser.type("[name=path]", "/tenant");
+        browser.type("[name=hardBytes]", "2048" + ENTER);
+        browser.awaitText("#quota-table", "5 B of 2 KiB");
+        browser.awaitText("#set-quota:invalid", "Set quota"); // the form has been cleared
+        press("Edit the quota of /tenant");
+        browser.press("1" + ENTER);
+        browser.awaitText("#quota-table", "1 of 1 full");
+        browser.awaitText("#quota-table", "5 B of 2 KiB");
+        press("Remove the quota of /tenant");
+        confirm("Remove the quota");
+        await().atMost(SOON).until(() -> !browser.text("#quota-table").contains("/tenant"));
     }
 
     @Test
     void peersAreShownWithTheirLagAndDisks() throws Exception {
-        browser.click("[data-view=peers]");
+        view("peers");
         await().atMost(SOON)
-                .untilAsserted(() -> assertThat(
-                                browser.text("#peer-table").lines().skip(1))
-                        .hasSize(3)
-                        .allMatch(peer -> peer.matches(".*\t(leading|following)\t0\t[0-9.]+ GiB\t[0-9.]+ ms\t.*")));
+                .untilAsserted(
+                        () -> assertThat(browser.text("#peer-table").lines().skip(1))
+                                .hasSize(3)
+                                .allMatch(peer ->
+                                        peer.matches(".*\t(leading|following)\t0\t[0-9.,]+ [MGT]iB\t[0-9.,]+ ms\t.*")));
         browser.awaitText("#this-peer", "Last backup");
         browser.awaitText("#settings", "enforceAcls");
-        browser.click("[data-view=znodes]");
     }
 
     @Test
@@ -409,9 +730,15 @@ class ConsoleIT {
                 .create("/forged", null, CreateMode.PERSISTENT, List.of(forged))
                 .block(SOON);
         choose("/forged");
-        unfold("#about");
+        unfold("#access");
+        browser.awaitText("#acl-summary", "sasl:x\\u000aworld:anyone:r");
 
-        browser.awaitText("#stat", "sasl:x\\u000aworld:anyone:r");
+        browser.click("#acl [value=w]");
+        browser.click("#acl-save");
+        browser.awaitText("#acl-summary", "sasl:x\\u000aworld:anyone:rw");
+        browser.awaitText("#acl-save:disabled", "Save");
+        await().atMost(SOON)
+                .untilAsserted(() -> assertThat(command("getacl", "/forged")).contains("\"sasl:x\\nworld:anyone\":rw"));
     }
 
     @Test
@@ -431,26 +758,29 @@ class ConsoleIT {
         browser.awaitText("#waiting li:nth-child(2)", "bob holds");
         browser.awaitText("#waiting li:nth-child(3)", "eve waits");
         browser.photograph(PICTURES.resolve("lock.png"));
-        browser.click("[data-view=clients]");
-        browser.awaitText("#client-table", "127.0.0.1:");
-        browser.click("[data-view=changes]");
+
+        view("changes");
         browser.type("#filter", "/lock/a");
         browser.awaitText("#log", "/lock/a-0000000002");
         assertThat(browser.text("#log")).doesNotContain("shared-lock");
         browser.photograph(PICTURES.resolve("changes.png"));
-        browser.click("[data-view=znodes]");
     }
 
     @Test
+    @Order(Integer.MAX_VALUE)
     void consoleSurvivesLeaderFailure() throws Exception {
         signInAtFollower();
         PeerId leader = ensemble.leader().orElseThrow();
         ensemble.kill(leader).block(SOON);
-        browser.click("[data-view=peers]");
+        view("peers");
         browser.awaitText("#peer-table", "unreachable");
         browser.awaitText("#peer-table", "leading");
         browser.photograph(PICTURES.resolve("peers.png"));
-        browser.click("[data-view=znodes]");
+        view("overview");
+        browser.awaitText("#verdict", "2 of 3 peers serving");
+        browser.awaitText("#verdict", "Needs attention");
+        browser.photograph(PICTURES.resolve("overview-degraded.png"));
+        view("znodes");
 
         set("/after", "the leader");
         browser.awaitText("#tree", "after"); // can only come from the change stream
@@ -460,6 +790,9 @@ class ConsoleIT {
         browser.type("#value", "its successor");
         browser.click("#save");
         await().atMost(SOON).until(() -> value("/after").equals("its successor"));
-        ensemble.start(leader).block(SOON);
+
+        ensemble.remove(leader).block(SOON);
+        view("overview");
+        browser.awaitText("#verdict", "2 of 2 peers serving");
     }
 }

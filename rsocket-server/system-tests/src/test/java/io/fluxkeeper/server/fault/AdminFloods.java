@@ -26,6 +26,10 @@ final class AdminFloods {
                 "/ensemble",
                 "/disks",
                 "/settings",
+                "/samples",
+                "/users",
+                "/quotas",
+                "/acl",
                 "/connections")) {
             rows.add(row(page, true, "GET "));
         }
@@ -35,6 +39,10 @@ final class AdminFloods {
         rows.add(row("/znodes", true, "GET ?path=" + WIDE));
         rows.add(row("/znode", true, "GET ?path=" + BIG).on(90));
         rows.add(row("/history", true, "GET ?limit=1&path=" + BIG).on(90));
+        rows.add(row("/children", true, "GET ?path=" + WIDE));
+        rows.add(row("/count", true, "GET ?path=/"));
+        rows.add(row("/connection", false, "GET ?id=" + Long.MAX_VALUE));
+        rows.add(row("/users/", false, "DELETE nobody"));
         rows.add(row("/find", true, "GET ?name=n"));
         rows.add(row("/changes", true, "GET ?path=/").on(40));
         rows.add(upload("largest value", true, "PUT ?path=" + TARGET));

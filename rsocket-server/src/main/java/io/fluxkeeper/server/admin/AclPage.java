@@ -1,0 +1,59 @@
+package io.fluxkeeper.server.admin;
+
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.OperationResult;
+import io.fluxkeeper.core.protocol.ReadStamp;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.znode.Acl;
+import io.fluxkeeper.core.znode.AclFormat;
+import io.fluxkeeper.core.znode.ZnodePath;
+import io.netty.handler.codec.http.HttpMethod;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/**
+ * {@code /acl?path=/a}: a znode's ACL, as {@code getacl} prints it. PUT replaces it with the entries in the body, as a
+ * {@link ConditionalWrite} whose version is the {@code aversion}.
+ */
+public record AclPage(AdminQuery adminQuery) implements AdminEndpoint {
+    /** Enough for the longest ACL even if all its characters are escaped. */
+    private static final int BODY_BYTES_MAX = 16 * Operation.ACL_CHARACTERS_MAX;
+
+    private record Entries(String path, Map<String, @Nullable Object> stat, List<String> acl) {}
+
+    @Override
+    public Mono<AdminResponse> answer(AdminRequest query) {
+        query.allowOnly(Set.of("path"));
+        ZnodePath path = query.znode("path");
+        return adminQuery
+                .submit(new ClientRequest.GetAcl(path, ReadStamp.NONE))
+                .cast(ServerReply.Access.class)
+                .map(access -> AdminResponse.json(new Entries(
+                        path.value(),
+                        PeerJson.stat(access.stat()),
+                        AclFormat.formatLines(Objects.requireNonNullElse(access.acl(), List.of(Acl.OPEN))))));
+    }
+
+    @Override
+    public boolean canChange() {
+        return true;
+    }
+
+    @Override
+    public Mono<AdminResponse> change(AdminWrite change) {
+        if (!change.method().equals(HttpMethod.PUT)) {
+            throw change.wrongMethod("GET and PUT");
+        }
+        change.query().allowOnly(Set.of("path", "version", "czxid"));
+        ZnodePath path = change.query().znode("path");
+        ConditionalWrite write = new ConditionalWrite(adminQuery, change);
+        Operation set = AdminRequestException.validated(
+                () -> new Operation.SetAcl(path, AclFormat.parseLines(change.text(BODY_BYTES_MAX)), write.version()));
+        return write.submit(path, set).map(result -> ZnodePage.stat(path, ((OperationResult.AclSet) result).stat()));
+    }
+}

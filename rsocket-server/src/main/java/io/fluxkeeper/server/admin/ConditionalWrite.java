@@ -1,0 +1,61 @@
+package io.fluxkeeper.server.admin;
+
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.protocol.ClientRequest;
+import io.fluxkeeper.core.protocol.Condition;
+import io.fluxkeeper.core.protocol.Operation;
+import io.fluxkeeper.core.protocol.OperationResult;
+import io.fluxkeeper.core.protocol.ReadStamp;
+import io.fluxkeeper.core.protocol.ServerReply;
+import io.fluxkeeper.core.znode.ZnodePath;
+import io.fluxkeeper.server.admin.AdminEndpoint.AdminRequestException;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.util.List;
+import reactor.core.publisher.Mono;
+
+/**
+ * A write with the optional parameters {@code version} and {@code czxid}. The version alone cannot detect that a znode
+ * was deleted and recreated, because the version then restarts at 0.
+ */
+record ConditionalWrite(AdminQuery adminQuery, AdminWrite change) {
+    int version() {
+        int version =
+                (int) change.query().number("version", Integer.MIN_VALUE, Integer.MAX_VALUE, Operation.ANY_VERSION);
+        return AdminRequestException.validated(() -> new Operation.Check(ZnodePath.ROOT, version))
+                .version();
+    }
+
+    /** Applies the operations atomically if the znode has the expected czxid, and returns the last result. */
+    Mono<OperationResult> submit(ZnodePath path, Operation... operations) {
+        Mono<OperationResult> plain = adminQuery
+                .submit(new ClientRequest.Multi(List.of(operations), null), change.who())
+                .map(reply -> ((ServerReply.MultiDone) reply).results().get(operations.length - 1));
+        Zxid created = change.query().zxid("czxid");
+        if (created == null) {
+            return plain;
+        }
+        List<Condition> same = List.of(new Condition.Czxid(path, created));
+        List<Operation> orGone = List.of(new Operation.Check(path, Operation.ANY_VERSION));
+        return adminQuery
+                .submit(new ClientRequest.When(same, List.of(operations), orGone, null), change.who())
+                .cast(ServerReply.Chosen.class)
+                .filter(ServerReply.Chosen::held)
+                .map(chosen -> chosen.results().get(operations.length - 1))
+                .onErrorResume(
+                        AdminRequestException.having(HttpResponseStatus.NOT_IMPLEMENTED),
+                        noConditions -> hasCzxid(path, created).flatMap(still -> still ? plain : Mono.empty()))
+                .switchIfEmpty(Mono.error(() -> new AdminRequestException(
+                        HttpResponseStatus.CONFLICT, path + " has been deleted and created again since " + created)));
+    }
+
+    /**
+     * Checks the znode's czxid with a separate read, which is not atomic with the write. Used only while the ensemble's
+     * semantics version is too old for conditional writes.
+     */
+    private Mono<Boolean> hasCzxid(ZnodePath path, Zxid created) {
+        return adminQuery
+                .submit(new ClientRequest.Sync(ReadStamp.NONE))
+                .then(adminQuery.submit(new ClientRequest.GetAcl(path, ReadStamp.NONE)))
+                .map(reply -> ((ServerReply.Access) reply).stat().czxid().equals(created));
+    }
+}

@@ -1,0 +1,25 @@
+package io.fluxkeeper.server.admin;
+
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/** {@code /count?path=/a}: counts the descendants of a znode. A very large subtree takes several pages. */
+public record CountPage(AdminQuery adminQuery) implements AdminEndpoint {
+    private record Count(long count, @Nullable String next) {}
+
+    @Override
+    public Mono<AdminResponse> answer(AdminRequest query) {
+        query.allowOnly(Set.of("path", "after"));
+        ZnodePath path = query.znode("path");
+        String after = query.after(path).value();
+        SubtreeScan scan = new SubtreeScan(adminQuery, path.value(), SubtreeScan.ALL_LEVELS);
+        AtomicLong count = new AtomicLong();
+        return adminQuery
+                .znode(path)
+                .then(scan.run(after, each -> count.incrementAndGet()))
+                .map(next -> AdminResponse.json(new Count(count.get(), next.orElse(null))));
+    }
+}

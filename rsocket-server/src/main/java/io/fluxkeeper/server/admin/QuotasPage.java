@@ -1,0 +1,88 @@
+package io.fluxkeeper.server.admin;
+
+import io.fluxkeeper.core.replica.contract.ReplicaInspector;
+import io.fluxkeeper.core.znode.QuotaLimits;
+import io.fluxkeeper.core.znode.QuotaPaths;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import reactor.core.publisher.Mono;
+
+/** {@code /quotas}: the quotas with their usage, in pages. With {@code path}, PUT sets one and DELETE removes it. */
+public record QuotasPage(AdminQuery adminQuery, LocalAdminClient client) implements AdminEndpoint {
+    private static final int ITEMS_MAX = 100;
+
+    @Override
+    public Mono<AdminResponse> answer(AdminRequest query) {
+        query.allowOnly(Set.of("after"));
+        PathPage page = new PathPage(ITEMS_MAX);
+        return new SubtreeScan(adminQuery, QuotaPaths.TOP, SubtreeScan.ALL_LEVELS)
+                .run(query.after(new ZnodePath(QuotaPaths.TOP)).value(), path -> {
+                    if (QuotaPaths.isLimits(path)) {
+                        page.offer(path);
+                    }
+                })
+                .flatMap(rest -> adminQuery
+                        .inspect(replica -> quotas(replica, page))
+                        .map(quotas -> AdminResponse.page(
+                                quotas, page.next().or(() -> rest).orElse(null))));
+    }
+
+    private static List<ReplicaInspector.QuotaInfo> quotas(ReplicaInspector replica, PathPage limits) {
+        return limits.paths().stream()
+                .map(QuotaPaths::limitedBy)
+                .filter(Objects::nonNull)
+                .map(replica::quota)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    @Override
+    public Duration timeout() {
+        return LocalAdminClient.TIMEOUT;
+    }
+
+    @Override
+    public boolean canChange() {
+        return true;
+    }
+
+    @Override
+    public Mono<AdminResponse> change(AdminWrite change) {
+        AdminRequest query = change.query();
+        String path = query.znode("path").value();
+        Mono<Void> done = switch (change.method().name()) {
+            case "PUT" -> {
+                QuotaLimits limits = limits(query);
+                yield client.call(admin -> admin.setQuota(path, limits));
+            }
+            case "DELETE" -> {
+                query.allowOnly(Set.of("path"));
+                yield client.call(admin -> admin.deleteQuota(path));
+            }
+            default -> throw change.wrongMethod("GET, PUT and DELETE");
+        };
+        return done.thenReturn(AdminResponse.json(Map.of("path", path)));
+    }
+
+    private static QuotaLimits limits(AdminRequest query) {
+        query.allowOnly(Set.of("path", "softCount", "softBytes", "hardCount", "hardBytes"));
+        QuotaLimits limits = new QuotaLimits(
+                limit(query, "softCount"),
+                limit(query, "softBytes"),
+                limit(query, "hardCount"),
+                limit(query, "hardBytes"));
+        if (limits.equals(QuotaLimits.NONE)) {
+            throw new AdminRequestException("a quota must have at least one limit");
+        }
+        return limits;
+    }
+
+    private static @Nullable Long limit(AdminRequest query, String name) {
+        return query.text(name) == null ? null : query.number(name, 0, Long.MAX_VALUE, 0);
+    }
+}

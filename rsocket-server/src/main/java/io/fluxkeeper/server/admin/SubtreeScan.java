@@ -1,0 +1,53 @@
+package io.fluxkeeper.server.admin;
+
+import io.fluxkeeper.core.replica.contract.ReplicaInspector;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import reactor.core.publisher.Mono;
+
+/**
+ * Visits the paths below a znode in path order. It reads them in slices, between which the replica serves its clients,
+ * so it may miss concurrent changes.
+ *
+ * @param depth the number of levels below {@code top} to visit
+ */
+record SubtreeScan(AdminQuery adminQuery, String top, int depth) {
+    static final int ALL_LEVELS = Integer.MAX_VALUE;
+
+    /** Shorter than the request timeout, so that a partial result can still be sent. */
+    static final Duration TIME_MAX = Duration.ofSeconds(3);
+
+    private static final int SLICE_PATHS_MAX = 1_000;
+
+    /**
+     * Scans until the subtree ends or {@link #TIME_MAX} has passed.
+     *
+     * @param after the exclusive lower bound; {@code top} to start at the beginning
+     * @return the path after which to continue; absent if the scan is complete
+     */
+    Mono<Optional<String>> run(String after, Consumer<String> visitor) {
+        long until = System.nanoTime() + TIME_MAX.toNanos();
+        return visitSlice(after, visitor)
+                .expand(last -> last.isPresent() && System.nanoTime() - until < 0
+                        ? visitSlice(last.get(), visitor)
+                        : Mono.empty())
+                .last();
+    }
+
+    private Mono<Optional<String>> visitSlice(String after, Consumer<String> visitor) {
+        return adminQuery.inspect(replica -> slice(replica, after)).map(slice -> {
+            slice.paths().forEach(visitor);
+            return slice.next();
+        });
+    }
+
+    private PathPage slice(ReplicaInspector replica, String after) {
+        PathPage slice = new PathPage(SLICE_PATHS_MAX);
+        String path = replica.nextPath(top, after, depth);
+        while (path != null && slice.offer(path)) {
+            path = replica.nextPath(top, path, depth);
+        }
+        return slice;
+    }
+}

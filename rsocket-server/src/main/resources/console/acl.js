@@ -1,0 +1,80 @@
+// The ACL editor. A save is conditional on the ACL version that the edit began with.
+
+import { change, CONFLICT, exactly } from "./peer.js";
+import { $, button, made, reporting, shown } from "./text.js";
+
+const PERMISSIONS = { c: "create", d: "delete", r: "read", w: "write", a: "admin" };
+
+let base = null; // the znode whose ACL is in the form
+let edited = false;
+
+export const isEdited = () => edited;
+
+export function start(reload) {
+  const finish = () => {
+    discard();
+    return reload();
+  };
+  $("acl").addEventListener("input", () => setEdited(true));
+  $("acl").addEventListener("submit", reporting("acl-said", () => save().then(finish)));
+  $("acl-undo").addEventListener("click", finish);
+  $("acl-add").addEventListener("click", () => {
+    $("acl-entries").appendChild(entry(":r")).firstChild.focus();
+    setEdited(true);
+  });
+}
+
+export function discard() {
+  base = null;
+  setEdited(false);
+}
+
+export function show(znode) {
+  $("acl-summary").replaceChildren(...znode.acl.map(text => made("span", text, { class: "badge" })));
+  const isSame = base?.stat.czxid === znode.stat.czxid && base.stat.aversion === znode.stat.aversion;
+  if (base?.path !== znode.path || !edited && !isSame) {
+    base = znode;
+    $("acl-entries").replaceChildren(...znode.acl.map(entry));
+    $("acl-said").textContent = "";
+    setEdited(false);
+  }
+}
+
+function setEdited(value) {
+  edited = value;
+  $("acl-save").disabled = $("acl-undo").disabled = !value;
+}
+
+function entry(text) {
+  const identity = text.slice(0, text.lastIndexOf(":"));
+  const granted = text.slice(identity.length);
+  const item = made("li", [
+    made("input", null, {
+      type: "text", value: shown(identity), "data-original": identity, required: "", placeholder: "user:anna", "aria-label": "Identity",
+    }),
+    ...Object.entries(PERMISSIONS).map(([value, name]) =>
+      made("label", [made("input", null, { type: "checkbox", value, ...granted.includes(value) && { checked: "" } }), name])),
+    button("×", "Remove this entry", () => {
+      item.remove();
+      setEdited(true);
+    }),
+  ]);
+  return item;
+}
+
+/** Quotes the identity, which may contain separators. An untouched one keeps the characters that are shown escaped. */
+function textOf(item) {
+  const field = item.firstChild;
+  const identity = field.value === field.defaultValue ? field.dataset.original : field.value.trim();
+  return JSON.stringify(identity) + ":" + [...item.querySelectorAll(":checked")].map(box => box.value).join("");
+}
+
+async function save() {
+  const entries = [...$("acl-entries").children].map(textOf);
+  if (entries.length === 0) {
+    throw new Error("An ACL must have at least one entry.");
+  }
+  await change("PUT", "acl", { ...exactly(base), version: base.stat.aversion }, entries.join("\n")).catch(failed => {
+    throw failed.status === CONFLICT ? new Error("The ACL has changed meanwhile. Undo loads the current one.") : failed;
+  });
+}

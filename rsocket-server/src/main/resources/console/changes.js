@@ -1,0 +1,42 @@
+// The log of changes since sign-in.
+
+import { linkTo } from "./route.js";
+import { $, made } from "./text.js";
+
+const LOG_MAX = 500;
+const DRAW_MILLIS = 300;
+
+const pending = []; // drawn together, so that a burst of changes does not freeze the page
+
+export function start() {
+  $("filter").addEventListener("input", filter);
+  $("kind").addEventListener("change", filter);
+}
+
+export function happened(event) {
+  if (pending.length === 0) {
+    setTimeout(() => pending.splice(0).forEach(draw), DRAW_MILLIS);
+  } else if (pending.length === LOG_MAX) {
+    pending.shift();
+  }
+  pending.push({ event, at: new Date() });
+}
+
+function draw({ event, at }) {
+  const item = made("li", null, { "data-path": event.path, "data-type": event.type });
+  const version = event.stat && event.type === "DATA_CHANGED" ? `, version ${event.stat.version}` : "";
+  const type = event.type.toLowerCase().replaceAll("_", " ");
+  item.append(made("time", at.toLocaleTimeString()), made("strong", type + version), linkTo(event.path));
+  item.hidden = !isWanted(item);
+  $("log").prepend(item);
+  $("log").children[LOG_MAX]?.remove();
+  $("quiet").hidden = true;
+}
+
+function isWanted({ dataset }) {
+  return dataset.path.toLowerCase().includes($("filter").value.toLowerCase()) && ["", dataset.type].includes($("kind").value);
+}
+
+function filter() {
+  [...$("log").children].forEach(item => (item.hidden = !isWanted(item)));
+}

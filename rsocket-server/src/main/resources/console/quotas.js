@@ -1,0 +1,64 @@
+// The Quotas view: each quota's usage against its limits.
+
+import { change, list } from "./peer.js";
+import { linkTo } from "./route.js";
+import { actions, fillTable, row } from "./table.js";
+import { $, ask, button, made, reporting } from "./text.js";
+import { number, size } from "./units.js";
+
+const QUOTAS_MAX = 1000;
+const COLUMNS = ["Path", "Znodes", "Data", ""];
+
+let quotas = [];
+
+export function start() {
+  $("set-quota").addEventListener("submit", reporting("set-quota-said", save));
+}
+
+export async function refresh() {
+  const { items, more } = await list("quotas", {}, QUOTAS_MAX);
+  quotas = items;
+  fillTable($("quota-table"), COLUMNS, items.map(({ path, limits, use }) => row(COLUMNS, [
+    linkTo(path),
+    usage(use.count, limits.softCount, limits.hardCount, number),
+    usage(use.bytes, limits.softBytes, limits.hardBytes, size),
+    actions(
+      button("Edit", `Edit the quota of ${path}`, () => edit(path)),
+      button("Remove …", `Remove the quota of ${path}`, reporting("quotas-said", () => remove(path)))),
+  ])), "There are no quotas.");
+  $("more-quotas").textContent = more ? `Showing the first ${number(items.length)} quotas.` : "";
+}
+
+function usage(used, soft, hard, format) {
+  if (soft === null && hard === null) {
+    return `${format(used)}, no limit`;
+  }
+  const isFull = hard !== null && used >= hard;
+  const isOver = soft !== null && used > soft;
+  const note = isFull ? "full" : soft === null ? "" : `${isOver ? "over the " : ""}soft limit ${format(soft)}`;
+  return made("div", [
+    hard === null ? format(used) : `${format(used)} of ${format(hard)}`, " ",
+    made("span", note, { class: "hint" }),
+    made("progress", null, { value: used, max: hard ?? soft, "aria-hidden": true }),
+  ], { "data-level": isFull ? "bad" : isOver ? "warning" : "good" });
+}
+
+function edit(path) {
+  const fields = $("set-quota").elements;
+  const { limits } = quotas.find(quota => quota.path === path);
+  Object.entries({ path, ...limits }).forEach(([name, value]) => (fields[name].value = value ?? ""));
+  fields.hardCount.focus();
+}
+
+async function save() {
+  await change("PUT", "quotas", [...new FormData($("set-quota"))].filter(([, value]) => value !== ""));
+  $("set-quota").reset();
+  await refresh();
+}
+
+async function remove(path) {
+  if (await ask(`Remove the quota of ${path}? Its znodes stay.`, "Remove")) {
+    await change("DELETE", "quotas", { path });
+    await refresh();
+  }
+}

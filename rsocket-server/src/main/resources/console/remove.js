@@ -1,0 +1,50 @@
+// Deletes a znode with its subtree, after the user has confirmed the number of znodes.
+
+import { change, exactly, get } from "./peer.js";
+import { $, ask, shown } from "./text.js";
+import { counted, number } from "./units.js";
+
+/** Resolves to whether the znode was deleted. */
+export async function remove(znode) {
+  $("remove").disabled = true;
+  try {
+    const below = await descendants(znode.path);
+    const subtree = below === 0 ? "" : ` and the ${counted(below, "znode")} below it`;
+    if (!await ask(`Permanently delete ${znode.path}${subtree}?`, below === 0 ? "Delete" : `Delete ${number(below + 1)} znodes`)) {
+      return false;
+    }
+    await (below === 0 ? change("DELETE", "znode", exactly(znode)) : removeSubtree(znode, below + 1));
+    return true;
+  } finally {
+    $("remove").disabled = false;
+    $("progress").textContent = "";
+  }
+}
+
+async function descendants(path) {
+  $("progress").textContent = "Counting …";
+  let total = 0;
+  for (let after = path; after !== null;) {
+    const { count, next } = await get("count", { path, after });
+    total += count;
+    after = next;
+  }
+  $("progress").textContent = "";
+  return total;
+}
+
+/** Each request deletes a part. The confirmed number bounds the loop, since clients may keep creating znodes. */
+async function removeSubtree(znode, confirmed) {
+  let total = 0;
+  const stopped = why => new Error(total === 0 ? why : `Stopped after deleting ${counted(total, "znode")}: ${why}`);
+  while (total < confirmed) {
+    $("progress").textContent = shown(`Deleting ${znode.path}: ${number(total)} of ${number(confirmed)} …`);
+    const { deleted, more } = await change("DELETE", "znode", { ...exactly(znode), recursive: 1 })
+      .catch(failed => Promise.reject(stopped(failed.message)));
+    total += deleted;
+    if (!more) {
+      return;
+    }
+  }
+  throw stopped("more were created since they were counted.");
+}

@@ -1,0 +1,29 @@
+// The page's location: #/VIEW, or #/znodes/PATH for a znode. It survives signing in, so it can be shared as a link.
+
+import { made } from "./text.js";
+
+export const parentOf = path => path.slice(0, Math.max(1, path.lastIndexOf("/")));
+export const childOf = (parent, name) => (parent === "/" ? "" : parent) + "/" + name;
+
+export const locationOf = path => "#/znodes" + path.split("/").map(encodeURIComponent).join("/");
+export const linkTo = (path, text = path) => made("a", text, { href: locationOf(path), class: "path" });
+
+export function openZnode(path) {
+  if (location.hash === locationOf(path)) {
+    dispatchEvent(new Event("hashchange")); // reloads the znode
+  } else {
+    location.hash = locationOf(path);
+  }
+}
+
+/** Corrects the location without adding an entry to the browser's history. */
+export const stayAt = path => history.replaceState(null, "", locationOf(path));
+
+export function current() {
+  const [, view, path] = /^#\/(\w+)(\/.*)?$/.exec(location.hash) ?? [];
+  try {
+    return { view, path: path && decodeURIComponent(path) };
+  } catch (strayPercentSign) {
+    return { view, path };
+  }
+}

@@ -1,0 +1,15 @@
+// Formats numbers with their units.
+
+const SIZES = [["TiB", 2 ** 40], ["GiB", 2 ** 30], ["MiB", 2 ** 20], ["KiB", 2 ** 10], ["B", 1]];
+const DURATIONS = [["d", 86_400_000], ["h", 3_600_000], ["min", 60_000], ["s", 1000], ["ms", 1]];
+
+export const number = value => value.toLocaleString("en", { maximumFractionDigits: value < 10 ? 2 : 1 });
+export const counted = (count, one, many = one + "s") => `${number(count)} ${count === 1 ? one : many}`;
+export const size = bytes => scaled(bytes, SIZES);
+export const duration = millis => scaled(millis, DURATIONS);
+export const time = millis => new Date(millis).toLocaleString();
+
+function scaled(value, units) {
+  const [name, factor] = units.find(([, each]) => value >= each) ?? units.at(-1);
+  return `${number(value / factor)} ${name}`;
+}

@@ -1,0 +1,81 @@
+// The Users view: accounts, their tokens, and their use of this peer.
+
+import { change, list } from "./peer.js";
+import { actions, fillTable, row } from "./table.js";
+import { $, ask, askFor, button, made, reporting, shown } from "./text.js";
+import { number } from "./units.js";
+
+const USERS_MAX = 1000;
+const CLIENTS_MAX = 10_000;
+const COLUMNS = ["User", "Password", "Tokens", "Connections", "Watches", "Requests", ""];
+
+let isFirst = false;
+
+export function start() {
+  $("add-user").addEventListener("submit", changing(add, "add-user-said"));
+  $("hide-token").addEventListener("click", () => showToken("", ""));
+}
+
+export async function refresh() {
+  const [users, clients] = await Promise.all([list("users", {}, USERS_MAX), list("connections", {}, CLIENTS_MAX)]);
+  const rows = users.items.map(user =>
+    userRow(user, clients.items.filter(client => client.identities.includes("user:" + user.name))));
+  isFirst = rows.length === 0;
+  fillTable($("user-table"), COLUMNS, rows, "There are no users.");
+  $("more-users").textContent = users.more ? `Showing the first ${number(rows.length)} users.` : "";
+}
+
+function userRow({ name, password, tokens, operator }, clients) {
+  const total = field => number(clients.reduce((sum, client) => sum + (client[field] ?? 0), 0));
+  const token = program => [program, " ", button("Revoke", `Revoke ${program} of ${name}`, changing(() => revoke(name, program)))];
+  return row(COLUMNS, [
+    made("span", [name, " ", operator ? made("span", "operator", { class: "badge" }) : ""]),
+    password ? "set" : "none", tokens.map(token), number(clients.length), total("watchCount"), total("requests"),
+    actions(
+      button("Password …", `Set the password of ${name}`, changing(() => setPassword(name))),
+      button("New token …", `New token for ${name}`, changing(() => addToken(name))),
+      button("Remove …", `Remove ${name}`, changing(() => remove(name)))),
+  ]);
+}
+
+const changing = (action, place = "users-said") => reporting(place, () => action().then(refresh));
+const pageOf = name => "users/" + encodeURIComponent(name);
+
+async function add() {
+  if (!isFirst || await ask("Once there is a user, only operators may change settings and members, or list clients.", "Add user")) {
+    await change("POST", pageOf($("user-name").value), {}, $("user-password").value);
+    $("add-user").reset();
+  }
+}
+
+async function setPassword(name) {
+  const password = await askFor(`New password for ${name}`, "Set password", { type: "password", autocomplete: "new-password" });
+  if (password !== null) {
+    await change("PUT", pageOf(name), {}, password);
+  }
+}
+
+async function addToken(name) {
+  const program = await askFor(`Which program of ${name} gets the token? An existing token of that name is revoked.`, "Create token");
+  if (program !== null) {
+    showToken(name, (await change("POST", pageOf(name), { program })).token);
+    $("hide-token").focus();
+  }
+}
+
+function showToken(name, token) {
+  $("issued").hidden = !token;
+  $("issued-token").textContent = shown(`${name}:${token}`);
+}
+
+async function revoke(name, program) {
+  if (await ask(`Revoke the token ${program} of ${name}, and close the connections that use it?`, "Revoke")) {
+    await change("DELETE", pageOf(name), { program });
+  }
+}
+
+async function remove(name) {
+  if (await ask(`Remove ${name}, and close this user's connections?`, "Remove")) {
+    await change("DELETE", pageOf(name), {});
+  }
+}

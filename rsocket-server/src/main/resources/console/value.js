@@ -1,0 +1,70 @@
+// Reads, decodes and downloads the values of znodes.
+
+import { CONFLICT, get } from "./peer.js";
+import { made } from "./text.js";
+
+/** The most that the admin port accepts in a write. */
+export const WRITE_BYTES_MAX = 1 << 20;
+export const HEX_BYTES_MAX = 4096;
+
+const HEX_BYTES_PER_LINE = 16;
+const ATTEMPTS_MAX = 3;
+const DOWNLOAD_MILLIS = 60_000;
+
+export const bytesOf = data => Uint8Array.from(atob(data ?? ""), byte => byte.charCodeAt(0));
+
+/** Returns null for binary data. A value that is not whole may end within a character. */
+export function decode(bytes, whole) {
+  try {
+    return bytes.includes(0) ? null : new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes, { stream: !whole });
+  } catch (binary) {
+    return null;
+  }
+}
+
+export const preview = bytes => decode(bytes, false) ?? "(binary data)";
+
+/** Reads a znode and the first bytes of its value. A large value is taken from `known` if it is unchanged. */
+export async function load(path, known, bytesMax = WRITE_BYTES_MAX) {
+  for (let attempt = 1; ; attempt++) {
+    const znode = await get("znode", { path });
+    const isKnown = known?.path === path && known.stat.mzxid === znode.stat.mzxid;
+    try {
+      const bytes = znode.whole ? bytesOf(znode.data) : isKnown ? known.bytes : await allParts(znode, bytesMax);
+      const whole = bytes.length >= znode.stat.dataLength;
+      return { ...znode, bytes, whole, text: decode(bytes, whole) };
+    } catch (failed) {
+      if (failed.status !== CONFLICT || attempt === ATTEMPTS_MAX) {
+        throw failed;
+      }
+    }
+  }
+}
+
+async function allParts({ path, stat, data }, bytesMax) {
+  const bytes = new Uint8Array(Math.min(stat.dataLength, bytesMax));
+  for (let offset = 0; offset < bytes.length;) {
+    const part = bytesOf(offset === 0 ? data : (await get("znode", { path, offset, mzxid: stat.mzxid })).data);
+    bytes.set(part.subarray(0, bytes.length - offset), offset);
+    offset += part.length;
+  }
+  return bytes;
+}
+
+export function hexDump(bytes) {
+  const hex = (value, digits) => value.toString(16).padStart(digits, "0");
+  const lines = [];
+  for (let offset = 0; offset < Math.min(bytes.length, HEX_BYTES_MAX); offset += HEX_BYTES_PER_LINE) {
+    const line = [...bytes.subarray(offset, offset + HEX_BYTES_PER_LINE)];
+    const digits = line.map(byte => hex(byte, 2)).join(" ").padEnd(3 * HEX_BYTES_PER_LINE);
+    lines.push(`${hex(offset, 4)}  ${digits} ${String.fromCharCode(...line).replace(/[^ -~]/g, ".")}`);
+  }
+  return lines.join("\n");
+}
+
+export async function download(path) {
+  const { bytes } = await load(path, null, Infinity);
+  const href = URL.createObjectURL(new Blob([bytes], { type: "application/octet-stream" }));
+  made("a", null, { href, download: path.split("/").at(-1) || "root" }).click();
+  setTimeout(() => URL.revokeObjectURL(href), DOWNLOAD_MILLIS);
+}
