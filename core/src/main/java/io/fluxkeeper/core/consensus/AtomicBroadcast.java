@@ -62,8 +62,7 @@ public interface AtomicBroadcast {
      *
      * @return the new entry's zxid; null, with no effect, if {@link #availability} is not READY
      */
-    @Nullable
-    Zxid propose(byte[] payload, Effects effects);
+    @Nullable Zxid propose(byte[] payload, Effects effects);
 
     /**
      * Requests a read index. The result is a ReadIndexReady or ReadIndexLost effect with the same token. Call only on
@@ -79,8 +78,7 @@ public interface AtomicBroadcast {
     }
 
     /** The voting configuration as this peer knows it; null if it knows none yet. */
-    @Nullable
-    JointConfig members();
+    @Nullable JointConfig members();
 
     /**
      * Explains why a leader transfer cannot happen right now; null if it can.

@@ -14,8 +14,7 @@ public interface Leadership extends PeerRole {
     boolean hasDiskReserve();
 
     /** Returns null if the epoch has run out of zxids, in which case this peer steps down. */
-    @Nullable
-    Zxid propose(byte[] payload);
+    @Nullable Zxid propose(byte[] payload);
 
     void requestReadIndex(long token);
 
@@ -27,6 +26,5 @@ public interface Leadership extends PeerRole {
     /** Starts a leader transfer to the given peer (null for any), unless one is already in progress. */
     void transferLeadership(@Nullable PeerId to);
 
-    @Nullable
-    String whyNoLeaderTransfer(@Nullable PeerId to);
+    @Nullable String whyNoLeaderTransfer(@Nullable PeerId to);
 }

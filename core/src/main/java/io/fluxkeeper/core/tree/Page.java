@@ -19,11 +19,9 @@ final class Page {
     /** Whether a {@link SubtreeSnapshot} may share {@link #bytes}, so that the next change must copy the array. */
     boolean copyOnWrite;
 
-    @Nullable
-    Page previous;
+    @Nullable Page previous;
 
-    @Nullable
-    Page next;
+    @Nullable Page next;
 
     Page(byte[] low) {
         this.low = low;

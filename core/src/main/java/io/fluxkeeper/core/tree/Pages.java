@@ -68,8 +68,7 @@ final class Pages {
     }
 
     /** Returns a cursor whose value is that of the key, valid until the next call; null if the key is absent. */
-    @Nullable
-    PageCursor find(byte[] key) {
+    @Nullable PageCursor find(byte[] key) {
         return at.locate(pageOf(key), key) ? at : null;
     }
 

@@ -88,8 +88,7 @@ final class SharedAcls {
         }
     }
 
-    @Nullable
-    List<Acl> get(int id) {
+    @Nullable List<Acl> get(int id) {
         return id == OPEN ? null : shared(id).acl;
     }
 

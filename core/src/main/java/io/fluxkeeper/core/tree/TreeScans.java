@@ -62,16 +62,14 @@ final class TreeScans {
      *
      * @param descend whether the descendants of {@code after} are included
      */
-    @Nullable
-    String next(String top, String after, boolean descend) {
+    @Nullable String next(String top, String after, boolean descend) {
         PageCursor cursor =
                 pages.seek(descend ? PathKeys.afterName(PathKeys.prefixBelow(after), "") : PathKeys.endOf(after));
         return cursor.isBelow(PathKeys.endOf(top)) ? PathKeys.pathOf(cursor.key(), cursor.keyLength()) : null;
     }
 
     /** Returns the last path below the bound, or null if there is none. */
-    @Nullable
-    String lastBefore(byte[] bound) {
+    @Nullable String lastBefore(byte[] bound) {
         byte[] key = pages.lowerKey(bound);
         return key == null ? null : PathKeys.pathOf(key, key.length);
     }

@@ -283,8 +283,7 @@ public final class Znode {
     }
 
     /** The log time at which the TTL expires; null if the znode has no TTL or has children. */
-    @Nullable
-    Long expiresAt() {
+    @Nullable Long expiresAt() {
         return ephemeralOwner >= 0 || isContainer() || numChildren != 0 ? null : mtime - ephemeralOwner;
     }
 

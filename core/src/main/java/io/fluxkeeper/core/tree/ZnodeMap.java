@@ -61,8 +61,7 @@ final class ZnodeMap {
     }
 
     /** Returns the cached entry of the path, unpacking it if necessary; null if the znode does not exist. */
-    @Nullable
-    ZnodeEntry get(String path) {
+    @Nullable ZnodeEntry get(String path) {
         ZnodeEntry entry = cache.get(path);
         if (entry != null || path.equals(lastAbsent)) {
             return entry;
@@ -83,8 +82,7 @@ final class ZnodeMap {
     }
 
     /** Returns null for the root, and while a transaction that has already removed the parent is being installed. */
-    @Nullable
-    ZnodeEntry parentOf(ZnodeEntry entry) {
+    @Nullable ZnodeEntry parentOf(ZnodeEntry entry) {
         ZnodeEntry parent = entry.parent;
         if ((parent == null || !parent.cached) && entry.path.length() > 1) {
             parent = get(ZnodeTree.parentOf(entry.path));

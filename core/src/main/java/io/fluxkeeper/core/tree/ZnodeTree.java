@@ -155,14 +155,12 @@ public final class ZnodeTree {
     }
 
     /** Returns null if the znode does not exist. */
-    @Nullable
-    ZnodeEntry entry(String path) {
+    @Nullable ZnodeEntry entry(String path) {
         return znodes.get(path);
     }
 
     /** Returns null for the root. */
-    @Nullable
-    ZnodeEntry parentOf(ZnodeEntry entry) {
+    @Nullable ZnodeEntry parentOf(ZnodeEntry entry) {
         return znodes.parentOf(entry);
     }
 

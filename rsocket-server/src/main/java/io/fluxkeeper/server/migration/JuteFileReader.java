@@ -100,8 +100,7 @@ final class JuteFileReader {
     }
 
     /** Reads an ACL; null if it is open or empty. */
-    @Nullable
-    List<Acl> readAcl() throws IOException {
+    @Nullable List<Acl> readAcl() throws IOException {
         List<Acl> acl = new ArrayList<>();
         for (int left = readCount(); left > 0; left--) {
             int permissions = readInt();

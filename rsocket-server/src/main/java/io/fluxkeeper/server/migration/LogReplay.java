@@ -109,8 +109,7 @@ final class LogReplay {
      *
      * @param newestSnapshot the zxid of the newest snapshot, even if it is damaged
      */
-    @Nullable
-    String finish(long newestSnapshot) {
+    @Nullable String finish(long newestSnapshot) {
         boolean onlyStartsEpoch = (int) newestSnapshot == 0;
         long known = Math.max(tree.highestZxid(), onlyStartsEpoch ? 0 : newestSnapshot);
         if (known > tree.last) {

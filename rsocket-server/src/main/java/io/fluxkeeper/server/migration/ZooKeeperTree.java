@@ -42,8 +42,7 @@ final class ZooKeeperTree {
     long last;
 
     /** The {@link TreeDigest} that ZooKeeper logged for this tree; null if it logged none. */
-    @Nullable
-    Long loggedDigest;
+    @Nullable Long loggedDigest;
 
     /** Creates the tree of a new server. */
     ZooKeeperTree() {

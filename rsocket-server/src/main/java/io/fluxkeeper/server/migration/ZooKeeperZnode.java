@@ -20,8 +20,7 @@ final class ZooKeeperZnode {
      * Null for the open ACL. Empty if the snapshot refers to an ACL that is missing from its ACL table; replaying the
      * log may fill it in.
      */
-    @Nullable
-    List<Acl> acl;
+    @Nullable List<Acl> acl;
 
     long czxid;
     long mzxid;
@@ -84,8 +83,7 @@ final class ZooKeeperZnode {
      * with 0xff as the first byte. The session ids of server 255 start with the same byte, so this method also checks
      * that the next two bytes are zero.
      */
-    @Nullable
-    Long ttl() {
+    @Nullable Long ttl() {
         return owner >>> TTL_BITS == ownerOfTtl(0) >>> TTL_BITS ? owner & (1L << TTL_BITS) - 1 : null;
     }
 

@@ -420,8 +420,7 @@ final class PeerLink implements LiveConnection.Listener {
     }
 
     /** Null until the connection is established. Call on the event loop. */
-    @Nullable
-    RSocket requester() {
+    @Nullable RSocket requester() {
         return rsocket;
     }
 
@@ -475,8 +474,7 @@ final class PeerLink implements LiveConnection.Listener {
     }
 
     /** Why the other peer refused TLS, or null. Netty reports this just after it has closed the connection. */
-    @Nullable
-    String tlsRefusal() {
+    @Nullable String tlsRefusal() {
         return tlsRefusal;
     }
 

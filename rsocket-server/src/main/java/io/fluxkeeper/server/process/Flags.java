@@ -32,69 +32,58 @@ import picocli.CommandLine.Option;
         })
 public final class Flags {
     @Option(names = "--id", paramLabel = "ID", description = "The id of this peer, 1 to 255.")
-    @Nullable
-    String id;
+    @Nullable String id;
 
     @Option(
             names = "--ensemble",
             paramLabel = "ENSEMBLE",
             description = "All peers: ID=HOST:PEERPORT:CLIENTPORT,... for example "
                     + "1=127.0.0.1:7501:7401,2=127.0.0.1:7502:7402,3=127.0.0.1:7503:7403")
-    @Nullable
-    String ensemble;
+    @Nullable String ensemble;
 
     @Option(names = "--data", paramLabel = "DIR", description = "The peer's data directory; default ./fluxkeeper-data.")
-    @Nullable
-    String data;
+    @Nullable String data;
 
     @Option(
             names = "--client",
             paramLabel = "HOST:PORT",
             description = "Listen address for clients; defaults to this peer's entry in"
                     + " --ensemble. Port 0 picks a free port.")
-    @Nullable
-    String client;
+    @Nullable String client;
 
     @Option(names = "--websocket-port", paramLabel = "PORT", description = "Port for WebSocket clients; default off.")
-    @Nullable
-    String webSocketPort;
+    @Nullable String webSocketPort;
 
     @Option(names = "--zookeeper-port", paramLabel = "PORT", description = "Port for ZooKeeper clients; default off.")
-    @Nullable
-    String zooKeeperPort;
+    @Nullable String zooKeeperPort;
 
     @Option(
             names = "--peer",
             paramLabel = "HOST:PORT",
             description = "Listen address for other peers; defaults to this peer's entry in --ensemble.")
-    @Nullable
-    String peer;
+    @Nullable String peer;
 
     @Option(
             names = "--admin",
             paramLabel = "HOST:PORT",
             description = "HTTP address for probes, monitoring and administration; default off.")
-    @Nullable
-    String admin;
+    @Nullable String admin;
 
     @Option(
             names = "--websocket-origins",
             paramLabel = "ORIGINS",
             description = "Origins allowed to connect by WebSocket, for example http://localhost:3000; default none.")
-    @Nullable
-    String webSocketOrigins;
+    @Nullable String webSocketOrigins;
 
     @Option(
             names = "--consensus",
             paramLabel = "NAME",
             description = "Consensus algorithm: zab (default) or multi-paxos. Must be the same on"
                     + " all peers, and cannot be changed later.")
-    @Nullable
-    String consensus;
+    @Nullable String consensus;
 
     @Option(names = "--config", paramLabel = "FILE", description = "Read settings from this YAML file.")
-    @Nullable
-    Path config;
+    @Nullable Path config;
 
     @Option(
             names = "--accept-loss",
@@ -105,8 +94,7 @@ public final class Flags {
             names = "--found",
             paramLabel = "IDS",
             description = "Peers that bootstrap a new ensemble, at least a majority, for example 1,2; default all.")
-    @Nullable
-    String found;
+    @Nullable String found;
 
     @Option(names = "--help", usageHelp = true, description = "Print this help.")
     boolean help;

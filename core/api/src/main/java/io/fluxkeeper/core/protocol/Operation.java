@@ -71,23 +71,17 @@ public sealed interface Operation {
 
     /** A visitor for operations. A new operation type does not compile until every visitor handles it. */
     interface Handler<C, R> {
-        @Nullable
-        R onCreate(C on, Create operation);
+        @Nullable R onCreate(C on, Create operation);
 
-        @Nullable
-        R onSetData(C on, SetData operation);
+        @Nullable R onSetData(C on, SetData operation);
 
-        @Nullable
-        R onDelete(C on, Delete operation);
+        @Nullable R onDelete(C on, Delete operation);
 
-        @Nullable
-        R onDeleteSubtree(C on, DeleteSubtree operation);
+        @Nullable R onDeleteSubtree(C on, DeleteSubtree operation);
 
-        @Nullable
-        R onCheck(C on, Check operation);
+        @Nullable R onCheck(C on, Check operation);
 
-        @Nullable
-        R onSetAcl(C on, SetAcl operation);
+        @Nullable R onSetAcl(C on, SetAcl operation);
     }
 
     /**

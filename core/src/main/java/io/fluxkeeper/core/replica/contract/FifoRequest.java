@@ -100,8 +100,7 @@ public sealed interface FifoRequest {
     interface Answerer<C> {
         ServerReply refuse(C client, Refuse request);
 
-        @Nullable
-        ServerReply read(C client, Read request);
+        @Nullable ServerReply read(C client, Read request);
 
         ServerReply readAll(C client, ReadAll request);
 
@@ -109,15 +108,13 @@ public sealed interface FifoRequest {
 
         ServerReply keepAcl(C client, KeepAcl request);
 
-        @Nullable
-        ServerReply watch(C client, Watch request);
+        @Nullable ServerReply watch(C client, Watch request);
 
         ServerReply findWatches(C client, FindWatches request);
 
         ServerReply pass(C client, Pass request);
 
-        @Nullable
-        ServerReply restore(C client, Restore request);
+        @Nullable ServerReply restore(C client, Restore request);
     }
 
     /**

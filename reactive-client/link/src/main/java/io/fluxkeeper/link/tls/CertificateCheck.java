@@ -30,8 +30,7 @@ public interface CertificateCheck {
             : material + " is not issued by a CA in the CA file, or an intermediate certificate is missing";
 
     /** Returns the reason, or null if the check passes. */
-    @Nullable
-    String problem(TlsMaterial material);
+    @Nullable String problem(TlsMaterial material);
 
     /** Returns the reason of the first check that fails, or null. */
     static @Nullable String firstProblem(List<CertificateCheck> checks, TlsMaterial material) {

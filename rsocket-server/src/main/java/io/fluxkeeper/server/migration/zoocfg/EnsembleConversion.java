@@ -53,8 +53,7 @@ final class EnsembleConversion {
     }
 
     /** The client address in this server's line, or null. */
-    @Nullable
-    HostPort clientAddress() {
+    @Nullable HostPort clientAddress() {
         return ofOwn(server -> Optional.ofNullable(server.clients()), Optional.<HostPort>empty())
                 .orElse(null);
     }

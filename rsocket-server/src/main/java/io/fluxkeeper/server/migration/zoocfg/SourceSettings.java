@@ -139,8 +139,7 @@ final class SourceSettings {
     }
 
     /** Returns null if the key is absent or empty. */
-    @Nullable
-    String text(String name) {
+    @Nullable String text(String name) {
         if (unexpanded.contains(name)) {
             throw new IllegalArgumentException(name + " is set with a shell variable; pass its value as -D"
                     + (UNPREFIXED.matcher(name).matches() ? "" : PREFIX) + name + "=VALUE");

@@ -33,8 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class ScenarioClient implements AutoCloseable {
     /** An operation on ZooKeeper's client. */
     interface Call {
-        @Nullable
-        Object with(ZooKeeper zooKeeper) throws Exception;
+        @Nullable Object with(ZooKeeper zooKeeper) throws Exception;
     }
 
     private record Told(String watcher, WatchedEvent event) {}
