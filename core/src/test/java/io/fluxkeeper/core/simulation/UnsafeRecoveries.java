@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.simulation;
 
+import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Role;
@@ -36,7 +37,7 @@ final class UnsafeRecoveries {
     private final SplittableRandom random;
     private final boolean atWork;
     /** Whether every peer has the flag from its first start on, in which case later starts ignore it. */
-    private final boolean leftEverywhere;
+    private boolean leftEverywhere;
 
     private final Histories histories = new Histories();
     private final TreeSet<PeerId> accepting = new TreeSet<>();
@@ -91,13 +92,40 @@ final class UnsafeRecoveries {
             run(random.nextInt(100));
         }
         accepting.clear();
-        for (int ticks = 0; !haveMet(); ticks++) {
-            if (ticks > MEETING_TICKS_MAX) {
-                throw new Violation("one history serves", "%s", describe());
-            }
-            run(1);
+        runUntilMet();
+        if (!haveMet() && haveAllLostTheirVotes()) {
+            acceptLossAgain();
+            runUntilMet();
+        }
+        if (!haveMet()) {
+            throw new Violation("one history serves", "%s", describe());
         }
         requireKept();
+    }
+
+    private void runUntilMet() {
+        for (int ticks = 0; !haveMet() && ticks <= MEETING_TICKS_MAX; ticks++) {
+            run(1);
+        }
+    }
+
+    /** Two generations whose messages cross can both yield. Every peer must then ask for the operator. */
+    private boolean haveAllLostTheirVotes() {
+        return parted
+                && simulation.peers().stream()
+                        .allMatch(peer -> peer.isUp()
+                                && peer.view().status().membership() == Membership.LEARNER
+                                && String.valueOf(peer.view().status().note()).contains("once with --accept-loss"));
+    }
+
+    /** Follows the peers' advice: a flag that was already used needs one start without it. */
+    private void acceptLossAgain() {
+        PeerId peer = simulation.peersUp().get(0).id;
+        leftEverywhere = false;
+        simulation.faults().restart(peer, 1);
+        run(PARTED_TICKS_MAX);
+        accepting.add(peer);
+        simulation.faults().restart(peer, 1);
     }
 
     private void part() {
