@@ -90,7 +90,10 @@ public final class SemanticsVersion {
      */
     public static final int ADDRESS_ANNOUNCEMENTS = 6;
 
-    /** From this version on, an expected version may be below -1. A znode imported from ZooKeeper has such a version if its counter overflowed there. */
+    /**
+     * From this version on, an expected version may be below -1. A znode imported from ZooKeeper has such a version if
+     * its counter overflowed there.
+     */
     public static final int NEGATIVE_VERSIONS = 6;
 
     /** The name of the setting that holds the active version. It can only be raised. */

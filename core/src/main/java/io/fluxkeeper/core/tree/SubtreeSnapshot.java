@@ -11,7 +11,8 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /**
- * A scan below one znode that another thread can run while the tree changes. The snapshot shares the tree's pages, copy-on-write, so taking it reads no records.
+ * A scan below one znode that another thread can run while the tree changes. The snapshot shares the tree's pages,
+ * copy-on-write, so taking it reads no records.
  *
  * @param results scans the snapshot; each element takes about one page of work
  * @param heapBytes the heap that the snapshot retains if the tree replaces all of its pages

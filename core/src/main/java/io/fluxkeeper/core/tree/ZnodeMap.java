@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Maps paths to znodes. All znodes are packed into {@link Pages}, behind a write-back cache of unpacked entries, so a
- * znode in frequent use costs one hash lookup. Creates, deletes and ACL changes go straight to the pages, whose keys and ACL ids are therefore
- * always current. Not thread-safe, even for reads.
+ * znode in frequent use costs one hash lookup. Creates, deletes and ACL changes go straight to the pages, whose keys
+ * and ACL ids are therefore always current. Not thread-safe, even for reads.
  */
 final class ZnodeMap {
     private final Pages pages = new Pages();

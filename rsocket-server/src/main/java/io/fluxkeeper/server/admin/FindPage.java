@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** {@code /find?name=lock&path=/a}: finds the znodes below a path whose names contain a text, ignoring case. A text with slashes also matches the names of the ancestors. */
+/**
+ * {@code /find?name=lock&path=/a}: finds the znodes below a path whose names contain a text, ignoring case. A text with
+ * slashes also matches the names of the ancestors.
+ */
 public record FindPage(AdminQuery adminQuery) implements AdminEndpoint {
     private static final int ITEMS_MAX = 100;
     private static final int ZNODES_MAX = 200_000;

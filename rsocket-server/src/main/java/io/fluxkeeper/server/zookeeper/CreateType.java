@@ -7,7 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The type of znode that a create request asks for. The opcode and the flags both name a type. ZooKeeper's Java client keeps them consistent, but other clients need not, so conflicts are resolved as ZooKeeper's server does.
+ * The type of znode that a create request asks for. The opcode and the flags both name a type. ZooKeeper's Java client
+ * keeps them consistent, but other clients need not, so conflicts are resolved as ZooKeeper's server does.
  *
  * @param ttl in milliseconds; null for none
  */

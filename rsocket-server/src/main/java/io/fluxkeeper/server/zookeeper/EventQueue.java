@@ -13,9 +13,9 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Queues one connection's watch events and streamed responses, and the responses that must be sent after them. The queue holds events
- * unencoded, and encodes them only as fast as the socket accepts them. A burst of events therefore does not have to be
- * buffered in encoded form for every connection. Confined to the connection's event loop.
+ * Queues one connection's watch events and streamed responses, and the responses that must be sent after them. The
+ * queue holds events unencoded, and encodes them only as fast as the socket accepts them. A burst of events therefore
+ * does not have to be buffered in encoded form for every connection. Confined to the connection's event loop.
  */
 final class EventQueue implements UnsentEvents.Backlog {
     /**

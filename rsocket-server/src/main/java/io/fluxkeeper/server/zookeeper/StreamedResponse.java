@@ -9,7 +9,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes a {@link ServerReply.Streamed} reply in steps of bounded work and size, so that the event loop stays responsive and the whole frame is never in memory. */
+/**
+ * Encodes a {@link ServerReply.Streamed} reply in steps of bounded work and size, so that the event loop stays
+ * responsive and the whole frame is never in memory.
+ */
 abstract class StreamedResponse {
 
     private static final int STEP_BYTES = 32 << 10;

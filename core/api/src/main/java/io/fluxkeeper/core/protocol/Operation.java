@@ -27,7 +27,10 @@ public sealed interface Operation {
      */
     int ACL_CHARACTERS_MAX = 1_024;
 
-    /** An expected version that matches any version. Lower ones require {@link io.fluxkeeper.core.SemanticsVersion#NEGATIVE_VERSIONS}. */
+    /**
+     * An expected version that matches any version. Lower ones require
+     * {@link io.fluxkeeper.core.SemanticsVersion#NEGATIVE_VERSIONS}.
+     */
     int ANY_VERSION = -1;
 
     /** The path that the operation changes or checks. For a sequential create, it excludes the sequence number. */

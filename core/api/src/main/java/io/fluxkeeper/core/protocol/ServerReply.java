@@ -234,7 +234,10 @@ public sealed interface ServerReply {
         }
     }
 
-    /** A reply that is too costly to compute at once. The host computes it piece by piece, from a snapshot. Its {@link #readBytes} is the memory that the snapshot may retain. */
+    /**
+     * A reply that is too costly to compute at once. The host computes it piece by piece, from a snapshot. Its
+     * {@link #readBytes} is the memory that the snapshot may retain.
+     */
     sealed interface Streamed extends ForZooKeeper {}
 
     /** @param stat the parent's stat */

@@ -148,7 +148,8 @@ public sealed interface FifoRequest {
 
         /**
          * Versions before {@link SemanticsVersion#ACCESS_CONTROL} cannot change ACLs. For those versions, a single
-         * setACL becomes a {@link KeepAcl}, which succeeds only if the znode already has the requested ACL. Before {@link SemanticsVersion#NEGATIVE_VERSIONS}, an expected version below -1 never matches.
+         * setACL becomes a {@link KeepAcl}, which succeeds only if the znode already has the requested ACL. Before
+         * {@link SemanticsVersion#NEGATIVE_VERSIONS}, an expected version below -1 never matches.
          */
         @Override
         public FifoRequest knownTo(int semanticsVersion) {

@@ -62,7 +62,10 @@ public final class ResponseBudget implements ReplicaProcessor {
 
     private int waiting;
 
-    /** For a connection whose unread snapshot is larger than the whole budget: the tree's copied-on-write bytes when the snapshot was taken. */
+    /**
+     * For a connection whose unread snapshot is larger than the whole budget: the tree's copied-on-write bytes when the
+     * snapshot was taken.
+     */
     private final Map<ConnectionAccount, Long> oversizedSnapshots = new LinkedHashMap<>();
 
     public ResponseBudget(ReplicaContext context, BlobLoader values) {

@@ -30,7 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Kills a real ZooKeeper server with a large tree, and replaces it with three peers. Every znode must match what
- * ZooKeeper's client read before, also after an export. A Kafka broker and a Curator client run throughout, and must keep working.
+ * ZooKeeper's client read before, also after an export. A Kafka broker and a Curator client run throughout, and must
+ * keep working.
  */
 @Timeout(1800)
 class MovingOver {
