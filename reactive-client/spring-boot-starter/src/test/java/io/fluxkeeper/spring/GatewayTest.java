@@ -10,12 +10,15 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.gateway.event.RefreshRoutesEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -61,7 +64,7 @@ class GatewayTest {
     }
 
     @Test
-    void routesToLaterInstancesAndAwayFromAStoppingOne() throws Exception {
+    void routesToLaterInstancesAndAwayFromAStoppingOneAcrossARefresh() throws Exception {
         ApplicationContext gateway = stage.start(
                 Service.class,
                 WEB,
@@ -75,6 +78,8 @@ class GatewayTest {
         ConfigurableApplicationContext first =
                 stage.start(Service.class, WEB, "instance=first", "fluxkeeper.discovery.shutdown-delay=3s");
         eventually(() -> assertThat(call()).isEqualTo("first"));
+        gateway.publishEvent(new EnvironmentChangeEvent(gateway, Set.of("unrelated")));
+        gateway.publishEvent(new RefreshRoutesEvent(this));
         stage.start(Service.class, WEB, "instance=second");
         eventually(() -> assertThat(call()).isEqualTo("second"));
 

@@ -48,6 +48,11 @@ public final class FluxkeeperDiscoveryAutoConfiguration {
     }
 
     @Bean
+    static GatewayRouteDefaults fluxkeeperGatewayRouteDefaults() {
+        return new GatewayRouteDefaults();
+    }
+
+    @Bean
     FluxkeeperServiceRegistry fluxkeeperServiceRegistry(
             FluxkeeperClient client, DiscoveryProperties properties, FluxkeeperProperties service) {
         return new FluxkeeperServiceRegistry(client, properties, service.shutdownTimeout());

@@ -1,0 +1,40 @@
+package io.fluxkeeper.spring.discovery;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.springframework.beans.BeanWrapper;
+import org.springframework.beans.PropertyAccessorFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+
+/**
+ * Keeps the predicates and filters of a gateway's discovered routes across configuration changes. The gateway sets
+ * their defaults in a factory method, but Spring Cloud 2026 resets a bean to its constructor's defaults when it rebinds
+ * it. Without predicates, the first service would receive every request.
+ */
+final class GatewayRouteDefaults implements BeanPostProcessor {
+    private static final String LOCATOR_PROPERTIES =
+            "org.springframework.cloud.gateway.discovery.DiscoveryLocatorProperties";
+
+    private final Map<String, List<?>> atStartup = new ConcurrentHashMap<>();
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean.getClass().getName().equals(LOCATOR_PROPERTIES)) {
+            BeanWrapper properties = PropertyAccessorFactory.forBeanPropertyAccess(bean);
+            restoreIfEmpty(properties, "predicates");
+            restoreIfEmpty(properties, "filters");
+        }
+        return bean;
+    }
+
+    private void restoreIfEmpty(BeanWrapper properties, String name) {
+        if (properties.getPropertyValue(name) instanceof List<?> current) {
+            List<?> initial = atStartup.computeIfAbsent(name, first -> List.copyOf(current));
+            if (current.isEmpty()) {
+                properties.setPropertyValue(name, new ArrayList<>(initial));
+            }
+        }
+    }
+}
