@@ -227,6 +227,12 @@ class ImportRulesTest {
     }
 
     @Test
+    void missingImportNamesTheRoot() {
+        assertThatThrownBy(() -> start(IMPORT + "/app", "fluxkeeper.root=/typo"))
+                .hasMessageContaining("no such znode below the root /typo");
+    }
+
+    @Test
     void forbiddenImportIsNotReportedAsMissing() {
         stage.put("/hidden", "");
         stage.client

@@ -85,8 +85,11 @@ abstract class ImportReader implements Ordered {
         try {
             ZnodePropertySource source = read(imported, service);
             if (source.isMissing() && !imported.optional && !imported.ofProfile) {
+                String where = imported.root == null || imported.root.isRoot()
+                        ? ""
+                        : " below the root " + imported.root.value();
                 throw new SetupException(
-                        imported + " cannot be imported: there is no such znode",
+                        imported + " cannot be imported: there is no such znode" + where,
                         "Create the znode, or import optional:" + imported + " to start without it.");
             }
             return source;
