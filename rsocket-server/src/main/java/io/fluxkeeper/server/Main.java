@@ -120,6 +120,9 @@ public final class Main {
             }
         }
         boolean restores = args.length > 0 && args[0].equals(RestoreCommand.NAME);
+        if (restores && Arrays.asList(args).contains("--help")) {
+            return run((Path) null, "--help");
+        }
         if (restores && (args.length == 1 || args[1].startsWith("-"))) {
             return printError(
                     "restore needs a file: fluxkeeper server restore FILE, followed by the peer's usual flags",

@@ -151,6 +151,13 @@ class MainTest {
     }
 
     @Test
+    void restorePrintsThePeersHelp() {
+        assertThat(run(() -> parts, (server, timeout, ended) -> {}, "restore", "--help"))
+                .isZero();
+        assertThat(text(out)).contains("restore FILE", "--ensemble=ENSEMBLE");
+    }
+
+    @Test
     void printsHelpAndVersion() {
         assertThat(run(() -> parts, (server, timeout, ended) -> {}, "--help")).isZero();
         assertThat(text(out))

@@ -54,7 +54,7 @@ public final class ZooCfg {
         target.note(
                 "data",
                 "a new, empty directory; `fluxkeeper server import-zookeeper " + source.text("dataDir", "DIR")
-                        + "` imports the old data");
+                        + " --out FILE` turns the old data into a backup to restore here");
         EnsembleConversion ensemble = new EnsembleConversion(source, target, id);
         ensemble.convert();
         new PortConversion(source, target).convert(ensemble.clientAddress());
