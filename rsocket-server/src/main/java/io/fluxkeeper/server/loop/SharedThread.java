@@ -11,7 +11,13 @@ import org.jspecify.annotations.Nullable;
  * input and output, but a long replica iteration delays that loop's connections.
  */
 public final class SharedThread implements ReplicaExecutor {
+    /** How long consecutive iterations may keep the event loop from its sockets and timers. */
+    static final long YIELD_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private final ScheduledExecutorService thread;
+
+    private volatile long lastYieldNanos = System.nanoTime();
+
     /** Written by the threads that start and stop the peer; null while there are no ticks. */
     private volatile @Nullable Ticks ticks;
 
@@ -29,9 +35,19 @@ public final class SharedThread implements ReplicaExecutor {
         // The shared thread is already running.
     }
 
+    /**
+     * Netty runs queued tasks for a second or more before it polls its sockets, so a replica with a backlog would miss
+     * its pings. A scheduled task waits for the next poll, even with no delay.
+     */
     @Override
     public void execute(Runnable iteration) {
-        thread.execute(iteration);
+        long now = System.nanoTime();
+        if (now - lastYieldNanos < YIELD_INTERVAL_NANOS) {
+            thread.execute(iteration);
+        } else {
+            lastYieldNanos = now;
+            var unused = thread.schedule(iteration, 0, TimeUnit.NANOSECONDS);
+        }
     }
 
     @Override
