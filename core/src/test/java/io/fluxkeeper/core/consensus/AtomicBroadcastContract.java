@@ -970,6 +970,8 @@ public abstract class AtomicBroadcastContract {
         cluster.host(3).start();
         cluster.connectAll();
 
+        cluster.ticks(5);
+        assertThat(cluster.host(2).status().note()).contains("after a timeout").endsWith("existing ensemble: 1");
         cluster.runUntil(
                 "both serve",
                 () -> cluster.host(2).isServing() && cluster.host(3).isServing());

@@ -128,13 +128,20 @@ public final class Bootstrap {
     /** Describes which peers the bootstrap or the election is waiting for; empty if none. */
     private String waiting(Quorum quorum, Supplier<String> newestPeerNote) {
         return switch (membership) {
-            case NONE ->
-                "no ensemble yet: bootstrap starts when peers " + joinIds(founders) + " are all up"
-                        + missingFounders(heard::containsKey, "waiting for: ");
+            case NONE -> "no ensemble yet: " + bootstrapCondition();
             case FOUNDING ->
                 "bootstrapping an ensemble" + missingFounders(this::agrees, "waiting for agreement from: ");
             case LEARNER, FOUNDED -> missingVotes(quorum, newestPeerNote);
         };
+    }
+
+    private String bootstrapCondition() {
+        List<PeerId> silent = ensemble.others().stream().filter(peer -> !heard.containsKey(peer)).toList();
+        if (!waited && !silent.isEmpty() && heard.keySet().containsAll(otherFounders)) {
+            return "bootstrap starts after a timeout, unless one of these peers reports an existing ensemble: " + joinIds(silent);
+        }
+        return "bootstrap starts when peers " + joinIds(founders) + " are all up"
+                + missingFounders(heard::containsKey, "waiting for: ");
     }
 
     /**
