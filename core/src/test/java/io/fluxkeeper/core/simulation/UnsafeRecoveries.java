@@ -1,5 +1,6 @@
 package io.fluxkeeper.core.simulation;
 
+import io.fluxkeeper.core.consensus.membership.VoterSet;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Membership;
@@ -41,6 +42,7 @@ final class UnsafeRecoveries {
 
     private final Histories histories = new Histories();
     private final TreeSet<PeerId> accepting = new TreeSet<>();
+    private final Set<VoterSet> generations = new HashSet<>();
     private boolean parted;
     private int written;
 
@@ -70,6 +72,9 @@ final class UnsafeRecoveries {
     }
 
     void knows(PeerId peer, JointConfig members) {
+        if (members.committed().isForced()) {
+            generations.add(members.committed());
+        }
         if (!atWork || parted || members.committed().number() >= 0) {
             return;
         }
@@ -111,8 +116,8 @@ final class UnsafeRecoveries {
 
     /** Two generations whose messages cross can both yield. Every peer must then ask for the operator. */
     private boolean haveAllLostTheirVotes() {
-        return parted
-                && simulation.peers().stream()
+        return generations.size() > 1
+ && simulation.peers().stream()
                         .allMatch(peer -> peer.isUp()
                                 && peer.view().status().membership() == Membership.LEARNER
                                 && String.valueOf(peer.view().status().note()).contains("once with --accept-loss"));
