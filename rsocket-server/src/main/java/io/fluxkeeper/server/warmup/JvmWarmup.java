@@ -24,8 +24,8 @@ import java.util.function.Function;
  * code while the ensemble waits for a new leader. Runs entirely in memory, and keeps nothing.
  */
 public final class JvmWarmup {
-    /** Enough repetitions to trigger the JVM's first-tier compiler. */
-    private static final int WRITES = 200;
+    /** The writes in each of four rounds. The JVM's first-tier compiler takes a method after 256 calls. */
+    private static final int WRITES = 70;
 
     private static final int TICKS_MAX = 1_000;
     private static final int SESSION_MILLIS = 10_000;

@@ -22,8 +22,8 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class JvmWarmupTest {
-    /** Two session opens, one create, 4 × 200 writes, nine other requests, two session moves and one session close. */
-    private static final int ALL_REQUESTS = 2 + 1 + 4 * 200 + 9 + 2 + 1;
+    /** Two session opens, one create, 4 × 70 writes, nine other requests, two session moves and one session close. */
+    private static final int ALL_REQUESTS = 2 + 1 + 4 * 70 + 9 + 2 + 1;
 
     @Test
     void withZabEveryRequestIsAnsweredAlsoAfterTheLeadersDeath() {
