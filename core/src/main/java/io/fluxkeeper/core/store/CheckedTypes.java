@@ -36,7 +36,10 @@ final class CheckedTypes {
 
         @Override
         public String read(ByteBuffer buffer) {
-            return new String(readBytes(buffer), StandardCharsets.UTF_8);
+            int length = readLength(buffer);
+            int start = buffer.position();
+            buffer.position(start + length);
+            return new String(buffer.array(), buffer.arrayOffset() + start, length, StandardCharsets.UTF_8);
         }
 
         @Override
@@ -59,7 +62,9 @@ final class CheckedTypes {
 
         @Override
         public byte[] read(ByteBuffer buffer) {
-            return readBytes(buffer);
+            byte[] value = new byte[readLength(buffer)];
+            buffer.get(value);
+            return value;
         }
 
         @Override
@@ -72,15 +77,13 @@ final class CheckedTypes {
         buffer.putVarInt(bytes.length).put(bytes);
     }
 
-    private static byte[] readBytes(ByteBuffer buffer) {
+    private static int readLength(ByteBuffer buffer) {
         int length = DataUtils.readVarInt(buffer);
         if (length < 0 || length > buffer.remaining()) {
             throw new MVStoreException(
                     DataUtils.ERROR_FILE_CORRUPT,
                     "invalid key or value length " + length + " (" + buffer.remaining() + " bytes remain in the page)");
         }
-        byte[] bytes = new byte[length];
-        buffer.get(bytes);
-        return bytes;
+        return length;
     }
 }

@@ -48,6 +48,9 @@ final class StateFile extends RandomAccessStore {
      */
     private static final int CACHE_MIB = 4;
 
+    /** MVStore's smallest cache. A scan reads each page once, so cached pages only burden the garbage collector. */
+    private static final int SCAN_CACHE_MIB = 1;
+
     /**
      * The header key that marks a clean shutdown. If the key is set, MVStore removes it during the next commit and must
      * therefore rewrite the header. {@link #forceHeaderWrite} sets the key to get that effect.
@@ -80,6 +83,7 @@ final class StateFile extends RandomAccessStore {
     /** Nothing may be written while reading ahead. */
     void readAhead(boolean enabled) {
         readAhead = enabled ? new ReadAhead(file) : null;
+        setCacheSize(enabled ? SCAN_CACHE_MIB : CACHE_MIB);
     }
 
     /** Returns a read-only view, for opening a second store on the same file. */

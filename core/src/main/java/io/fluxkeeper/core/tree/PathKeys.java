@@ -15,13 +15,26 @@ final class PathKeys {
     /** Sorts after a slash and before every character of a name. */
     static final byte END = 2;
 
+    /** Translates a path's bytes. Comparing instead would cost a mispredicted branch for each slash. */
+    private static final byte[] KEY_BYTES = keyBytes();
+
     private PathKeys() {}
+
+    private static byte[] keyBytes() {
+        byte[] table = new byte[256];
+        for (int i = 0; i < table.length; i++) {
+            table[i] = (byte) i;
+        }
+        table['/'] = SLASH;
+        table[SLASH] = 0;
+        return table;
+    }
 
     /** Returns the key. The key of an invalid path equals that of no valid path. */
     static byte[] of(String path) {
         byte[] key = path.getBytes(StandardCharsets.UTF_8);
         for (int i = 0; i < key.length; i++) {
-            key[i] = key[i] == '/' ? SLASH : key[i] == SLASH ? 0 : key[i];
+            key[i] = KEY_BYTES[key[i] & 0xff];
         }
         return key;
     }
