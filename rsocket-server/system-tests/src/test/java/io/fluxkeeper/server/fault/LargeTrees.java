@@ -42,7 +42,7 @@ class LargeTrees {
     private static final int WRITES_A_SECOND = Integer.getInteger("scale.pace", 500);
 
     /** More megabytes than a leader keeps for a returning peer. */
-    private static final int MISSED_WRITES = 60;
+    private static final int MISSED_WRITES = 300;
 
     private static final Duration PATIENCE = Duration.ofMinutes(20);
 
@@ -59,7 +59,7 @@ class LargeTrees {
                 data,
                 directory.resolve("output"),
                 List.of("--id", "1", "--client", address, "--data", data.toString()));
-        configure(peer, SMALL_HEAP, "-XX:+UseSerialGC", "-Xmn64m");
+        configure(peer, SMALL_HEAP);
         peer.start();
         try {
             awaitServing(peer);
@@ -89,7 +89,7 @@ class LargeTrees {
     @Test
     void aLargeTreeStartsAndIsTransferredUnderWritesWithoutAnElection() throws Exception {
         try (ProcessEnsemble ensemble = ProcessEnsemble.prepared(directory, "--found", "1,2")) {
-            ensemble.peers.forEach(peer -> configure(peer, HEAP, "-XX:+UseG1GC"));
+            ensemble.peers.forEach(peer -> configure(peer, HEAP));
             Duration start = restoreAndStart(ensemble.peer(1));
             ensemble.peer(2).start();
             awaitServing(ensemble.peer(2));
@@ -169,10 +169,11 @@ class LargeTrees {
         }
     }
 
-    private static void configure(ServerProcess peer, String heap, String... collector) {
+    private static void configure(ServerProcess peer, String heap) {
         peer.heap(heap);
         peer.withAllCompilers();
-        peer.classesBy(List.of(collector));
+        peer.withShippedOptions();
+        peer.classesBy(List.of());
     }
 
     private static FluxkeeperClient connect(ServerProcess peer) {
