@@ -157,6 +157,7 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
                 || end != null
                 || opened && !granted
                 || inFlight.size() >= IN_FLIGHT_MAX
+                || dataBytes(request) > PipelineFormat.PAYLOAD_BYTES_MAX
                 || !addToBatch(tag, route, request)) {
             return null;
         }
@@ -166,6 +167,14 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
         Exchange<R> exchange = new Exchange<>(link, route, attempt, handler);
         inFlight.put(lastNumber, exchange);
         return exchange;
+    }
+
+    /** A lower bound of the encoded size, which saves encoding a large value only to find that it does not fit. */
+    private static int dataBytes(ClientRequest request) {
+        byte[] data = request instanceof ClientRequest.SetData set
+                ? set.data()
+                : request instanceof ClientRequest.Create create ? create.data() : null;
+        return data == null ? 0 : data.length;
     }
 
     /** Records the trace context of the request added last. */
