@@ -2,9 +2,9 @@ package io.fluxkeeper.core.journal;
 
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
+import io.fluxkeeper.core.value.Crc;
 import java.io.IOException;
 import java.util.List;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +26,7 @@ final class BatchOutput {
     /** The next chunk to append to the segment. It exceeds {@code pieceBytes} only if a single record does. */
     private final BinaryWriter chunk = new BinaryWriter(64 << 10);
 
-    private final CRC32C bodyCrc = new CRC32C();
+    private int bodyCrc;
     /** The offset of the first byte in the chunk that {@link #bodyCrc} does not cover yet. */
     private int crcOffset;
 
@@ -61,22 +61,28 @@ final class BatchOutput {
         long at = end();
         chunk.writeRaw(NO_HEADER, 0, BatchHeader.BYTES);
         crcOffset = chunk.size();
-        bodyCrc.reset();
+        bodyCrc = 0;
         if (start != null) {
             BatchBody.writeStart(chunk, start);
         }
         for (DurableRecord record : records) {
             if (chunk.size() + BatchBody.bytesMax(record) > pieceBytes) {
-                updateCrc();
+                updateCrc(chunk.size());
                 writeOut();
             }
             BatchBody.writeRecord(chunk, record);
             BatchBody.addTo(unforced, record, end());
+            if (record instanceof DurableRecord.Append append
+                    && append.entry().payload().length >= Crc.DERIVED_BYTES_MIN) {
+                int length = append.entry().payload().length; // the payload ends the record
+                updateCrc(chunk.size() - length);
+                appendCrc(append.entry().checksummed().crc32c(), length);
+            }
         }
-        updateCrc();
+        updateCrc(chunk.size());
         int bodyLength = Math.toIntExact(end() - at - BatchHeader.BYTES);
         chunk.writeRaw(PADDING, 0, BatchHeader.padded(bodyLength) - bodyLength);
-        byte[] encoded = header.encode(bodyLength, (int) bodyCrc.getValue());
+        byte[] encoded = header.encode(bodyLength, bodyCrc);
         put(at, encoded);
         return BatchHeader.crcOf(encoded);
     }
@@ -93,9 +99,13 @@ final class BatchOutput {
         return segment.position() + chunk.size();
     }
 
-    private void updateCrc() {
-        bodyCrc.update(chunk.array(), crcOffset, chunk.size() - crcOffset);
-        crcOffset = chunk.size();
+    private void updateCrc(int to) {
+        appendCrc(Crc.CASTAGNOLI.of(chunk.array(), crcOffset, to), to - crcOffset);
+    }
+
+    private void appendCrc(int crc, int length) {
+        bodyCrc = Crc.CASTAGNOLI.concat(bodyCrc, crc, length);
+        crcOffset += length;
     }
 
     private void writeOut() throws IOException {

@@ -157,7 +157,7 @@ final class Applier {
                 "cannot apply transaction %s: the state is already at zxid %s",
                 entry.zxid(),
                 context.state.applied());
-        Applied applied = context.state.apply(entry.zxid(), entry.payload());
+        Applied applied = context.state.apply(entry.zxid(), entry.checksummed());
         checkpointer.executed(entry);
         values.applied(applied.changes());
         digests.executed(entry.zxid());

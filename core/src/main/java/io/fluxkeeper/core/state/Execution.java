@@ -31,6 +31,7 @@ import io.fluxkeeper.core.tree.ReservedPaths;
 import io.fluxkeeper.core.tree.TreePlan;
 import io.fluxkeeper.core.tree.WriteAuthorizer;
 import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.value.ChecksummedBytes;
 import io.fluxkeeper.core.watch.ChangeLog;
 import io.fluxkeeper.core.znode.Identity;
 import java.util.List;
@@ -53,7 +54,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
     private final ChangeLog log;
     private final StateRows rows;
     private final Zxid zxid;
-    private final byte[] entry;
+    private final ChecksummedBytes entry;
     private final long timeMillis;
 
     /** Collects the entry's blobs; null if none of its data stays in the journal. */
@@ -90,7 +91,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
             ChangeLog log,
             StateRows rows,
             Zxid zxid,
-            byte[] entry,
+            ChecksummedBytes entry,
             long timeMillis) {
         this.tree = tree;
         this.sessions = sessions;

@@ -351,7 +351,7 @@ public final class PeerRecovery {
         ReplicatedEntry last = null;
         for (ReplicatedEntry entry : journal.entries()) {
             if (entry.zxid().isAfter(applied) && !entry.zxid().isAfter(committed)) {
-                state.apply(entry.zxid(), entry.payload());
+                state.apply(entry.zxid(), entry.checksummed());
                 last = entry;
                 if (state.dirtyBytes() > UNCOMMITTED_BYTES_MAX || state.dirtyRowCount() >= state.checkpointRowsMax()) {
                     flush(into, entry);

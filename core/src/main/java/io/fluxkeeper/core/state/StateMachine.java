@@ -30,6 +30,7 @@ import io.fluxkeeper.core.tree.Quotas;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
 import io.fluxkeeper.core.value.BlobRef;
+import io.fluxkeeper.core.value.ChecksummedBytes;
 import io.fluxkeeper.core.watch.ChangeLog;
 import io.fluxkeeper.core.znode.AccessRules;
 import io.fluxkeeper.core.znode.Acl;
@@ -121,26 +122,31 @@ public final class StateMachine {
         this.supportedVersion = supportedVersion;
     }
 
+    /** Applies a log entry whose checksum is not known yet. */
+    public Applied apply(Zxid zxid, byte[] payload) {
+        return apply(zxid, ChecksummedBytes.of(payload));
+    }
+
     /**
      * Applies the next log entry. The same state and payload give the same result on every peer. An empty payload is a
      * no-op, which consensus uses to fill a slot.
      *
      * @throws UnknownFormatException if a newer release wrote the entry; other peers apply it, so this peer must stop
      */
-    public Applied apply(Zxid zxid, byte[] payload) {
+    public Applied apply(Zxid zxid, ChecksummedBytes payload) {
         Invariant.check(zxid.isAfter(applied), "cannot apply %s: %s is already applied", zxid, applied);
         applied = zxid;
         if (initialRowsDue) {
             addInitialRows();
         }
-        if (payload.length == 0) {
+        if (payload.bytes().length == 0) {
             return execution(zxid, payload).noOp();
         }
-        boolean large = payload.length > BlobRef.LENGTH_MIN && leavesValuesInJournal();
-        EntryBlobs values = large ? new EntryBlobs(zxid) : null;
+        boolean large = payload.bytes().length > BlobRef.LENGTH_MIN && leavesValuesInJournal();
+        EntryBlobs values = large ? new EntryBlobs(zxid, payload) : null;
         Transaction transaction;
         try {
-            BinaryReader in = new BinaryReader(payload);
+            BinaryReader in = new BinaryReader(payload.bytes());
             transaction = TransactionCodec.decode(values == null ? in : in.withArrayListener(values));
             requireKnown(transaction);
         } catch (UnknownFormatException newer) {
@@ -643,7 +649,7 @@ public final class StateMachine {
         return Refused.at(applied, ErrorCode.NO_NODE, path.value(), path + " does not exist");
     }
 
-    private Execution execution(Zxid zxid, byte[] payload) {
+    private Execution execution(Zxid zxid, ChecksummedBytes payload) {
         return new Execution(tree, sessions, changes, rows, zxid, payload, lastTimeMillis);
     }
 }

@@ -147,7 +147,7 @@ final class StateSelection {
         checkValues();
         StateMeta meta = opened.meta();
         for (ReplicatedEntry entry : ReplicatedEntry.rechained(meta.chain(), saved.entries())) {
-            state.apply(entry.zxid(), entry.payload());
+            state.apply(entry.zxid(), entry.checksummed());
             meta = new StateMeta(entry.zxid(), entry.chain(), state.digest());
             opened.stage(new StateDelta(meta.applied(), meta.chain(), meta.digest(), state.takeChanges()));
         }

@@ -3,6 +3,7 @@ package io.fluxkeeper.core.tree;
 import io.fluxkeeper.core.Invariant;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.value.BlobRef;
+import io.fluxkeeper.core.value.ChecksummedBytes;
 import java.util.IdentityHashMap;
 import java.util.function.ObjIntConsumer;
 
@@ -18,10 +19,12 @@ public final class EntryBlobs implements ObjIntConsumer<byte[]> {
     private static final String SYSTEM_PREFIX = "/zookeeper/";
 
     private final Zxid zxid;
+    private final ChecksummedBytes payload;
     private final IdentityHashMap<byte[], Integer> offsets = new IdentityHashMap<>(2);
 
-    public EntryBlobs(Zxid zxid) {
+    public EntryBlobs(Zxid zxid, ChecksummedBytes payload) {
         this.zxid = zxid;
+        this.payload = payload;
     }
 
     @Override
@@ -43,6 +46,6 @@ public final class EntryBlobs implements ObjIntConsumer<byte[]> {
             return znode;
         }
         int at = Invariant.present(offsets.get(data), "the data of %s was not decoded from this log entry", path);
-        return znode.withBlobRef(BlobRef.of(zxid, at, data));
+        return znode.withBlobRef(new BlobRef(zxid.value(), at, data.length, payload.checksumOf(at, at + data.length)));
     }
 }

@@ -5,8 +5,6 @@ import io.fluxkeeper.core.binary.BinaryReader;
 import io.fluxkeeper.core.binary.BinaryWriter;
 import io.fluxkeeper.core.binary.MalformedBytesException;
 import java.util.HexFormat;
-import java.util.zip.CRC32;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,33 +27,13 @@ public record BlobRef(long zxid, int at, int length, long checksum) implements C
     public static final int BYTES = 24;
 
     public static BlobRef of(Zxid zxid, int at, byte[] value) {
-        return new BlobRef(zxid.value(), at, value.length, checksumOf(value));
-    }
-
-    /** Creates the reference to a value whose CRC32C is already known. */
-    public static BlobRef of(Zxid zxid, int at, byte[] value, int crc32c) {
-        return new BlobRef(zxid.value(), at, value.length, checksumOf(value, crc32c));
-    }
-
-    public int crc32c() {
-        return (int) (checksum >>> Integer.SIZE);
+        return new BlobRef(
+                zxid.value(), at, value.length, ChecksummedBytes.of(value).checksum());
     }
 
     /** Whether the value matches this reference's length and checksum. */
     public boolean matches(byte[] value) {
-        return value.length == length && checksumOf(value) == checksum;
-    }
-
-    private static long checksumOf(byte[] value) {
-        CRC32C high = new CRC32C();
-        high.update(value, 0, value.length);
-        return checksumOf(value, (int) high.getValue());
-    }
-
-    private static long checksumOf(byte[] value, int crc32c) {
-        CRC32 low = new CRC32();
-        low.update(value, 0, value.length);
-        return (long) crc32c << Integer.SIZE | low.getValue();
+        return value.length == length && ChecksummedBytes.of(value).checksum() == checksum;
     }
 
     public BinaryWriter writeTo(BinaryWriter out) {

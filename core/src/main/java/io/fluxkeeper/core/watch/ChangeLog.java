@@ -10,6 +10,7 @@ import io.fluxkeeper.core.protocol.ChangePosition;
 import io.fluxkeeper.core.tree.Change;
 import io.fluxkeeper.core.tree.ChangeType;
 import io.fluxkeeper.core.tree.Znode;
+import io.fluxkeeper.core.value.ChecksummedBytes;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -155,7 +156,7 @@ public final class ChangeLog {
      * @param entry the logged request, from which the {@link HistoryHash} is computed; null before
      *     {@link io.fluxkeeper.core.SemanticsVersion#HISTORY_IN_CHANGES}
      */
-    public void append(Zxid zxid, byte @Nullable [] entry, List<Change> changes, Hash hash, Sink sink) {
+    public void append(Zxid zxid, @Nullable ChecksummedBytes entry, List<Change> changes, Hash hash, Sink sink) {
         Invariant.check(zxid.isAfter(last), "cannot append zxid %s: the change log is already at %s", zxid, last);
         // All peers must store the same hash, so it may depend only on the newest block. Every peer has that block,
         // whereas the older blocks may have been evicted.
@@ -449,7 +450,8 @@ public final class ChangeLog {
     }
 
     /** The history hash after the last transaction; null if unknown. */
-    @Nullable Integer history() {
+    @Nullable
+    Integer history() {
         return HistoryHash.toWire(history);
     }
 
@@ -459,13 +461,15 @@ public final class ChangeLog {
     }
 
     /** Returns the block with the last change at or before the position; null if it was evicted or never existed. */
-    @Nullable ChangeBlock blockUpTo(ChangePosition position) {
+    @Nullable
+    ChangeBlock blockUpTo(ChangePosition position) {
         Map.Entry<Zxid, ChangeBlock> at = blocks.floorEntry(position.zxid());
         return at == null ? null : at.getValue();
     }
 
     /** Returns the block with the first change after the position; null if there is no such change yet. */
-    @Nullable ChangeBlock blockAfter(ChangePosition position) {
+    @Nullable
+    ChangeBlock blockAfter(ChangePosition position) {
         Map.Entry<Zxid, ChangeBlock> at = blocks.floorEntry(position.zxid());
         if (at == null) {
             at = blocks.firstEntry();
@@ -481,12 +485,14 @@ public final class ChangeLog {
     }
 
     /** The first transaction in the log; null if the log is empty. */
-    @Nullable Zxid first() {
+    @Nullable
+    Zxid first() {
         return blocks.isEmpty() ? null : blocks.firstKey();
     }
 
     /** Returns null if the block has been dropped from the log. */
-    @Nullable ChangeBlock block(String key) {
+    @Nullable
+    ChangeBlock block(String key) {
         return blocks.get(new Zxid(HexFormat.fromHexDigitsToLong(key)));
     }
 }

@@ -3,6 +3,7 @@ package io.fluxkeeper.core.watch;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.log.ChainHash;
 import io.fluxkeeper.core.tree.Change;
+import io.fluxkeeper.core.value.ChecksummedBytes;
 import io.fluxkeeper.core.znode.Stat;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -35,7 +36,7 @@ final class HistoryHash {
      *
      * @param entry the log entry of the transaction
      */
-    static int after(int before, Zxid zxid, byte[] entry) {
+    static int after(int before, Zxid zxid, ChecksummedBytes entry) {
         return folded(ChainHash.extend(before, zxid, entry));
     }
 

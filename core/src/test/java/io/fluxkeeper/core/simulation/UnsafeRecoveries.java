@@ -1,12 +1,12 @@
 package io.fluxkeeper.core.simulation;
 
-import io.fluxkeeper.core.consensus.membership.VoterSet;
 import io.fluxkeeper.core.PeerId;
 import io.fluxkeeper.core.consensus.Effect;
 import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
+import io.fluxkeeper.core.consensus.membership.VoterSet;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -117,7 +117,7 @@ final class UnsafeRecoveries {
     /** Two generations whose messages cross can both yield. Every peer must then ask for the operator. */
     private boolean haveAllLostTheirVotes() {
         return generations.size() > 1
- && simulation.peers().stream()
+                && simulation.peers().stream()
                         .allMatch(peer -> peer.isUp()
                                 && peer.view().status().membership() == Membership.LEARNER
                                 && String.valueOf(peer.view().status().note()).contains("once with --accept-loss"));

@@ -17,6 +17,7 @@ import io.fluxkeeper.core.session.LiveSession;
 import io.fluxkeeper.core.session.Session;
 import io.fluxkeeper.core.session.SessionTable;
 import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.value.ChecksummedBytes;
 import io.fluxkeeper.core.watch.ChangeLog;
 import java.util.Arrays;
 import java.util.List;
@@ -94,7 +95,7 @@ class InternalErrorsTest {
     }
 
     private Applied run(Zxid zxid, Transaction.Body body) {
-        return new Execution(tree, sessions, log, rows, zxid, new byte[0], 0)
+        return new Execution(tree, sessions, log, rows, zxid, ChecksummedBytes.of(new byte[0]), 0)
                 .run(StateHarness.transaction(0, body), null);
     }
 }

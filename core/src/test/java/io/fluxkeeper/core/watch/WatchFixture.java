@@ -18,6 +18,7 @@ import io.fluxkeeper.core.tree.ChangeType;
 import io.fluxkeeper.core.tree.TreePlan;
 import io.fluxkeeper.core.tree.Znode;
 import io.fluxkeeper.core.tree.ZnodeTree;
+import io.fluxkeeper.core.value.ChecksummedBytes;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.Stat;
@@ -51,7 +52,8 @@ final class WatchFixture implements WatchOutput, ChangeLog.Sink {
     final Map<Long, Integer> histories = new HashMap<>();
 
     /** The zxid that the service has reached; null if it is not ahead of this peer. */
-    @Nullable Zxid serviceIsAt;
+    @Nullable
+    Zxid serviceIsAt;
 
     final Map<Long, Refused> ended = new HashMap<>();
     final Set<Long> closed = new LinkedHashSet<>();
@@ -287,7 +289,7 @@ final class WatchFixture implements WatchOutput, ChangeLog.Sink {
     }
 
     private void happened(Zxid zxid, List<Change> changes) {
-        log.append(zxid, saysHistory ? entryOf(changes) : null, changes, NO_HASH, this);
+        log.append(zxid, saysHistory ? ChecksummedBytes.of(entryOf(changes)) : null, changes, NO_HASH, this);
         watches.applied(zxid, changes);
     }
 

@@ -1,7 +1,8 @@
 package io.fluxkeeper.core.consensus.log;
 
 import io.fluxkeeper.core.Zxid;
-import java.util.zip.CRC32C;
+import io.fluxkeeper.core.value.ChecksummedBytes;
+import io.fluxkeeper.core.value.Crc;
 
 /**
  * A running hash that links each log entry to all earlier ones. It detects divergence and corruption, but is not
@@ -14,16 +15,14 @@ public final class ChainHash {
     private ChainHash() {}
 
     public static long extend(long previousChain, Zxid zxid, byte[] payload) {
-        return extend(previousChain, zxid, payload.length, crcOf(payload));
+        return extend(previousChain, zxid, payload.length, Crc.CASTAGNOLI.of(payload, 0, payload.length));
     }
 
-    static int crcOf(byte[] payload) {
-        CRC32C crc = new CRC32C();
-        crc.update(payload, 0, payload.length);
-        return (int) crc.getValue();
+    public static long extend(long previousChain, Zxid zxid, ChecksummedBytes payload) {
+        return extend(previousChain, zxid, payload.bytes().length, payload.crc32c());
     }
 
-    static long extend(long previousChain, Zxid zxid, int payloadLength, int payloadCrc) {
+    private static long extend(long previousChain, Zxid zxid, int payloadLength, int payloadCrc) {
         long content = Integer.toUnsignedLong(payloadCrc) | (long) payloadLength << 32;
         return mix(mix(previousChain ^ 0x9e3779b97f4a7c15L) + mix(zxid.value() ^ content * 0xff51afd7ed558ccdL));
     }

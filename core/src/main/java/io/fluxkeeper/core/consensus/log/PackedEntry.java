@@ -34,7 +34,8 @@ record PackedEntry(
     static void write(ReplicatedEntry entry, boolean asBlobRef, BinaryWriter out) {
         out.writeLong(entry.zxid().value()).writeLong(entry.chain());
         if (asBlobRef) {
-            BlobRef.of(entry.zxid(), 0, entry.payload(), entry.payloadCrc()).writeTo(out.writeInt(BlobRef.MARK));
+            new BlobRef(entry.zxid().value(), 0, entry.payload().length, entry.checksum())
+                    .writeTo(out.writeInt(BlobRef.MARK));
         } else {
             out.writeBytes(entry.payload());
         }
@@ -66,6 +67,6 @@ record PackedEntry(
         // A blob's array may not be filled yet, so its checksum must come from the reference.
         return name == null
                 ? new ReplicatedEntry(zxid, previous, Arrays.copyOfRange(block, at, at + length), chain)
-                : new ReplicatedEntry(zxid, previous, journal.bytesOf(name), chain, name.crc32c());
+                : new ReplicatedEntry(zxid, previous, journal.bytesOf(name), chain, name.checksum());
     }
 }

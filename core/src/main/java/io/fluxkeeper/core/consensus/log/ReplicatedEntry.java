@@ -1,6 +1,7 @@
 package io.fluxkeeper.core.consensus.log;
 
 import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.value.ChecksummedBytes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -12,19 +13,22 @@ import java.util.List;
  * @param previous the zxid of the preceding entry
  * @param payload opaque to consensus; must not be modified
  * @param chain a hash of the previous chain hash, the zxid and the payload; equal hashes mean equal logs
- * @param payloadCrc the payload's CRC32C. It is computed when the entry is created or decoded, so that the checks of
- *     the chain need not read the payload again
+ * @param checksum the payload's {@link ChecksummedBytes#checksum}, computed when the entry is created or decoded
  */
-public record ReplicatedEntry(Zxid zxid, Zxid previous, byte[] payload, long chain, int payloadCrc) {
+public record ReplicatedEntry(Zxid zxid, Zxid previous, byte[] payload, long chain, long checksum) {
 
     public ReplicatedEntry(Zxid zxid, Zxid previous, byte[] payload, long chain) {
-        this(zxid, previous, payload, chain, ChainHash.crcOf(payload));
+        this(zxid, previous, payload, chain, ChecksummedBytes.of(payload).checksum());
+    }
+
+    public ChecksummedBytes checksummed() {
+        return new ChecksummedBytes(payload, checksum);
     }
     /** Creates the entry that follows the one with zxid {@code previous} and chain hash {@code previousChain}. */
     public static ReplicatedEntry after(Zxid previous, long previousChain, Zxid zxid, byte[] payload) {
-        int crc = ChainHash.crcOf(payload);
+        ChecksummedBytes checked = ChecksummedBytes.of(payload);
         return new ReplicatedEntry(
-                zxid, previous, payload, ChainHash.extend(previousChain, zxid, payload.length, crc), crc);
+                zxid, previous, payload, ChainHash.extend(previousChain, zxid, checked), checked.checksum());
     }
 
     /** Copies consecutive entries, recomputing their chain hashes starting from {@code previousChain}. */
@@ -41,8 +45,7 @@ public record ReplicatedEntry(Zxid zxid, Zxid previous, byte[] payload, long cha
 
     /** Whether this entry directly follows the given one, and its chain hash is correct. */
     public boolean isChainedTo(Zxid previousZxid, long previousChain) {
-        return previous.equals(previousZxid)
-                && chain == ChainHash.extend(previousChain, zxid, payload.length, payloadCrc);
+        return previous.equals(previousZxid) && chain == ChainHash.extend(previousChain, zxid, checksummed());
     }
 
     /** The approximate size in bytes, in memory and on the wire. */

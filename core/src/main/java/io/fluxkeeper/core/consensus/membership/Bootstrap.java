@@ -136,9 +136,12 @@ public final class Bootstrap {
     }
 
     private String bootstrapCondition() {
-        List<PeerId> silent = ensemble.others().stream().filter(peer -> !heard.containsKey(peer)).toList();
+        List<PeerId> silent = ensemble.others().stream()
+                .filter(peer -> !heard.containsKey(peer))
+                .toList();
         if (!waited && !silent.isEmpty() && heard.keySet().containsAll(otherFounders)) {
-            return "bootstrap starts after a timeout, unless one of these peers reports an existing ensemble: " + joinIds(silent);
+            return "bootstrap starts after a timeout, unless one of these peers reports an existing ensemble: "
+                    + joinIds(silent);
         }
         return "bootstrap starts when peers " + joinIds(founders) + " are all up"
                 + missingFounders(heard::containsKey, "waiting for: ");
