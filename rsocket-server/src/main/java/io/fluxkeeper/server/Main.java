@@ -52,6 +52,12 @@ public final class Main {
     private static final String LEAK_DETECTION = "io.netty.leakDetection.level";
 
     /**
+     * The smallest heap with which Netty pools large buffers. By default, it allocates and clears each one anew with a
+     * heap of up to 512 MiB.
+     */
+    private static final long POOLING_HEAP_MIN = 384L << 20;
+
+    /**
      * Time added to the shutdown timeout for closing files and sockets. After that, the process exits even if the peer
      * has not stopped.
      */
@@ -87,6 +93,7 @@ public final class Main {
         setPropertyIfAbsent(ProcessLogging.CONFIGURATION_FILE, "fluxkeeper-logback.xml");
         setPropertyIfAbsent(LEAK_DETECTION, "disabled");
         setPropertyIfAbsent("io.netty.jfr.enabled", "false"); // its event classes cannot be archived
+        setPropertyIfAbsent("io.netty.allocator.lowMemory", Boolean.toString(Runtime.getRuntime().maxMemory() < POOLING_HEAP_MIN));
         HeapExhausted.installHandler();
     }
 
