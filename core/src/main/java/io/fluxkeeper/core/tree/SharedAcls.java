@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps one reference-counted copy of each ACL, under a number that packed znodes store instead of the ACL. */
@@ -92,10 +91,36 @@ final class SharedAcls {
         return id == OPEN ? null : shared(id).acl;
     }
 
-    /** Returns the current ACLs by id, other than {@link #OPEN}, for use on any thread. */
-    IntFunction<List<Acl>> snapshot() {
-        List<@Nullable Shared> copy = new ArrayList<>(byId);
-        return id -> Objects.requireNonNull(copy.get(id - 1)).acl;
+    Snapshot snapshot() {
+        return new Snapshot(new ArrayList<>(byId), heapBytes);
+    }
+
+    /** The ACLs at one moment. */
+    static final class Snapshot {
+        private final List<@Nullable Shared> byId;
+        private final long listBytes;
+
+        /** The heap that the snapshot retains if the tree releases all of its ACLs. */
+        final long heapBytes;
+
+        private Snapshot(List<@Nullable Shared> byId, long aclBytes) {
+            this.byId = byId;
+            this.listBytes = (long) Integer.BYTES * byId.size();
+            this.heapBytes = listBytes + aclBytes;
+        }
+
+        /** Returns an ACL other than {@link SharedAcls#OPEN}, on any thread. */
+        List<Acl> get(int id) {
+            return Objects.requireNonNull(byId.get(id - 1)).acl;
+        }
+
+        long retainedBytes() {
+            long bytes = listBytes;
+            for (Shared shared : byId) {
+                bytes += shared != null && shared.references == 0 ? heapBytes(shared.acl) : 0;
+            }
+            return bytes;
+        }
     }
 
     private static String encode(List<Acl> acl) {

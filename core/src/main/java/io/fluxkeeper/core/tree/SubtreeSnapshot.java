@@ -2,12 +2,13 @@ package io.fluxkeeper.core.tree;
 
 import io.fluxkeeper.core.znode.Acl;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
-import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -15,23 +16,27 @@ import java.util.function.Predicate;
  * copy-on-write, so taking it reads no records.
  *
  * @param results scans the snapshot; each element takes about one page of work
- * @param heapBytes the heap that the snapshot retains if the tree replaces all of its pages
+ * @param heapBytes the heap that the snapshot retains if the tree replaces all of its pages and ACLs
+ * @param retainedBytes measures how much of that the tree has replaced so far; only for the tree's thread
  */
-public record SubtreeSnapshot<T>(Iterable<T> results, long heapBytes) {
+public record SubtreeSnapshot<T>(Iterable<T> results, long heapBytes, LongSupplier retainedBytes) {
 
     static SubtreeSnapshot<String> childNames(ZnodeMap znodes, String path) {
         Range range = Range.below(znodes.pages(), path, true);
-        return new SubtreeSnapshot<>(() -> new Names(range), range.heapBytes);
+        return new SubtreeSnapshot<>(() -> new Names(range), range.heapBytes, range::retainedBytes);
     }
 
     static SubtreeSnapshot<Integer> descendants(ZnodeMap znodes, String path, Predicate<List<Acl>> readable) {
         Range range = Range.below(znodes.pages(), path, false);
-        IntFunction<List<Acl>> acls = znodes.acls().snapshot();
-        return new SubtreeSnapshot<>(() -> new Counts(range, id -> readable.test(acls.apply(id))), range.heapBytes);
+        SharedAcls.Snapshot acls = znodes.acls().snapshot();
+        return new SubtreeSnapshot<>(
+                () -> new Counts(range, id -> readable.test(acls.get(id))),
+                range.heapBytes + acls.heapBytes,
+                () -> range.retainedBytes() + acls.retainedBytes());
     }
 
-    /** A chain of page snapshots for the keys that start with the prefix. */
-    private record Range(Page first, byte[] prefix, byte[] end, long heapBytes) {
+    /** A chain of page snapshots for the keys that start with the prefix, and the tree's pages that they copy. */
+    private record Range(Page first, List<Page> originals, byte[] prefix, byte[] end, long heapBytes) {
 
         /** @param childrenOnly whether to skip the pages that lie entirely below one child */
         static Range below(Pages pages, String path, boolean childrenOnly) {
@@ -40,6 +45,7 @@ public record SubtreeSnapshot<T>(Iterable<T> results, long heapBytes) {
             Page page = pages.pageOf(prefix);
             Page first = page.snapshot();
             Page last = first;
+            List<Page> originals = new ArrayList<>(List.of(page));
             long heapBytes = Pages.heapBytesOf(first);
             for (page = page.next; page != null && Arrays.compareUnsigned(page.low, end) < 0; page = page.next) {
                 int slash = childrenOnly ? PathKeys.indexOfSlash(page.low, prefix.length, page.low.length) : -1;
@@ -49,9 +55,19 @@ public record SubtreeSnapshot<T>(Iterable<T> results, long heapBytes) {
                 Page copy = page.snapshot();
                 last.next = copy;
                 last = copy;
+                originals.add(page);
                 heapBytes += Pages.heapBytesOf(copy);
             }
-            return new Range(first, prefix, end, heapBytes);
+            return new Range(first, originals, prefix, end, heapBytes);
+        }
+
+        long retainedBytes() {
+            long bytes = 0;
+            Iterator<Page> original = originals.iterator();
+            for (Page copy = first; copy != null; copy = copy.next) {
+                bytes += copy.bytes == original.next().bytes ? 0 : Pages.heapBytesOf(copy);
+            }
+            return bytes;
         }
 
         PageCursor firstDescendant() {

@@ -97,7 +97,7 @@ public sealed interface Condition {
         public Version {
             require(path, "path");
             require(version, "version");
-            if (version < 0) {
+            if (version == Operation.ANY_VERSION) { // the peer checks lower ones, as for an operation
                 throw new IllegalArgumentException(
                         "the znode version in a condition must be 0 or more, not " + version);
             }

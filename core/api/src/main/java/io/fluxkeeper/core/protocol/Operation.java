@@ -29,7 +29,7 @@ public sealed interface Operation {
 
     /**
      * An expected version that matches any version. Lower ones require
-     * {@link io.fluxkeeper.core.SemanticsVersion#NEGATIVE_VERSIONS}.
+     * {@link io.fluxkeeper.core.SemanticsVersion#NEGATIVE_VERSIONS}, and a znode whose version is negative.
      */
     int ANY_VERSION = -1;
 

@@ -10,6 +10,7 @@ import io.fluxkeeper.core.znode.WithData;
 import io.fluxkeeper.core.znode.ZnodeData;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A reply to a client. The replying peer had applied every transaction up to {@link #zxid}. */
@@ -238,13 +239,18 @@ public sealed interface ServerReply {
      * A reply that is too costly to compute at once. The host computes it piece by piece, from a snapshot. Its
      * {@link #readBytes} is the memory that the snapshot may retain.
      */
-    sealed interface Streamed extends ForZooKeeper {}
+    sealed interface Streamed extends ForZooKeeper {
+        /** Measures the memory that the snapshot no longer shares with the tree. Only for the replica thread. */
+        LongSupplier retainedBytes();
+    }
 
     /** @param stat the parent's stat */
-    record StreamedNames(Zxid zxid, Iterable<String> names, Stat stat, long readBytes) implements Streamed {}
+    record StreamedNames(Zxid zxid, Iterable<String> names, Stat stat, long readBytes, LongSupplier retainedBytes)
+            implements Streamed {}
 
     /** @param parts add up to the number of descendants */
-    record StreamedCount(Zxid zxid, Iterable<Integer> parts, long readBytes) implements Streamed {}
+    record StreamedCount(Zxid zxid, Iterable<Integer> parts, long readBytes, LongSupplier retainedBytes)
+            implements Streamed {}
 
     record Paths(Zxid zxid, List<String> paths) implements ForZooKeeper {
         @Override

@@ -13,4 +13,9 @@ public interface Caller {
 
     /** The client's authenticated identities. */
     List<Identity> identities();
+
+    /** Whether the client expects ZooKeeper's errors where the native API has others. */
+    default boolean isZooKeeperClient() {
+        return false;
+    }
 }

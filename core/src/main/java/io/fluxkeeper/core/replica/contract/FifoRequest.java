@@ -47,7 +47,7 @@ public sealed interface FifoRequest {
         void onLocal(P pending, LocalRequest request);
     }
 
-    /** A request that goes through the log. It is submitted on arrival and answered once it is applied. */
+    /** A request that goes through the log. It is answered once it is applied. */
     sealed interface Logged extends FifoRequest {
         <P> void submittedBy(Submitter<P> submitter, P pending);
 

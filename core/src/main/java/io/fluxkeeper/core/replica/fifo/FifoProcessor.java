@@ -40,6 +40,9 @@ import java.util.function.Predicate;
  * and is submitted on arrival, which keeps the pipeline full. A read runs once all earlier requests are answered, in
  * the same step that applied the preceding write. Replies are sent only from the head of the queue.
  *
+ * <p>A read must not see a later write, so it cannot wait for the response budget once such a write is submitted. A
+ * write is therefore deferred until each read before it is answered or has reserved memory for its response.
+ *
  * <p>ZooKeeper's protocol has no "try again later" error. A write that meets back-pressure is therefore resubmitted on
  * every tick, in order and with the same cxid. A connection that can no longer be served is closed, and its client
  * moves to another peer.
@@ -59,6 +62,9 @@ public final class FifoProcessor
 
     /** The queues that have writes to resubmit. */
     private final Set<FifoQueue> held = new LinkedHashSet<>();
+
+    /** The queues with deferred writes that have sent a reply in this batch. */
+    private final Set<FifoQueue> advanced = new LinkedHashSet<>();
 
     public FifoProcessor(
             ReplicaContext context,
@@ -155,8 +161,8 @@ public final class FifoProcessor
     @Override
     public void onConnect(QueuedRequest pending, FifoRequest.Connect request) {
         if (isOpen(pending.queue)) {
-            pending.queue.add(pending);
-            open(pending, request);
+            pending.queue.addLogged(pending);
+            admitWrites(pending.queue);
         }
     }
 
@@ -164,12 +170,8 @@ public final class FifoProcessor
     public void onLogged(QueuedRequest pending, FifoRequest.Logged request) {
         FifoQueue queue = pending.queue;
         if (checkAttached(queue)) {
-            queue.add(pending);
-            if (queue.isHeld()) {
-                hold(pending); // must not overtake the writes that are already held
-            } else {
-                request.submittedBy(this, pending);
-            }
+            queue.addLogged(pending);
+            admitWrites(queue);
         }
     }
 
@@ -197,6 +199,51 @@ public final class FifoProcessor
     }
 
     // Submission to the log, including retries.
+
+    /** Submits the deferred writes, up to the first read for which no memory can be reserved. */
+    private void admitWrites(FifoQueue queue) {
+        while (queue.hasDeferredWrites() && reserve(queue.nextToAdmit())) {
+            QueuedRequest next = queue.nextToAdmit();
+            queue.admitNext();
+            if (next.logged) {
+                submit(next);
+            }
+        }
+        if (queue.awaitsBudget && queue.hasAdmittedWrites()) {
+            advance(queue);
+        }
+    }
+
+    private boolean reserve(QueuedRequest pending) {
+        if (pending.logged) {
+            return true;
+        }
+        FifoQueue queue = pending.queue;
+        if (pending.forecastBytes < 0) {
+            FifoRequest.LocalRequest read = (FifoRequest.LocalRequest) pending.input.request();
+            pending.forecastBytes = queue.forecast.bytesOf(read, context.state, queue.identities);
+        }
+        pending.reserved = responseBudget.tryReserve(queue.connection, pending.forecastBytes);
+        return pending.reserved;
+    }
+
+    private void submit(QueuedRequest pending) {
+        if (pending.queue.isHeld()) {
+            hold(pending); // must not overtake the writes that are already held
+        } else if (!pending.queue.isEnded()) {
+            ((FifoRequest.Logged) pending.input.request()).submittedBy(this, pending);
+        }
+    }
+
+    /** Deferred writes resume here, because a reply can be sent while a transaction is still being applied. */
+    @Override
+    public void endOfBatch() {
+        while (!advanced.isEmpty()) {
+            FifoQueue queue = advanced.iterator().next();
+            advanced.remove(queue);
+            admitWrites(queue);
+        }
+    }
 
     @Override
     public void open(QueuedRequest pending, FifoRequest.Connect connect) {
@@ -294,14 +341,30 @@ public final class FifoProcessor
         FifoQueue queue = head.queue;
         if (!context.mayRead()) {
             end(queue, "this peer is not part of a quorum");
-        } else if (!responseBudget.hasCapacityFor(queue.connection)
-                && request.mayBeLarge(read -> responseBudget.mustWait(queue.connection, read))) {
+        } else if (responseBudget.hasCapacityFor(queue.connection)
+                || !request.mayBeLarge(read -> responseBudget.mustWait(queue.connection, read))) {
+            execute(head, request);
+        } else if (!queue.hasAdmittedWrites()) {
             awaitBudget(queue);
-        } else {
-            head.answer = request.answeredBy(answers, queue);
-            if (head.answer == null) {
-                end(queue, watchBudget.exhaustedMessage());
+        } else if (responseBudget.mayOverdraw() || fitsReservation(head, request)) {
+            execute(head, request);
+            if (head.answer != null) {
+                responseBudget.overdraw(queue.connection, head.answer);
             }
+        } else {
+            end(queue, "znodes grew while pipelined reads were queued, and the memory for responses is used up");
+        }
+    }
+
+    /** Uses an empty forecast, because the queue's remaining writes all come after this read. */
+    private boolean fitsReservation(QueuedRequest head, FifoRequest.LocalRequest request) {
+        return new ResponseForecast().bytesOf(request, context.state, head.queue.identities) <= head.forecastBytes;
+    }
+
+    private void execute(QueuedRequest head, FifoRequest.LocalRequest request) {
+        head.answer = request.answeredBy(answers, head.queue);
+        if (head.answer == null) {
+            end(head.queue, watchBudget.exhaustedMessage());
         }
     }
 
@@ -326,6 +389,12 @@ public final class FifoProcessor
             bySession.put(queue.session(), queue);
         }
         responseBudget.charge(queue.connection, answer);
+        if (head.reserved) {
+            responseBudget.unreserve(queue.connection, head.forecastBytes);
+        }
+        if (queue.hasDeferredWrites()) {
+            advanced.add(queue);
+        }
         reply(head, answer);
     }
 
@@ -370,13 +439,7 @@ public final class FifoProcessor
                 end(queue, "timed out waiting for the leader to accept this connection's writes");
                 continue;
             }
-            for (QueuedRequest pending : queue.takeHeld()) {
-                if (queue.isHeld()) {
-                    hold(pending); // an earlier write must still wait, so this one waits behind it
-                } else if (!queue.isEnded()) {
-                    ((FifoRequest.Logged) pending.input.request()).submittedBy(this, pending); // held ones are Logged
-                }
-            }
+            queue.takeHeld().forEach(this::submit);
         }
     }
 

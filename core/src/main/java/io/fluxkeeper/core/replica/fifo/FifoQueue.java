@@ -7,6 +7,7 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.protocol.WriteStamp;
 import io.fluxkeeper.core.replica.context.InternalReplyHandle;
 import io.fluxkeeper.core.replica.contract.Caller;
+import io.fluxkeeper.core.replica.contract.FifoRequest;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
 import io.fluxkeeper.core.replica.contract.ReplyHandle;
 import io.fluxkeeper.core.znode.Identity;
@@ -32,6 +33,15 @@ public final class FifoQueue {
         /** A write's cxid, assigned when the write is first submitted. */
         private long cxid;
 
+        /** A read's predicted response size; -1 until a later write needs it. */
+        long forecastBytes = -1;
+
+        /** Whether the response budget has reserved {@link #forecastBytes}. */
+        boolean reserved;
+
+        /** Whether the request is {@link FifoRequest.Logged}. A failing instanceof on an interface would slow reads. */
+        boolean logged;
+
         private QueuedRequest(FifoQueue queue, ReplicaInput.FifoRequested input) {
             this.queue = queue;
             this.input = input;
@@ -56,6 +66,11 @@ public final class FifoQueue {
         public List<Identity> identities() {
             return input.identities();
         }
+
+        @Override
+        public boolean isZooKeeperClient() {
+            return true;
+        }
     }
 
     final long connection;
@@ -64,6 +79,14 @@ public final class FifoQueue {
     private final BiConsumer<QueuedRequest, ServerReply> answers;
 
     private final ArrayDeque<QueuedRequest> requests = new ArrayDeque<>();
+
+    /** The tail of {@link #requests}: reads that have no reservation, and the writes that wait behind them. */
+    private final ArrayDeque<QueuedRequest> unadmitted = new ArrayDeque<>();
+
+    final ResponseForecast forecast = new ResponseForecast();
+    private int deferredWrites;
+    private int admittedWrites;
+
     private List<QueuedRequest> held = new ArrayList<>();
     private int retries;
     /** The client's authenticated identities, as of its latest request. */
@@ -92,6 +115,35 @@ public final class FifoQueue {
 
     void add(QueuedRequest pending) {
         requests.add(pending);
+        unadmitted.add(pending);
+    }
+
+    void addLogged(QueuedRequest pending) {
+        pending.logged = true;
+        deferredWrites++;
+        add(pending);
+    }
+
+    boolean hasDeferredWrites() {
+        return deferredWrites > 0;
+    }
+
+    /** Whether an unanswered write may be in the log. A read at the head of the queue must then not wait. */
+    boolean hasAdmittedWrites() {
+        return admittedWrites > 0;
+    }
+
+    QueuedRequest nextToAdmit() {
+        return unadmitted.element();
+    }
+
+    void admitNext() {
+        QueuedRequest next = unadmitted.remove();
+        if (next.logged) {
+            deferredWrites--;
+            admittedWrites++;
+            forecast.submitted(next.input.request());
+        }
     }
 
     @Nullable QueuedRequest head() {
@@ -103,6 +155,12 @@ public final class FifoQueue {
         QueuedRequest head = requests.remove();
         ServerReply answer = Invariant.present(head.answer, "cannot dequeue a client request that has no reply yet");
         retries = 0;
+        if (head.logged) {
+            admittedWrites--;
+            forecast.answered(head.input.request());
+        } else if (head.equals(unadmitted.peek())) {
+            unadmitted.remove();
+        }
         if (answer instanceof ServerReply.SessionOpened opened) {
             session = opened.session();
             lastCxid = opened.lastCxid();
@@ -172,6 +230,8 @@ public final class FifoQueue {
     void end() {
         ended = true;
         requests.clear();
+        unadmitted.clear();
+        deferredWrites = 0;
         held = new ArrayList<>();
     }
 

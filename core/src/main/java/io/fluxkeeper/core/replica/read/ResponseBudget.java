@@ -8,10 +8,11 @@ import io.fluxkeeper.core.replica.context.ReplicaContext;
 import io.fluxkeeper.core.replica.context.ReplicaProcessor;
 import io.fluxkeeper.core.replica.contract.ResponseSize;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -23,6 +24,9 @@ import java.util.Set;
  * <p>Part of the budget is a reserve ({@link FairShare}) for connections that have few unread bytes. Such a connection
  * can still get a response of a few KiB, such as the child list of a lock znode, when large responses have used up the
  * rest of the budget.
+ *
+ * <p>A ZooKeeper client's read cannot wait once a later write of that client is in the log. Such a read makes a
+ * reservation first, and its response may then overdraw the budget.
  */
 public final class ResponseBudget implements ReplicaProcessor {
     /** A connection with this many unread bytes must read some before it gets another large response. */
@@ -31,11 +35,21 @@ public final class ResponseBudget implements ReplicaProcessor {
     /** While other connections wait for the budget, a connection that reads nothing for this long is closed. */
     static final int STALL_MILLIS = 20_000;
 
+    /** Reservations and overdrafts together may take the budget divided by this number. */
+    private static final int OVERDRAFT_DIVISOR = 2;
+
+    /** One connection's reservations and unread bytes may take the budget divided by this number. */
+    private static final int CONNECTION_RESERVATION_DIVISOR = 8;
+
     private static final class ConnectionAccount {
         final long connection;
         final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
         long bytes;
         long progressTick;
+        long reserved;
+
+        /** The part of {@link #bytes} that was charged while the budget had no room. */
+        long overdraft;
 
         ConnectionAccount(long connection) {
             this.connection = connection;
@@ -62,11 +76,10 @@ public final class ResponseBudget implements ReplicaProcessor {
 
     private int waiting;
 
-    /**
-     * For a connection whose unread snapshot is larger than the whole budget: the tree's copied-on-write bytes when the
-     * snapshot was taken.
-     */
-    private final Map<ConnectionAccount, Long> oversizedSnapshots = new LinkedHashMap<>();
+    private long reserved;
+    private long overdraft;
+
+    private final List<OversizedSnapshot> oversizedSnapshots = new ArrayList<>();
 
     public ResponseBudget(ReplicaContext context, BlobLoader values) {
         this.values = values;
@@ -137,6 +150,42 @@ public final class ResponseBudget implements ReplicaProcessor {
         }
     }
 
+    /** Reserves memory for a response that will not be able to wait, if there is room. */
+    public boolean tryReserve(long connection, long size) {
+        if (size == 0) {
+            return true;
+        }
+        ConnectionAccount account = connections.get(connection);
+        long held = account == null ? 0 : account.bytes + account.reserved;
+        if (size > max / CONNECTION_RESERVATION_DIVISOR - held
+                || size > max / OVERDRAFT_DIVISOR - reserved - overdraft) {
+            return false;
+        }
+        connections.computeIfAbsent(connection, ConnectionAccount::new).reserved += size;
+        reserved += size;
+        return true;
+    }
+
+    public void unreserve(long connection, long size) {
+        ConnectionAccount account = size == 0 ? null : connections.get(connection);
+        if (account != null) {
+            account.reserved -= size;
+            reserved -= size;
+        }
+    }
+
+    /** Whether even a response that has outgrown its reservation may overdraw the budget. */
+    public boolean mayOverdraw() {
+        return overdraft < max / OVERDRAFT_DIVISOR;
+    }
+
+    /** Records that a response was built although the budget had no room. The caller must also {@link #charge} it. */
+    public void overdraw(long connection, ServerReply reply) {
+        long size = ResponseSize.counted(reply);
+        connections.computeIfAbsent(connection, ConnectionAccount::new).overdraft += size;
+        overdraft += size;
+    }
+
     private boolean waitsForOthers(ConnectionAccount account) {
         return account.bytes < CONNECTION_BYTES_MAX && !scans.isThrottled(account.connection);
     }
@@ -147,6 +196,12 @@ public final class ResponseBudget implements ReplicaProcessor {
         account.bytes += size;
         smallHoldings += account.bytes <= small ? account.bytes : 0;
         bytes += size;
+        long repaid = Math.max(0, account.overdraft - account.bytes);
+        account.overdraft -= repaid;
+        overdraft -= repaid;
+        if (account.bytes <= max && !oversizedSnapshots.isEmpty()) {
+            oversizedSnapshots.removeIf(snapshot -> snapshot.connection == account.connection);
+        }
     }
 
     /** Charges a response that is being sent to its client. */
@@ -159,8 +214,8 @@ public final class ResponseBudget implements ReplicaProcessor {
                 account.progressTick = context.tick;
             }
             add(account, size);
-            if (size > max && reply instanceof ServerReply.Streamed) {
-                oversizedSnapshots.put(account, context.state.tree().copiedOnWriteBytes());
+            if (size > max && reply instanceof ServerReply.Streamed streamed) {
+                oversizedSnapshots.add(new OversizedSnapshot(context, connection, streamed.retainedBytes()));
             }
         }
     }
@@ -193,7 +248,7 @@ public final class ResponseBudget implements ReplicaProcessor {
         }
         if (account.waiting.isEmpty()) {
             blocked.remove(account);
-            if (account.bytes == 0) {
+            if (account.bytes == 0 && account.reserved == 0) {
                 connections.remove(account.connection, account);
             }
         } else if (waitsForOthers(account)) {
@@ -207,6 +262,7 @@ public final class ResponseBudget implements ReplicaProcessor {
         if (account != null) {
             add(account, -account.bytes);
             waiting -= account.waiting.size();
+            reserved -= account.reserved;
             blocked.remove(account);
             resume();
         }
@@ -235,16 +291,11 @@ public final class ResponseBudget implements ReplicaProcessor {
 
     /** A snapshot takes memory only as writes replace its pages, so it may exceed the budget until they do. */
     private void limitRetainedPages() {
-        long copied = context.state.tree().copiedOnWriteBytes();
-        oversizedSnapshots.entrySet().removeIf(snapshot -> {
-            ConnectionAccount account = snapshot.getKey();
-            if (account.bytes <= max) {
-                return true; // the response has been read, or the connection is closed
-            }
-            boolean exceeded = copied - snapshot.getValue() > max;
+        oversizedSnapshots.removeIf(snapshot -> {
+            boolean exceeded = snapshot.retainsMoreThan(max);
             if (exceeded) {
                 context.output.closeConnection(
-                        account.connection,
+                        snapshot.connection,
                         "more than " + max + " bytes of znodes changed before the client had read its listing");
             }
             return exceeded;

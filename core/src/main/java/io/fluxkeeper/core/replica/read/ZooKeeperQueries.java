@@ -28,7 +28,7 @@ public final class ZooKeeperQueries {
     static final int COUNTED_MAX = 10_000;
 
     /** The host streams a longer listing from a snapshot. The response budget's reserve never admits such a listing. */
-    static final int LISTED_BYTES_MAX = ResponseBudget.CONNECTION_BYTES_MAX;
+    public static final int LISTED_BYTES_MAX = ResponseBudget.CONNECTION_BYTES_MAX;
 
     private ZooKeeperQueries() {}
 
@@ -41,7 +41,8 @@ public final class ZooKeeperQueries {
         String path = request.path().value();
         Znode parent = Invariant.present(state.tree().get(path), "%s has children but does not exist", path);
         SubtreeSnapshot<String> names = state.tree().snapshotChildren(path);
-        return new ServerReply.StreamedNames(state.applied(), names.results(), parent.stat(), chargeFor(names));
+        return new ServerReply.StreamedNames(
+                state.applied(), names.results(), parent.stat(), chargeFor(names), names.retainedBytes());
     }
 
     /** The minimum charge limits each connection to one snapshot at a time. */
@@ -80,7 +81,7 @@ public final class ZooKeeperQueries {
         boolean enforced = state.enforcesAcls();
         SubtreeSnapshot<Integer> parts =
                 state.tree().snapshotDescendants(path, acl -> AccessRules.allow(acl, Acl.READ, reader, enforced));
-        return new ServerReply.StreamedCount(state.applied(), parts.results(), chargeFor(parts));
+        return new ServerReply.StreamedCount(state.applied(), parts.results(), chargeFor(parts), parts.retainedBytes());
     }
 
     private static ServerReply ephemerals(StateMachine state, SessionId session, String prefix) {

@@ -14,9 +14,7 @@ final class FeatureChecks implements Operation.Handler<Integer, String> {
 
     /** Returns an error message if that semantics version does not support the operation; otherwise null. */
     static @Nullable String checkSupported(Operation operation, int version) {
-        return version < SemanticsVersion.NEGATIVE_VERSIONS && operation.version() < Operation.ANY_VERSION
-                ? check("an expected version below -1", SemanticsVersion.NEGATIVE_VERSIONS, version)
-                : operation.handledBy(INSTANCE, version);
+        return operation.handledBy(INSTANCE, version);
     }
 
     /** Returns an error message if that semantics version does not support conditional writes; otherwise null. */
@@ -69,7 +67,7 @@ final class FeatureChecks implements Operation.Handler<Integer, String> {
                 : null;
     }
 
-    private static @Nullable String check(String feature, int since, int version) {
+    static @Nullable String check(String feature, int since, int version) {
         return version >= since
                 ? null
                 : feature + " requires semantics version " + since + ", but this ensemble is at version " + version;

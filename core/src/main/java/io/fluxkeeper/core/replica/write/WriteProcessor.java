@@ -128,7 +128,8 @@ public final class WriteProcessor implements ReplicaProcessor {
             return;
         }
         WriteChecks checks = new WriteChecks(context.state, context.operators, caller.identities());
-        WriteChecks.WriteRejection why = checks.check(operations);
+        WriteChecks.WriteRejection why = NegativeVersions.check(operations, context.state, caller);
+        why = why == null ? checks.check(operations) : why;
         if (why != null) {
             refuse(caller, stamp, generation, why);
             return;
@@ -149,7 +150,8 @@ public final class WriteProcessor implements ReplicaProcessor {
             return;
         }
         WriteChecks checks = new WriteChecks(context.state, context.operators, caller.identities());
-        WriteChecks.WriteRejection why = checks.check(request);
+        WriteChecks.WriteRejection why = NegativeVersions.check(request, context.state, caller);
+        why = why == null ? checks.check(request) : why;
         if (why != null) {
             refuse(caller, stamp, generation, why);
             return;

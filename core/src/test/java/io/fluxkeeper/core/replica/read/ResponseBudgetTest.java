@@ -20,11 +20,15 @@ import io.fluxkeeper.core.znode.Acl;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Identity;
 import io.fluxkeeper.core.znode.ZnodePath;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Back-pressure: responses are produced no faster than clients consume them. */
 class ResponseBudgetTest {
@@ -325,5 +329,132 @@ class ResponseBudgetTest {
         peer.ticks(1);
         ask(1, "later", again);
         assertThat(peer.reply("later")).isInstanceOf(ServerReply.MultiDone.class);
+    }
+
+    private static FifoRequest setBig(int bytes) {
+        return new FifoRequest.Write(List.of(new Operation.SetData(BIG, new byte[bytes], -1)), false);
+    }
+
+    /** Commits and reads everything, one response at a time, and returns the versions that the reads saw. */
+    private List<Integer> versionsRead() {
+        List<Integer> versions = new ArrayList<>();
+        for (int i = 0;
+                i < peer.deliverAll().asked(ReplicaEffect.FifoReply.class).size();
+                i++) {
+            if (peer.asked(ReplicaEffect.FifoReply.class).get(i).reply() instanceof ServerReply.Data data) {
+                versions.add(data.stat().version());
+                peer.drain(new ReplicaInput.ResponsesSent(1, data.readBytes()));
+            }
+        }
+        return versions;
+    }
+
+    private long bytesAnswered() {
+        return peer.asked(ReplicaEffect.FifoReply.class).stream()
+                .mapToLong(sent -> sent.reply().readBytes())
+                .sum();
+    }
+
+    private void pipelineSetsAndGets(int pairs, int bytes) {
+        for (int i = 0; i < pairs; i++) {
+            inLine(1, "set", setBig(bytes));
+            inLine(1, "get", read(GET_BIG));
+        }
+    }
+
+    @Test
+    void waitingReadDoesNotSeeALaterWriteOfItsClient() {
+        connect(1);
+        inLine(1, "first", read(GET_BIG));
+        inLine(1, "second", read(GET_BIG));
+        inLine(1, "delete", new FifoRequest.Write(List.of(new Operation.Delete(BIG, -1)), false));
+        inLine(1, "close", new FifoRequest.Close());
+
+        assertThat(versionsRead()).containsExactly(0, 0);
+        assertThat(inLine()).endsWith("delete", "close");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 10_000})
+    void writesBetweenReadsAreSubmittedAtOnce(int bytes) {
+        peer = ReplicaHarness.withResponseBudget(16 << 20);
+        create(BIG, bytes);
+        connect(1);
+        for (int round = 0; round < 10; round++) { // leaked reservations would add up
+            peer.forgetEffects();
+            pipelineSetsAndGets(100, bytes);
+
+            assertThat(peer.proposed()).isEqualTo(100);
+            assertThat(versionsRead()).hasSize(100).doesNotHaveDuplicates();
+        }
+    }
+
+    @Test
+    void writesWaitBehindReadsOfValuesThatTheClientEnlarges() {
+        peer = ReplicaHarness.withResponseBudget(1 << 20);
+        create(BIG, 0);
+        connect(1);
+        pipelineSetsAndGets(30, 50_000);
+        peer.deliverAll();
+
+        assertThat(bytesAnswered()).isLessThan(1 << 20);
+        assertThat(versionsRead()).hasSize(30).doesNotHaveDuplicates();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8, 0", "100, 1"})
+    void readsThatAnotherClientEnlargesAreAnsweredInTimeOrNever(int reads, int closes) {
+        peer = ReplicaHarness.withResponseBudget(1 << 20);
+        create(BIG, 0);
+        connect(1);
+        connect(2);
+        inLine(2, "enlarge", setBig(100_000));
+        inLine(1, "before", new FifoRequest.Write(List.of(new Operation.Check(BIG, -1)), false));
+        for (int i = 0; i < reads; i++) {
+            inLine(1, "get", read(GET_BIG));
+        }
+        inLine(1, "after", setBig(0));
+
+        assertThat(versionsRead()).hasSizeBetween(8, 12).containsOnly(1);
+        assertThat(peer.asked(ReplicaEffect.CloseConnection.class)).hasSize(closes);
+    }
+
+    @Test
+    void listingIsNotChargedForThePagesOfAnEarlierOne() {
+        peer = ReplicaHarness.withResponseBudget(1 << 20);
+        String name = "n".repeat(4_000);
+        for (ZnodePath parent : List.of(SMALL, BIG)) {
+            create(parent, 0);
+            applyAll(300, i -> new Operation.Create(parent.child(i + name).value(), null, CreateMode.PERSISTENT, null));
+        }
+        connect(1);
+        inLine(1, "earlier", read(new ClientRequest.Children(SMALL, null, null, ReadStamp.NONE)));
+        peer.drain(new ReplicaInput.ResponsesSent(1, bytesAnswered()));
+        inLine(1, "unread", read(new ClientRequest.Children(BIG, null, null, ReadStamp.NONE)));
+        assertThat(inLine()).endsWith("unread");
+
+        applyAll(300, i -> new Operation.Delete(SMALL.child(i + name), -1));
+
+        assertThat(peer.ticks(20).asked(ReplicaEffect.CloseConnection.class)).isEmpty();
+    }
+
+    @Test
+    void streamedCountIsChargedForTheAclsThatItRetains() {
+        peer = ReplicaHarness.withResponseBudget(1 << 20);
+        create(BIG, 0);
+        applyAll(
+                ZooKeeperQueries.COUNTED_MAX + 1,
+                i -> new Operation.Create("/big/" + i, null, CreateMode.PERSISTENT, null));
+        IntFunction<List<Acl>> acl =
+                i -> List.of(Acl.OPEN, new Acl(Acl.READ, new Identity("sasl", i + "n".repeat(800))));
+        applyAll(1_000, i -> new Operation.Create("/other" + i, null, CreateMode.PERSISTENT, acl.apply(i)));
+        connect(1);
+        inLine(1, "count", new FifoRequest.LookUp(FifoRequest.Subject.DESCENDANTS, BIG.value()));
+        assertThat(bytesAnswered()).isGreaterThan(1_600_000);
+        assertThat(peer.ticks(20).asked(ReplicaEffect.CloseConnection.class)).isEmpty();
+
+        applyAll(1_000, i -> new Operation.Delete(new ZnodePath("/other" + i), -1));
+
+        assertThat(peer.ticks(20).asked(ReplicaEffect.CloseConnection.class)).hasSize(1);
     }
 }
