@@ -76,18 +76,19 @@ public final class HostResolver implements AutoCloseable {
                 .map(HostResolver::interleaveFamilies);
     }
 
-    private Mono<List<InetSocketAddress>> queryDns(InetSocketAddress host, EventLoop loop) {
-        return Mono.create(sink -> {
-            Future<List<InetSocketAddress>> answer = dns.getResolver(loop).resolveAll(host);
-            sink.onCancel(() -> answer.cancel(false));
-            answer.addListener(done -> {
-                if (answer.isSuccess()) {
-                    sink.success(answer.getNow());
-                } else {
-                    sink.error(unknown(host.getHostString(), answer.cause()));
-                }
-            });
-        });
+    /**
+     * An abandoned query runs until its own timeout: cancelling does not stop it, and makes Netty log a stack trace.
+     * The sink gets even a failure as a value, because Reactor logs an error that arrives after a cancellation.
+     */
+    Mono<List<InetSocketAddress>> queryDns(InetSocketAddress host, EventLoop loop) {
+        return Mono.<Future<List<InetSocketAddress>>>create(sink -> {
+                    Future<List<InetSocketAddress>> answer =
+                            dns.getResolver(loop).resolveAll(host);
+                    answer.addListener(done -> sink.success(answer));
+                })
+                .flatMap(answer -> answer.isSuccess()
+                        ? Mono.just(answer.getNow())
+                        : Mono.error(unknown(host.getHostString(), answer.cause())));
     }
 
     /**

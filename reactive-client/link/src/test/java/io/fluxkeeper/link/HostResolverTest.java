@@ -4,18 +4,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.channel.EventLoop;
+import io.netty.util.concurrent.Promise;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.Disposable;
+import reactor.core.publisher.Hooks;
 import reactor.netty.resources.LoopResources;
 
 /** Tests host name resolution with a temporary hosts file. No DNS server is queried. */
@@ -95,5 +102,26 @@ class HostResolverTest {
                         .toList()))
                 .extracting(each -> each.getAddress().getHostAddress())
                 .containsExactly("0:0:0:0:0:0:0:1", "127.0.0.1", "127.0.0.2");
+    }
+
+    /** Netty logs a stack trace if it cannot complete a lookup's promise, and Reactor if an error arrives too late. */
+    @Test
+    void abandonedLookupFailsSilently() throws Exception {
+        CompletableFuture<Promise<?>> query = new CompletableFuture<>();
+        Queue<Throwable> dropped = new ConcurrentLinkedQueue<>();
+        Hooks.onErrorDropped(dropped::add);
+        try (HostResolver slow = HostResolver.with(HostsFile.at(file.toFile()), new NoDns(query::complete))) {
+            Disposable lookup = slow.queryDns(InetSocketAddress.createUnresolved("peer-9", 7400), loop)
+                    .subscribe();
+            Promise<?> answer = query.get(SOON.toSeconds(), TimeUnit.SECONDS);
+            lookup.dispose();
+
+            assertThat(loop.submit(() -> answer.tryFailure(new UnknownHostException()))
+                            .get())
+                    .isTrue();
+            assertThat(dropped).isEmpty();
+        } finally {
+            Hooks.resetOnErrorDropped();
+        }
     }
 }

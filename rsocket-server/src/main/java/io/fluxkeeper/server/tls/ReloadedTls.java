@@ -4,9 +4,7 @@ import io.fluxkeeper.link.tls.ReloadingTlsContexts;
 import io.fluxkeeper.link.tls.TlsMaterial;
 import io.netty.handler.ssl.SslContext;
 import java.time.Duration;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -16,7 +14,8 @@ final class ReloadedTls implements AutoCloseable {
 
     private final ReloadingTlsContexts current;
     private final Supplier<SslContext> context;
-    private final ScheduledExecutorService thread;
+    private final Thread thread;
+    private volatile boolean closed;
 
     ReloadedTls(ReloadingTlsContexts current, Function<TlsMaterial, SslContext> build) {
         this(current, build, CHECK_INTERVAL);
@@ -25,13 +24,18 @@ final class ReloadedTls implements AutoCloseable {
     ReloadedTls(ReloadingTlsContexts current, Function<TlsMaterial, SslContext> build, Duration interval) {
         this.current = current;
         this.context = current.register(build);
-        this.thread = Executors.newSingleThreadScheduledExecutor(task -> {
-            Thread own = new Thread(task, "fluxkeeper-tls");
-            own.setDaemon(true);
-            return own;
-        });
-        long nanos = interval.toNanos();
-        var unused = thread.scheduleWithFixedDelay(current::reloadIfChanged, nanos, nanos, TimeUnit.NANOSECONDS);
+        this.thread = new Thread(() -> reloadEvery(interval), "fluxkeeper-tls");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void reloadEvery(Duration interval) {
+        while (!closed) {
+            LockSupport.parkNanos(interval.toNanos());
+            if (!closed) {
+                current.reloadIfChanged();
+            }
+        }
     }
 
     SslContext context() {
@@ -42,8 +46,10 @@ final class ReloadedTls implements AutoCloseable {
         return current;
     }
 
+    /** Runs on event loops, so it takes no lock, as shutting down an executor would. */
     @Override
     public void close() {
-        thread.shutdownNow();
+        closed = true;
+        LockSupport.unpark(thread);
     }
 }

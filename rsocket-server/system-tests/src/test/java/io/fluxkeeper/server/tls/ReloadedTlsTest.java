@@ -11,8 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 
 class ReloadedTlsTest {
     @TempDir
@@ -38,6 +41,17 @@ class ReloadedTlsTest {
 
             Files.copy(second, key, StandardCopyOption.REPLACE_EXISTING);
             await().until(() -> tls.context() != before);
+        }
+    }
+
+    /** Ports close on event loops, where BlockHound fails a wait for a lock that the reloading thread holds. */
+    @Test
+    void closeDoesNotBlock() {
+        ReloadingTlsContexts files = new ReloadingTlsContexts(new TlsFiles(null, null, null), List.of());
+        SslContext context = files.material().forClient();
+        for (int i = 0; i < 300; i++) {
+            ReloadedTls tls = new ReloadedTls(files, material -> context, Duration.ofNanos(1));
+            Mono.fromRunnable(tls::close).subscribeOn(Schedulers.parallel()).block();
         }
     }
 }
