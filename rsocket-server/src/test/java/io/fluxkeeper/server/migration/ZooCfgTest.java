@@ -272,4 +272,32 @@ class ZooCfgTest {
         assertThat(config.tls().files().keyPassword().text()).isEqualTo(password);
         assertThat(config.toString()).doesNotContain(password);
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "admin.forceHttps=true\nadmin.needClientAuth=true",
+                "metricsProvider.className=a.PrometheusMetricsProvider\nmetricsProvider.httpsPort=7443"
+            })
+    void metricsThatNeededACertificateAreNotServed(String lines) throws IOException {
+        assertThat(standalone(lines).admin()).isNull();
+    }
+
+    @Test
+    void suggestedCommandsHaveTheOptionsThatTheyNeed() throws IOException {
+        List<String> lines = converted("""
+                secureClientPort=2281
+                dataDir=/data
+                dataLogDir=/logs
+                skipACL=yes
+                server.1=zoo1:2888:3888
+                server.2=zoo2:2888:3888:observer
+                """);
+
+        assertThat(lines).anyMatch(line -> line.contains("import-zookeeper /data --logs /logs --out FILE"));
+        assertThat(lines)
+                .filteredOn(line -> line.matches(".*`fluxkeeper (settings|ensemble) .*"))
+                .hasSize(3)
+                .allMatch(line -> line.contains(" --ca FILE --cert FILE --server-name NAME`"));
+    }
 }

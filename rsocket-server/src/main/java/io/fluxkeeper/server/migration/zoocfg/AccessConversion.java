@@ -23,7 +23,8 @@ record AccessConversion(SourceSettings source, ConvertedConfig target) {
             target.set(ConfigKey.AUDIT, "on");
         }
         if (source.text("skipACL", "no").equals("yes")) {
-            target.note("skipACL", "ACLs are enforced until an operator runs `fluxkeeper settings enforceAcls=0`");
+            target.note(
+                    "skipACL", "ACLs are enforced until an operator runs " + target.command("settings enforceAcls=0"));
         }
     }
 

@@ -58,6 +58,18 @@ final class ConvertedConfig {
         }
     }
 
+    /** Formats a client command for a note, with the TLS options that the keys set so far make necessary. */
+    String command(String arguments) {
+        String certificate = isRequired(ConfigKey.TLS_CLIENT_CERTIFICATES) ? " --cert FILE" : "";
+        // The native port listens on loopback, which a certificate rarely names.
+        String tls = isRequired(ConfigKey.TLS_CLIENTS) ? " --ca FILE" + certificate + " --server-name NAME" : "";
+        return "`fluxkeeper " + arguments + tls + "`";
+    }
+
+    private boolean isRequired(ConfigKey<?> key) {
+        return values.getOrDefault(key, "").strip().equals("required");
+    }
+
     void note(String subject, String text) {
         note(subject + ": " + text);
     }

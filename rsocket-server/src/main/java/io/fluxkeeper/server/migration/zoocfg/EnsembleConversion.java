@@ -108,8 +108,8 @@ final class EnsembleConversion {
             if (server.observer()) {
                 target.note(
                         "peer " + server.id() + " was an observer",
-                        "once all peers are up, run `fluxkeeper ensemble " + server.id() + "=" + member(server)
-                                + ":observer`");
+                        "once all peers are up, run "
+                                + target.command("ensemble " + server.id() + "=" + member(server) + ":observer"));
             }
         }
     }

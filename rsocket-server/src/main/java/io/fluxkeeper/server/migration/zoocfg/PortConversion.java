@@ -105,19 +105,26 @@ record PortConversion(SourceSettings source, ConvertedConfig target) {
         String provider = source.text("metricsProvider.className", "");
         HostPort address =
                 mentioned && enabled ? admin : provider.endsWith(".PrometheusMetricsProvider") ? metrics : null;
-        List<String> restrictions = Stream.concat(
-                        Stream.of("admin.forceHttps", "admin.needClientAuth").filter(source::flag),
+        boolean httpsOnly = source.flag("admin.forceHttps");
+        List<String> certified = Stream.concat(
+                        Stream.of("admin.needClientAuth").filter(source::flag),
                         source.names("metricsProvider\\.httpsPort").stream())
                 .toList();
         if (address == null) {
             target.note("admin", "off; set it to HOST:PORT for /commands, /metrics and the console");
             return;
         }
-        if (!restrictions.isEmpty()) {
+        if (!certified.isEmpty()) { // even on loopback, local users without a certificate could read the metrics
+            target.note(
+                    String.join(", ", certified),
+                    "admin is off, because its probes and /metrics never require a client certificate;"
+                            + " if that is acceptable, set it to " + address);
+            return;
+        }
+        if (httpsOnly) {
             address = new HostPort(ServerConfig.DEFAULT_CLIENTS.host(), address.port());
             target.note(
-                    String.join(", ", restrictions),
-                    "probes and /metrics never require TLS, so admin listens only on this machine");
+                    "admin.forceHttps", "probes and /metrics never require TLS, so admin listens only on this machine");
         }
         target.set(ConfigKey.ADMIN, address);
         target.note("admin", "port " + address.port() + " serves Prometheus at /metrics, and operators at /commands");

@@ -42,8 +42,6 @@ final class RemainingKeys {
             explained(
                     "requireClientAuthScheme",
                     "ZooKeeper ignores this key and admits all clients; to require SASL, set" + " access.required"),
-            explained(
-                    "dataLogDir", "use journal.directory; pass the old dataLogDir as --logs when you import the data"),
             explained("autopurge.*", "not needed; old files are deleted automatically"),
             explained(
                     "snap* serializeLastProcessedZxid.enabled",

@@ -51,15 +51,21 @@ public final class ZooCfg {
                     "System properties can restrict access too. If ZooKeeper runs with other -D options, convert again with them");
         }
         target.set(ConfigKey.DATA, "/var/lib/fluxkeeper");
+        String logs = source.text("dataLogDir");
         target.note(
                 "data",
                 "a new, empty directory; `fluxkeeper server import-zookeeper " + source.text("dataDir", "DIR")
+                        + (logs == null ? "" : " --logs " + logs)
                         + " --out FILE` turns the old data into a backup to restore here");
+        if (logs != null) {
+            target.note("dataLogDir", "to keep the journal on its own disk, set journal.directory");
+        }
+        TlsConversion tls = new TlsConversion(source, target);
+        tls.convertClients(); // first, because the suggested commands depend on it
         EnsembleConversion ensemble = new EnsembleConversion(source, target, id);
         ensemble.convert();
         new PortConversion(source, target).convert(ensemble.clientAddress());
-        TlsConversion tls = new TlsConversion(source, target);
-        tls.convertClients();
+
         if (ensemble.hasPeerPort()) {
             tls.convertPeers();
         }
@@ -79,7 +85,8 @@ public final class ZooCfg {
         int most = source.number("maxSessionTimeout", SESSION_TICKS_MAX * tick);
         target.note(
                 "session timeouts were " + least + " to " + most + " ms",
-                "once the ensemble is up, run `fluxkeeper settings sessionTimeoutMillisMin=" + least
-                        + " sessionTimeoutMillisMax=" + most + "`");
+                "once the ensemble is up, run "
+                        + target.command(
+                                "settings sessionTimeoutMillisMin=" + least + " sessionTimeoutMillisMax=" + most));
     }
 }
