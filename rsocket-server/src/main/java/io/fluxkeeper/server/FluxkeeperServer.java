@@ -64,6 +64,11 @@ public final class FluxkeeperServer {
         return Optional.ofNullable(supervisor.current().addresses().zooKeeper());
     }
 
+    /** The address of {@code zookeeper.secureClientPort}, with the actual port; empty if disabled. */
+    public Optional<HostPort> zooKeeperSecureAddress() {
+        return Optional.ofNullable(supervisor.current().addresses().zooKeeperSecure());
+    }
+
     /** The address for WebSocket clients, with the actual port; empty if disabled. */
     public Optional<HostPort> webSocketAddress() {
         return Optional.ofNullable(supervisor.current().addresses().webSocket());

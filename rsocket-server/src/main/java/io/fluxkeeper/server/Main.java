@@ -13,7 +13,6 @@ import io.fluxkeeper.server.process.ProcessLogging;
 import io.fluxkeeper.server.process.SystemdNotifier;
 import io.fluxkeeper.server.runtime.PeerAssembly;
 import io.fluxkeeper.server.runtime.PeerComponents;
-import io.fluxkeeper.server.tool.RestoreCommand;
 import io.fluxkeeper.server.tool.Tools;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -23,8 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 
 /** The server's entry point: reads the flags and the configuration file, and runs a peer until it stops. */
@@ -40,11 +39,6 @@ public final class Main {
     /** A component failed while the peer was running; EX_SOFTWARE in sysexits.h. */
     public static final int FAILED = 70;
 
-    /**
-     * The system property that holds the log format. The Logback configuration uses its value to choose which file to
-     * include.
-     */
-    private static final String LOG_FORMAT = "fluxkeeper.log.format";
     /**
      * Netty's leak detection samples every 128th buffer by default, which costs 2% of CPU time. The server disables it;
      * the tests track every buffer.
@@ -126,27 +120,19 @@ public final class Main {
                 return printError(oneLine(failed), failed.code);
             }
         }
-        boolean restores = args.length > 0 && args[0].equals(RestoreCommand.NAME);
-        if (restores && Arrays.asList(args).contains("--help")) {
-            return run((Path) null, "--help");
-        }
-        if (restores && (args.length == 1 || args[1].startsWith("-"))) {
-            return printError(
-                    "restore needs a file: fluxkeeper server restore FILE, followed by the peer's usual flags",
-                    WRONG_CONFIGURATION);
-        }
-        return restores ? run(Path.of(args[1]), Arrays.copyOfRange(args, 2, args.length)) : run((Path) null, args);
+        return runPeer(args);
     }
 
-    /**
-     * Parses the flags, then runs the peer or restores a backup.
-     *
-     * @param backup the backup to restore into the data directory; null to run the peer
-     * @return the exit code
-     */
-    private int run(@Nullable Path backup, String... args) {
+    private int runPeer(String... args) {
         Flags flags = new Flags();
         CommandLine commandLine = new CommandLine(flags).setCaseInsensitiveEnumValuesAllowed(true);
+        // Not in Flags, because restore shares those and has the help option of all tools.
+        commandLine
+                .getCommandSpec()
+                .addOption(OptionSpec.builder("--help")
+                        .usageHelp(true)
+                        .description("Print this help.")
+                        .build());
         try {
             commandLine.parseArgs(args);
             if (commandLine.isUsageHelpRequested()) {
@@ -158,16 +144,10 @@ public final class Main {
                 return OK;
             }
             ConfigText text = flags.toText();
-            setPropertyIfAbsent(LOG_FORMAT, text.get(ConfigKey.LOG_FORMAT)); // first, so config warnings use it
+            ProcessLogging.selectFormat(text); // first, so config warnings use it
             ServerConfig config = ServerConfig.of(text);
-            if (backup == null) {
-                AuditFile.configure(text.get(ConfigKey.AUDIT), config.data());
-            }
+            AuditFile.configure(text.get(ConfigKey.AUDIT), config.data());
             ProcessLogging.reload();
-            if (backup != null) {
-                new TerminalOutput(out).println("fluxkeeper: " + new RestoreCommand(config).run(backup));
-                return OK;
-            }
             Path overridden = flags.overriddenData();
             if (overridden != null) {
                 DataOverride.check(config, overridden);
@@ -235,6 +215,8 @@ public final class Main {
         server.zooKeeperAddress()
                 // Scripts read the port from this line, so it keeps the released wording.
                 .ifPresent(address -> line.append(", those of ZooKeeper at ").append(address));
+        server.zooKeeperSecureAddress()
+                .ifPresent(address -> line.append(", with TLS at ").append(address));
         server.peerAddress().ifPresent(address -> line.append(", peers at ").append(address));
         server.adminAddress()
                 .ifPresent(address -> line.append(", administration at ").append(address));

@@ -36,6 +36,9 @@ import reactor.netty.resources.LoopResources;
 public final class AdminListener {
     private static final Logger LOG = LoggerFactory.getLogger(AdminListener.class);
 
+    /** The error for a plain request that needs TLS. The backup command recognizes it. */
+    public static final String HTTPS_REQUIRED = "this path requires https";
+
     /** The timeout for a TLS handshake, and for an idle connection. */
     private static final Duration IDLE_MAX = Duration.ofSeconds(60);
 

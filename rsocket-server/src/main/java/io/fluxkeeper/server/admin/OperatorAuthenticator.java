@@ -124,7 +124,7 @@ final class OperatorAuthenticator {
     Mono<AdminResponse> refusal(HttpServerRequest request, Identities who) {
         Channel channel = AdminListener.channelOf(request);
         if (PortTls.isMissing(channel)) {
-            return Mono.just(AdminResponse.error(HttpResponseStatus.FORBIDDEN, "this path requires https"));
+            return Mono.just(AdminResponse.error(HttpResponseStatus.FORBIDDEN, AdminListener.HTTPS_REQUIRED));
         }
         String text = tokenIn(request);
         if (text == null && PortTls.subject(channel) != null && isCrossSite(request)) {

@@ -70,13 +70,13 @@ public final class ImportZooKeeperCommand extends Tool {
     public void run(TerminalOutput console) throws IOException, InterruptedException {
         if (Files.isRegularFile(data)) {
             if (out != null) {
-                throw new IOException(data + " is a file; to write a backup, pass ZooKeeper's dataDir instead");
+                throw new UsageException(data + " is a file; to write a backup, pass ZooKeeper's dataDir instead");
             }
             zooCfg.convert(data).forEach(console::println);
             return;
         }
         if (out == null && !dryRun) {
-            throw new IOException("no output file: pass --out FILE, or use --dry-run");
+            throw new UsageException("no output file: pass --out FILE, or use --dry-run");
         }
         if (out != null) {
             AtomicNewFile.requireAbsent(out);

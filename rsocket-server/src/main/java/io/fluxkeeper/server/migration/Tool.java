@@ -16,4 +16,13 @@ public abstract class Tool {
 
     /** @throws IOException with a one-line message for the user, if the command fails */
     public abstract void run(TerminalOutput out) throws IOException, InterruptedException;
+
+    /** The arguments are wrong in a way that the parser cannot detect. */
+    public static final class UsageException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        public UsageException(String message) {
+            super(message);
+        }
+    }
 }

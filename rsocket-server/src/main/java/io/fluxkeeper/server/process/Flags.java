@@ -96,9 +96,6 @@ public final class Flags {
             description = "Peers that bootstrap a new ensemble, at least a majority, for example 1,2; default all.")
     @Nullable String found;
 
-    @Option(names = "--help", usageHelp = true, description = "Print this help.")
-    boolean help;
-
     @Option(names = "--version", versionHelp = true, description = "Print the version.")
     boolean version;
 

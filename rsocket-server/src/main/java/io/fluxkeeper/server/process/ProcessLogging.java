@@ -5,6 +5,8 @@ import ch.qos.logback.classic.util.ContextInitializer;
 import ch.qos.logback.core.joran.spi.JoranException;
 import io.fluxkeeper.server.Main;
 import io.fluxkeeper.server.config.ConfigException;
+import io.fluxkeeper.server.config.ConfigKey;
+import io.fluxkeeper.server.config.ConfigText;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.LoggerFactory;
 
@@ -12,7 +14,15 @@ import org.slf4j.LoggerFactory;
 public final class ProcessLogging {
     public static final String CONFIGURATION_FILE = "logback.configurationFile";
 
+    /** The Logback configuration uses this system property to choose which file to include. */
+    private static final String FORMAT = "fluxkeeper.log.format";
+
     private ProcessLogging() {}
+
+    /** Selects the configured log format, unless the system property is already set. */
+    public static void selectFormat(ConfigText text) {
+        System.getProperties().putIfAbsent(FORMAT, text.get(ConfigKey.LOG_FORMAT));
+    }
 
     /**
      * Reloads Logback's configuration file. Logback first loads the file when any class creates a logger, which can

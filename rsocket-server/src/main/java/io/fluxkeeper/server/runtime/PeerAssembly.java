@@ -465,11 +465,13 @@ public final class PeerAssembly implements PeerComponents {
         InetSocketAddress webSocketBound = listening.webSocketAddress();
         Mono<Void> close = listening.stop("the server is shutting down");
         HostPort zooKeeper = null;
+        HostPort zooKeeperSecure = null;
         HttpCommands commands = null;
         if (ZooKeeperPorts.isEnabled(config)) {
             ZooKeeperPort port = listenForZooKeeper(config, front, host.meters());
             commands = port.listener().commands(id -> hostOf(config, id));
             zooKeeper = port.bound().primary().address();
+            zooKeeperSecure = port.bound().secureAddress();
             close = port.bound().stopAccepting().then(close);
         }
         HostPort bound = Listening.at(config.clients().host(), listening.tcpAddress());
@@ -481,6 +483,7 @@ public final class PeerAssembly implements PeerComponents {
                 bound,
                 webSocketBound == null ? null : Listening.at(config.clients().host(), webSocketBound),
                 zooKeeper,
+                zooKeeperSecure,
                 close.doFinally(ended -> tls.close()));
     }
 

@@ -122,6 +122,7 @@ public interface PeerComponents {
      *
      * @param webSocketAddress null if WebSocket is disabled
      * @param zooKeeperAddress null if the ZooKeeper protocol is disabled
+     * @param zooKeeperSecureAddress null if the secure ZooKeeper port is disabled
      * @param close on subscription, closes the listeners, and then each connection once its output is flushed
      */
     record Clients(
@@ -129,5 +130,6 @@ public interface PeerComponents {
             HostPort address,
             @Nullable HostPort webSocketAddress,
             @Nullable HostPort zooKeeperAddress,
+            @Nullable HostPort zooKeeperSecureAddress,
             Mono<Void> close) {}
 }

@@ -228,6 +228,7 @@ public final class RunningPeer implements ReplicaListener {
                 clients.address(),
                 clients.webSocketAddress(),
                 clients.zooKeeperAddress(),
+                clients.zooKeeperSecureAddress(),
                 peers.address(),
                 adminAddress);
 
@@ -547,6 +548,7 @@ public final class RunningPeer implements ReplicaListener {
      *
      * @param webSocket null if WebSocket is disabled
      * @param zooKeeper null if the ZooKeeper port is disabled
+     * @param zooKeeperSecure null if the secure ZooKeeper port is disabled
      * @param peers null if there is no peer port
      * @param admin null if the admin port is disabled
      */
@@ -554,6 +556,7 @@ public final class RunningPeer implements ReplicaListener {
             HostPort clients,
             @Nullable HostPort webSocket,
             @Nullable HostPort zooKeeper,
+            @Nullable HostPort zooKeeperSecure,
             @Nullable HostPort peers,
             @Nullable HostPort admin) {}
 

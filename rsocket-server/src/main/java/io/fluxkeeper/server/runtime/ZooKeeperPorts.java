@@ -24,6 +24,7 @@ final class ZooKeeperPorts {
     private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperPorts.class);
 
     private final List<Bound> bound = new ArrayList<>();
+    private @Nullable HostPort secureAddress;
 
     record Bound(HostPort address, DisposableServer server) {}
 
@@ -49,9 +50,8 @@ final class ZooKeeperPorts {
                         listener,
                         new Listening.Port("ZooKeeper clients with TLS", secure),
                         beginTls(config.tls(), front, true));
-                LOG.info(
-                        "listening for ZooKeeper clients with TLS at {}",
-                        bound.get(bound.size() - 1).address());
+                secureAddress = bound.get(bound.size() - 1).address();
+                LOG.info("listening for ZooKeeper clients with TLS at {}", secureAddress);
             }
         } catch (StartException failure) {
             bound.forEach(port -> port.server().dispose());
@@ -62,6 +62,10 @@ final class ZooKeeperPorts {
     /** The port that is reported and advertised: the secure port only if there is no other. */
     Bound primary() {
         return bound.get(0);
+    }
+
+    @Nullable HostPort secureAddress() {
+        return secureAddress;
     }
 
     Mono<Void> stopAccepting() {

@@ -41,7 +41,7 @@ public final class PortTls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PortTls.class);
 
     /** The first byte of a TLS handshake record. No RSocket frame, ZooKeeper frame or HTTP request starts with it. */
-    private static final int HANDSHAKE = 0x16;
+    public static final int HANDSHAKE = 0x16;
 
     private static final String NAME = "fluxkeeper.tls";
     private static final String SSL_NAME = "fluxkeeper.ssl";

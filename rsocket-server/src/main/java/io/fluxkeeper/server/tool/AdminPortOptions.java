@@ -6,6 +6,7 @@ import io.fluxkeeper.client.options.ContextFile;
 import io.fluxkeeper.client.options.Durations;
 import io.fluxkeeper.link.tls.Password;
 import io.fluxkeeper.link.tls.TlsFiles;
+import io.fluxkeeper.server.migration.Tool;
 import io.fluxkeeper.server.tls.HostnameMatcher;
 import io.netty.handler.ssl.JdkSslContext;
 import java.io.IOException;
@@ -125,7 +126,7 @@ final class AdminPortOptions {
         TlsFiles files = tlsFiles();
         URI page = URI.create((files == null ? "http://" : "https://") + address + path);
         if (page.getPort() < 0) {
-            throw new IOException("--admin must be HOST:PORT, not " + address);
+            throw new Tool.UsageException("--admin must be HOST:PORT, not " + address);
         }
         HttpURLConnection connection = (HttpURLConnection) page.toURL().openConnection();
         connection.setConnectTimeout(Math.min(CONNECT_MILLIS_MAX, timeoutMillis));

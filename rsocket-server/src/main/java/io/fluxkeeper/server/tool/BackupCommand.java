@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.core.store.StateMeta;
+import io.fluxkeeper.server.admin.AdminListener;
 import io.fluxkeeper.server.migration.AtomicNewFile;
 import io.fluxkeeper.server.migration.Tool;
 import java.io.IOException;
@@ -69,7 +70,11 @@ final class BackupCommand extends Tool {
         try {
             admin.connect(connection);
             if (connection.getResponseCode() != HttpURLConnection.HTTP_OK) {
-                throw new IOException(admin.address() + " rejected the request: " + refusal(connection));
+                String why = refusal(connection);
+                throw new IOException(admin.address()
+                        + (why.equals(AdminListener.HTTPS_REQUIRED)
+                                ? " requires TLS; pass --ca FILE, or --tls for Java's default trust store"
+                                : " rejected the request: " + why));
             }
             try (InputStream body = connection.getInputStream();
                     OutputStream written = Files.newOutputStream(to)) {

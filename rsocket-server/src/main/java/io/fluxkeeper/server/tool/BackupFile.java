@@ -15,6 +15,9 @@ record BackupFile(Path path) implements Restoration.Source {
 
     @Override
     public StateMeta read(BackupReader.ChunkConsumer consumer) throws IOException {
+        if (Files.isDirectory(path)) {
+            throw new IOException(path + " is a directory, not a backup; pass a file written by `fluxkeeper backup`");
+        }
         if (Files.exists(path) && !Files.isRegularFile(path)) {
             throw new IOException(path + " must be a regular file: a backup is read twice, first to check it");
         }

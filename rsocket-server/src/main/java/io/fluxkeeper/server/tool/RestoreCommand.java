@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.tool;
 
+import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.core.backup.Restoration;
 import io.fluxkeeper.core.journal.DataDirectoryException;
 import io.fluxkeeper.core.journal.DiskFiles;
@@ -7,19 +8,45 @@ import io.fluxkeeper.core.journal.SplitDirectories;
 import io.fluxkeeper.core.store.MvStateStores;
 import io.fluxkeeper.core.store.StateMeta;
 import io.fluxkeeper.server.StartException;
+import io.fluxkeeper.server.config.ConfigText;
 import io.fluxkeeper.server.config.ServerConfig;
+import io.fluxkeeper.server.migration.Tool;
+import io.fluxkeeper.server.process.Flags;
+import io.fluxkeeper.server.process.ProcessLogging;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
 
 /** {@code fluxkeeper server restore FILE}: restores a backup into the data directory of a stopped peer. */
-public final class RestoreCommand {
+@Command(
+        name = "fluxkeeper server restore",
+        sortOptions = false,
+        usageHelpWidth = 120,
+        description = {
+            "Restores a backup into the empty data directory of a stopped peer.",
+            "Pass the options that the peer will start with.",
+            ""
+        },
+        footer = {"", "Exit codes: 0 done, 1 failed, 2 wrong usage or configuration."})
+public final class RestoreCommand extends Tool {
     public static final String NAME = "restore";
 
-    private final ServerConfig config;
+    @Parameters(index = "0", paramLabel = "FILE", description = "A backup, or the output of import-zookeeper.")
+    private Path backup = Path.of("");
 
-    public RestoreCommand(ServerConfig config) {
-        this.config = config;
+    @Mixin
+    private Flags flags = new Flags();
+
+    @Override
+    public void run(TerminalOutput out) {
+        ConfigText text = flags.toText();
+        ProcessLogging.selectFormat(text);
+        ServerConfig config = ServerConfig.of(text);
+        ProcessLogging.reload();
+        out.println("fluxkeeper: " + restore(config, backup));
     }
 
     /**
@@ -28,7 +55,7 @@ public final class RestoreCommand {
      * @return the message for the operator
      * @throws StartException if the restore fails
      */
-    public String run(Path file) {
+    public static String restore(ServerConfig config, Path file) {
         Restoration.Options options = new Restoration.Options(
                 config.id(), config.consensus(), System.currentTimeMillis(), new SecureRandom().nextInt());
         try {

@@ -2,7 +2,10 @@ package io.fluxkeeper.server.tool;
 
 import io.fluxkeeper.core.TerminalOutput;
 import io.fluxkeeper.link.file.FileErrors;
+import io.fluxkeeper.link.tls.TlsFileException;
 import io.fluxkeeper.server.Main;
+import io.fluxkeeper.server.StartException;
+import io.fluxkeeper.server.config.ConfigException;
 import io.fluxkeeper.server.migration.ImportZooKeeperCommand;
 import io.fluxkeeper.server.migration.Tool;
 import java.io.IOException;
@@ -26,6 +29,8 @@ public final class Tools {
             ImportZooKeeperCommand::new,
             InspectCommand.NAME,
             InspectCommand::new,
+            RestoreCommand.NAME,
+            RestoreCommand::new,
             VerifyCommand.NAME,
             VerifyCommand::new);
 
@@ -68,14 +73,20 @@ public final class Tools {
             commandLine.parseArgs(args);
             if (commandLine.isUsageHelpRequested()) {
                 commandLine.usage(out);
+            } else if (commandLine.isVersionHelpRequested()) {
+                commandLine.printVersionHelp(out);
             } else {
                 tool.run(new TerminalOutput(out));
             }
-        } catch (ParameterException wrong) {
+        } catch (ParameterException | Tool.UsageException wrong) {
             throw new FailedException(wrong.getMessage() + " (--help lists all options)", Main.WRONG_CONFIGURATION);
+        } catch (ConfigException invalid) {
+            throw new FailedException(describe(invalid), Main.WRONG_CONFIGURATION);
+        } catch (TlsFileException unusable) {
+            throw new FailedException(unusable.commandLineMessage(), Main.CANNOT_START);
         } catch (BackupCommand.NotReachedException unreachable) {
             throw new FailedException(String.valueOf(unreachable.getMessage()), Main.NOT_REACHED);
-        } catch (IOException | IllegalArgumentException cannot) {
+        } catch (IOException | IllegalArgumentException | StartException cannot) {
             throw new FailedException(describe(cannot), Main.CANNOT_START);
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();

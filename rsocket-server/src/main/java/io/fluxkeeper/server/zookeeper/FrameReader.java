@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.zookeeper;
 
 import io.fluxkeeper.server.front.PartialFrameBudget;
+import io.fluxkeeper.server.tls.PortTls;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -131,6 +132,10 @@ final class FrameReader extends ByteToMessageDecoder {
         }
         if (length < 0 || length > bytesMax) {
             in.skipBytes(in.readableBytes());
+            if (!begun && length >>> 24 == PortTls.HANDSHAKE) {
+                throw new MalformedFrameException("the client uses TLS, but this port does not;"
+                        + " connect to zookeeper.secureClientPort, or set tls.clients and zookeeper.clientPortTls");
+            }
             throw new MalformedFrameException("a frame must have 0 to " + bytesMax
                     + " bytes (zookeeper.requestBytesMax, the equivalent of jute.maxbuffer), not " + length);
         }

@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fluxkeeper.server.front.PartialFrameBudget;
 import io.netty.buffer.ByteBuf;
@@ -106,5 +107,11 @@ class FrameReaderTest {
         assertThat(told).singleElement().asString().contains("incomplete frames");
         assertThat(unfinished.counted()).isZero();
         assertThat(read()).isEmpty();
+    }
+
+    @Test
+    void tlsHandshakeIsNamedAsSuch() {
+        assertThatThrownBy(() -> channel.writeInbound(Unpooled.buffer().writeInt(0x16030301)))
+                .hasMessageContaining("the client uses TLS");
     }
 }

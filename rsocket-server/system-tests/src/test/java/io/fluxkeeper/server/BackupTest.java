@@ -136,7 +136,7 @@ class BackupTest {
         assertThatOutcomesAreShown(old.dataDirectory(), "refused: BAD_VERSION");
 
         Path data = directory.resolve("new");
-        assertThat(new RestoreCommand(config(consensus, data)).run(file)).contains("restored the state at ");
+        assertThat(RestoreCommand.restore(config(consensus, data), file)).contains("restored the state at ");
         FluxkeeperServer restored = start(consensus, data);
         try {
             restored.ready().block(SOON);
@@ -155,7 +155,7 @@ class BackupTest {
             restored.stop().block(SOON);
         }
         assertThatOutcomesAreShown(data, "no znode changed"); // read from the stored state's change log
-        assertThatThrownBy(() -> new RestoreCommand(config(consensus, data)).run(file))
+        assertThatThrownBy(() -> RestoreCommand.restore(config(consensus, data), file))
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("is not empty");
     }
@@ -221,7 +221,7 @@ class BackupTest {
             old.stop().block(SOON);
         }
         Path data = directory.resolve("new");
-        new RestoreCommand(config("zab", data)).run(file);
+        RestoreCommand.restore(config("zab", data), file);
         FluxkeeperServer restored = start("zab", data);
         try {
             restored.ready().block(SOON);
@@ -252,7 +252,7 @@ class BackupTest {
         byte[] whole = Files.readAllBytes(file);
         for (int cut : new int[] {0, 3, 17, whole.length / 2, whole.length - 1}) {
             Path part = Files.write(directory.resolve("cut"), java.util.Arrays.copyOf(whole, cut));
-            assertThatThrownBy(() -> new RestoreCommand(config("zab", directory.resolve("cut-" + cut))).run(part))
+            assertThatThrownBy(() -> RestoreCommand.restore(config("zab", directory.resolve("cut-" + cut)), part))
                     .isInstanceOf(StartException.class)
                     .hasMessageContaining("the backup is");
         }
@@ -264,7 +264,7 @@ class BackupTest {
             flipped[at] ^= 4;
             Path wrong = Files.write(directory.resolve("flipped"), flipped);
             Path into = directory.resolve("flipped-" + at);
-            assertThatThrownBy(() -> new RestoreCommand(config("zab", into)).run(wrong))
+            assertThatThrownBy(() -> RestoreCommand.restore(config("zab", into), wrong))
                     .as("byte %d of %d", at, whole.length)
                     .isInstanceOf(StartException.class);
         }
@@ -295,7 +295,7 @@ class BackupTest {
             ServerConfig first = ServerConfig.of(new ConfigText()
                     .set(ConfigKey.CLIENT, "127.0.0.1:0")
                     .set(ConfigKey.DATA, ensemble.dataDirectory(new PeerId(1)).toString()));
-            new RestoreCommand(first).run(file);
+            RestoreCommand.restore(first, file);
             for (PeerId peer : ensemble.peers()) {
                 ensemble.start(peer).block(SOON);
             }

@@ -98,6 +98,7 @@ final class FakeComponents implements PeerComponents {
                 new HostPort("127.0.0.1", 7401),
                 webSocket,
                 null,
+                null,
                 Mono.fromRunnable(() -> story.add("clients closed")));
     }
 

@@ -140,7 +140,7 @@ final class LocalMachines implements AutoCloseable {
 
     /** Restores without {@code --ensemble}, as in etcd. */
     void restore(int machine, int id, Path backup) {
-        new RestoreCommand(ServerConfig.of(config(machine, id))).run(backup);
+        RestoreCommand.restore(ServerConfig.of(config(machine, id)), backup);
     }
 
     void awaitServing(int... machines) {

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -151,10 +152,12 @@ class MainTest {
     }
 
     @Test
-    void restorePrintsThePeersHelp() {
+    void restoreHasItsOwnHelp() {
         assertThat(run(() -> parts, (server, timeout, ended) -> {}, "restore", "--help"))
                 .isZero();
-        assertThat(text(out)).contains("restore FILE", "--ensemble=ENSEMBLE");
+        assertThat(text(out))
+                .contains("Usage: fluxkeeper server restore", "--ensemble=ENSEMBLE")
+                .doesNotContain("Runs one peer");
     }
 
     @Test
@@ -221,5 +224,23 @@ class MainTest {
 
     private static String text(ByteArrayOutputStream bytes) {
         return bytes.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            import-zookeeper DIR | 2 | pass --out FILE
+            export-zookeeper DIR --dry-run | 1 | is a directory, not a backup
+            backup DIR/backup --admin no-port | 2 | --admin must be HOST:PORT
+            restore | 2 | Missing required parameter
+            restore DIR/none --id 300 | 2 | from 1 to 255
+            restore --data DIR/data DIR/none | 1 | none cannot be restored
+            """)
+    void subcommandsExplainMistakes(String line, int code, String message) {
+        String[] arguments = Stream.of(line.split(" "))
+                .map(word -> word.replace("DIR", directory.toString()))
+                .toArray(String[]::new);
+
+        assertThat(run(() -> parts, (server, timeout, ended) -> {}, arguments)).isEqualTo(code);
+        assertThat(text(err)).contains(message).hasLineCount(1);
     }
 }

@@ -48,7 +48,7 @@ public final class RestoredPeers implements AutoCloseable {
     }
 
     public void restore(int id, Path backup) {
-        new RestoreCommand(ServerConfig.of(config(id))).run(backup);
+        RestoreCommand.restore(ServerConfig.of(config(id)), backup);
     }
 
     public FluxkeeperServer start(int id) {

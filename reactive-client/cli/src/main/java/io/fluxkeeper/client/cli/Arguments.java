@@ -3,7 +3,6 @@ package io.fluxkeeper.client.cli;
 import io.fluxkeeper.client.options.Durations;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.ChangePosition;
-import io.fluxkeeper.core.protocol.Operation;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -163,14 +162,11 @@ final class Arguments {
         @Override
         public Integer convert(String text) {
             try {
-                int version = Integer.parseInt(text);
-                if (version >= Operation.ANY_VERSION) {
-                    return version;
-                }
+                return Integer.parseInt(text); // only the peer knows whether the znode's version has overflowed
             } catch (NumberFormatException notANumber) {
-                // reported below
+                throw new TypeConversionException(
+                        "a version must be a whole number, or -1 for any, not '" + text + "'");
             }
-            throw new TypeConversionException("a version must be 0 or more, or -1 for any, not '" + text + "'");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.cli;
 
 import io.fluxkeeper.client.options.Context;
+import io.fluxkeeper.link.tls.TlsFileException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -187,6 +188,9 @@ final class RootCommand extends CommandEnvironment implements AutoCloseable {
         } catch (IllegalArgumentException wrong) {
             if (spec == null) {
                 throw wrong;
+            }
+            if (wrong instanceof TlsFileException file) {
+                throw new ParameterException(spec.commandLine(), file.commandLineMessage(), wrong);
             }
             boolean isUrl = Stream.of(addresses).anyMatch(address -> address.contains("://"));
             String message = isUrl ? "an address must be HOST:PORT, without a protocol" : wrong.getMessage();

@@ -2,8 +2,16 @@ package io.fluxkeeper.client.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
 import java.util.List;
+import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -65,8 +73,8 @@ class UsageIT {
             delete -r --version 1 /a | --version=N, --recursive are mutually exclusive (specify only one) (see fluxkeeper delete --help)
             get /gr\uFFFDn | PATH: the argument has bytes that are invalid in this locale (UTF-8); set LC_ALL=C.UTF-8 (see fluxkeeper get --help)
             get C:/Git/a | PATH: a path must start with /: "C:/Git/a"; if this shell rewrites paths, set MSYS_NO_PATHCONV=1 (see fluxkeeper get --help)
-            set --version x /a b | --version: a version must be 0 or more, or -1 for any, not 'x' (see fluxkeeper set --help)
-            delete --version -2 /a | --version: a version must be 0 or more, or -1 for any, not '-2' (see fluxkeeper delete --help)
+            set --version x /a b | --version: a version must be a whole number, or -1 for any, not 'x' (see fluxkeeper set --help)
+            delete --version 1.5 /a | --version: a version must be a whole number, or -1 for any, not '1.5' (see fluxkeeper delete --help)
             watch --count 0 /a | --count: a count must be 1 or more, not '0' (see fluxkeeper watch --help)
             observe --depth x /a | --depth: a depth must be 0 or more, not 'x' (see fluxkeeper observe --help)
             watch --from 4-17 /a | --from: a zxid must be EPOCH:COUNTER, such as 4:17, or a number, not '4-17' (see fluxkeeper watch --help)
@@ -223,5 +231,26 @@ class UsageIT {
                         .getSubcommands()
                         .keySet())
                 .isSorted();
+    }
+
+    @Test
+    void lockedKeyStoreNamesThePasswordVariables(@TempDir Path directory) throws Exception {
+        Path file = directory.resolve("client.p12");
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        store.setKeyEntry("key", new SecretKeySpec(new byte[16], "AES"), "secret".toCharArray(), null);
+        try (OutputStream out = Files.newOutputStream(file)) {
+            store.store(out, "secret".toCharArray());
+        }
+
+        CliResult run;
+        try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            run = CliResult.of("-c", "127.0.0.1:" + peer.getLocalPort(), "--cert", file.toString(), "get", "/a");
+        }
+
+        assertThat(run.err())
+                .contains("password is missing", "FLUXKEEPER_KEY_PASSWORD")
+                .doesNotContain("--connect");
+        assertThat(run.code()).isEqualTo(Cli.USAGE);
     }
 }

@@ -113,7 +113,7 @@ final class KeyStoreFile {
         return new TlsFileException(
                 file,
                 locked
-                        ? "cannot be opened: the password is missing or wrong"
+                        ? "cannot be opened: " + TlsFileException.WRONG_PASSWORD
                         : "is damaged, or is not a PEM, PKCS#12 or JKS file",
                 failure);
     }

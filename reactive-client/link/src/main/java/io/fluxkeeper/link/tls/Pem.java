@@ -90,7 +90,7 @@ final class Pem {
         } catch (IOException | GeneralSecurityException failure) {
             throw new TlsFileException(
                     file,
-                    "is encrypted, and the password is missing or wrong, or the cipher is not supported;"
+                    "is encrypted, and " + TlsFileException.WRONG_PASSWORD + ", or the cipher is not supported;"
                             + " set the password, or decrypt the key with openssl pkey",
                     failure);
         }

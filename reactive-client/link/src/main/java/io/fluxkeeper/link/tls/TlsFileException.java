@@ -7,7 +7,17 @@ import org.jspecify.annotations.Nullable;
 public final class TlsFileException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 
+    static final String WRONG_PASSWORD = "the password is missing or wrong";
+
     TlsFileException(Path file, String why, @Nullable Throwable cause) {
         super(file + " " + why, cause);
+    }
+
+    /** The message for users of commands, which read the passwords from environment variables. */
+    public String commandLineMessage() {
+        String message = String.valueOf(getMessage());
+        return message.contains(WRONG_PASSWORD)
+                ? message + "; set FLUXKEEPER_KEY_PASSWORD for --cert and --key, or FLUXKEEPER_CA_PASSWORD for --ca"
+                : message;
     }
 }

@@ -87,7 +87,7 @@ class CertificatesIT extends Installation {
                 .launch()
                 .awaitListening();
 
-        assertThat(peer.standardOutput()).contains("ZooKeeper at " + plain);
+        assertThat(peer.standardOutput()).contains("ZooKeeper at " + plain + ", with TLS at " + secure);
         assertThat(plainAnswer(plain)).isEqualTo("imok");
         assertThat(plainAnswer(secure)).contains("requires TLS");
         assertThat(new TlsTestClient(ca, valid).isAnswered(secure, TLS_1_2, RUOK))

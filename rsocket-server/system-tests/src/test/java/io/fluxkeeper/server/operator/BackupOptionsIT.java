@@ -117,4 +117,9 @@ class BackupOptionsIT {
 
         assertThat(backUp(Map.of(), "--help")).contains(global);
     }
+
+    @Test
+    void suggestsTlsOptionsAtATlsPort() throws Exception {
+        assertThat(backUp(Map.of())).contains("requires TLS", "--ca FILE");
+    }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fluxkeeper.server.FluxkeeperServer;
 import io.fluxkeeper.server.Main;
 import io.fluxkeeper.server.config.ConfigKey;
+import io.fluxkeeper.server.operator.CommandLines;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.apache.zookeeper.txn.TxnHeader;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -75,5 +77,14 @@ class EdgeComparisonTest {
     @MethodSource("scenarios")
     void clientsSeeTheSameResultsAsWithZooKeeper(Scenario scenario) {
         ComparisonTest.compare(scenario, real, ours);
+    }
+
+    @Test
+    void nativeClientsCanExpectAnImportedNegativeVersion() {
+        CommandLines cli = new CommandLines(ours.clientAddress().toString());
+
+        assertThat(cli.run("set", "--version", "-9", "/native", "x").err()).isEmpty();
+        assertThat(cli.run("set", "--version", "-9", "/native", "x").err()).contains("BAD_VERSION");
+        assertThat(cli.run("set", "--version", "-9", "/large", "x").err()).contains("BAD_ARGUMENTS");
     }
 }

@@ -51,6 +51,7 @@ final class EdgeScenarios {
             stat.setAversion(counter);
             add(tree, "/counter" + counter, now).setCversion(counter);
         }
+        add(tree, "/native", now).setVersion(-9);
         add(tree, "/large", now);
         for (int i = 0; i < CHILDREN; i++) {
             add(tree, "/large/" + "n".repeat(155) + "é" + i, now);
