@@ -87,7 +87,9 @@ public final class Main {
         setPropertyIfAbsent(ProcessLogging.CONFIGURATION_FILE, "fluxkeeper-logback.xml");
         setPropertyIfAbsent(LEAK_DETECTION, "disabled");
         setPropertyIfAbsent("io.netty.jfr.enabled", "false"); // its event classes cannot be archived
-        setPropertyIfAbsent("io.netty.allocator.lowMemory", Boolean.toString(Runtime.getRuntime().maxMemory() < POOLING_HEAP_MIN));
+        setPropertyIfAbsent(
+                "io.netty.allocator.lowMemory",
+                Boolean.toString(Runtime.getRuntime().maxMemory() < POOLING_HEAP_MIN));
         HeapExhausted.installHandler();
     }
 

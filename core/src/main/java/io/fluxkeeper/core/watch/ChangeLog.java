@@ -450,8 +450,7 @@ public final class ChangeLog {
     }
 
     /** The history hash after the last transaction; null if unknown. */
-    @Nullable
-    Integer history() {
+    @Nullable Integer history() {
         return HistoryHash.toWire(history);
     }
 
@@ -461,15 +460,13 @@ public final class ChangeLog {
     }
 
     /** Returns the block with the last change at or before the position; null if it was evicted or never existed. */
-    @Nullable
-    ChangeBlock blockUpTo(ChangePosition position) {
+    @Nullable ChangeBlock blockUpTo(ChangePosition position) {
         Map.Entry<Zxid, ChangeBlock> at = blocks.floorEntry(position.zxid());
         return at == null ? null : at.getValue();
     }
 
     /** Returns the block with the first change after the position; null if there is no such change yet. */
-    @Nullable
-    ChangeBlock blockAfter(ChangePosition position) {
+    @Nullable ChangeBlock blockAfter(ChangePosition position) {
         Map.Entry<Zxid, ChangeBlock> at = blocks.floorEntry(position.zxid());
         if (at == null) {
             at = blocks.firstEntry();
@@ -485,14 +482,12 @@ public final class ChangeLog {
     }
 
     /** The first transaction in the log; null if the log is empty. */
-    @Nullable
-    Zxid first() {
+    @Nullable Zxid first() {
         return blocks.isEmpty() ? null : blocks.firstKey();
     }
 
     /** Returns null if the block has been dropped from the log. */
-    @Nullable
-    ChangeBlock block(String key) {
+    @Nullable ChangeBlock block(String key) {
         return blocks.get(new Zxid(HexFormat.fromHexDigitsToLong(key)));
     }
 }

@@ -52,8 +52,7 @@ final class WatchFixture implements WatchOutput, ChangeLog.Sink {
     final Map<Long, Integer> histories = new HashMap<>();
 
     /** The zxid that the service has reached; null if it is not ahead of this peer. */
-    @Nullable
-    Zxid serviceIsAt;
+    @Nullable Zxid serviceIsAt;
 
     final Map<Long, Refused> ended = new HashMap<>();
     final Set<Long> closed = new LinkedHashSet<>();

@@ -24,6 +24,7 @@ public record ReplicatedEntry(Zxid zxid, Zxid previous, byte[] payload, long cha
     public ChecksummedBytes checksummed() {
         return new ChecksummedBytes(payload, checksum);
     }
+
     /** Creates the entry that follows the one with zxid {@code previous} and chain hash {@code previousChain}. */
     public static ReplicatedEntry after(Zxid previous, long previousChain, Zxid zxid, byte[] payload) {
         ChecksummedBytes checked = ChecksummedBytes.of(payload);
