@@ -10,14 +10,18 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.scope.refresh.RefreshScopeRefreshedEvent;
+import org.springframework.cloud.gateway.discovery.DiscoveryLocatorProperties;
 import org.springframework.cloud.gateway.event.RefreshRoutesEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -61,6 +65,33 @@ class GatewayTest {
     private String call() throws IOException, InterruptedException {
         return http.send(HttpRequest.newBuilder(route).build(), HttpResponse.BodyHandlers.ofString())
                 .body();
+    }
+
+    @Test
+    void filtersOfDiscoveredRoutesCanBeEmptiedAndResetLive() {
+        String filters = "/gateway/spring.cloud.gateway.server.webflux.discovery.locator.filters";
+        stage.put("/gateway/unrelated", "1");
+        ConfigurableApplicationContext gateway = stage.start(
+                Service.class,
+                WEB,
+                "fluxkeeper.discovery.register=false",
+                "spring.cloud.gateway.server.webflux.enabled=true",
+                "spring.config.import=fluxkeeper:/gateway");
+        DiscoveryLocatorProperties locator = gateway.getBean(DiscoveryLocatorProperties.class);
+        Queue<Integer> filterCounts = new ConcurrentLinkedQueue<>();
+        gateway.addApplicationListener(event -> {
+            if (event instanceof RefreshScopeRefreshedEvent) {
+                filterCounts.add(locator.getFilters().size());
+            }
+        });
+
+        stage.put(filters, "");
+        eventually(() -> assertThat(filterCounts).isNotEmpty());
+        assertThat(filterCounts).containsExactly(0);
+        assertThat(locator.getPredicates()).hasSize(1);
+
+        stage.client.at(filters).delete().block(Stage.PATIENCE);
+        eventually(() -> assertThat(filterCounts).containsExactly(0, 1));
     }
 
     @Test

@@ -7,20 +7,28 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.core.PriorityOrdered;
 
 /**
  * Keeps the predicates and filters of a gateway's discovered routes across configuration changes. The gateway sets
  * their defaults in a factory method, but Spring Cloud 2026 resets a bean to its constructor's defaults when it rebinds
  * it. Without predicates, the first service would receive every request.
+ *
+ * <p>Runs before the binder, so that configured lists, including empty ones, replace the defaults.
  */
-final class GatewayRouteDefaults implements BeanPostProcessor {
+final class GatewayRouteDefaults implements BeanPostProcessor, PriorityOrdered {
     private static final String LOCATOR_PROPERTIES =
             "org.springframework.cloud.gateway.discovery.DiscoveryLocatorProperties";
 
-    private final Map<String, List<?>> atStartup = new ConcurrentHashMap<>();
+    private final Map<String, List<?>> defaults = new ConcurrentHashMap<>();
 
     @Override
-    public Object postProcessAfterInitialization(Object bean, String name) {
+    public int getOrder() {
+        return HIGHEST_PRECEDENCE;
+    }
+
+    @Override
+    public Object postProcessBeforeInitialization(Object bean, String name) {
         if (bean.getClass().getName().equals(LOCATOR_PROPERTIES)) {
             BeanWrapper properties = PropertyAccessorFactory.forBeanPropertyAccess(bean);
             restoreIfEmpty(properties, "predicates");
@@ -31,7 +39,7 @@ final class GatewayRouteDefaults implements BeanPostProcessor {
 
     private void restoreIfEmpty(BeanWrapper properties, String name) {
         if (properties.getPropertyValue(name) instanceof List<?> current) {
-            List<?> initial = atStartup.computeIfAbsent(name, first -> List.copyOf(current));
+            List<?> initial = defaults.computeIfAbsent(name, first -> List.copyOf(current));
             if (current.isEmpty()) {
                 properties.setPropertyValue(name, new ArrayList<>(initial));
             }
