@@ -5,8 +5,11 @@ import io.fluxkeeper.client.FluxkeeperClientBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.util.StringUtils;
 
@@ -52,17 +55,22 @@ public record FluxkeeperProperties(
      * TLS settings.
      *
      * @param enabled Whether to use TLS. Defaults to true if any other TLS property is set.
-     * @param ca PEM file with the trusted certificate authorities. Defaults to the JVM's trust store.
-     * @param certificate PEM file with the client certificate.
-     * @param key PEM file with the private key of the client certificate.
+     * @param ca PEM, PKCS#12 or JKS file with the trusted certificate authorities. Defaults to the JVM's trust store.
+     * @param certificate PEM, PKCS#12 or JKS file with the client certificate.
+     * @param key File with the private key of the client certificate, which may be the same file.
      * @param serverName Name to verify in the peers' certificates, if it differs from their addresses.
+     * @param keyPassword Password of the key store or encrypted key, as text or as file:PATH.
+     * @param caPassword Password of the trust store, as text or as file:PATH.
      */
     public record Tls(
             @Nullable Boolean enabled,
             @Nullable String ca,
             @Nullable String certificate,
             @Nullable String key,
-            @Nullable String serverName) {
+            @Nullable String serverName,
+            @Nullable String keyPassword,
+            @Nullable String caPassword) {
+        @ConstructorBinding
         public Tls {
             if ((certificate == null) != (key == null)) {
                 throw new IllegalArgumentException(
@@ -70,12 +78,32 @@ public record FluxkeeperProperties(
             }
         }
 
+        /** Creates settings for files without passwords. */
+        public Tls(
+                @Nullable Boolean enabled,
+                @Nullable String ca,
+                @Nullable String certificate,
+                @Nullable String key,
+                @Nullable String serverName) {
+            this(enabled, ca, certificate, key, serverName, null, null);
+        }
+
+        /** Omits the passwords. */
+        @Override
+        public String toString() {
+            return "Tls[enabled=%s, ca=%s, certificate=%s, key=%s, serverName=%s]"
+                    .formatted(enabled, ca, certificate, key, serverName);
+        }
+
         private boolean wanted() {
-            return enabled != null ? enabled : ca != null || certificate != null || serverName != null;
+            return enabled != null
+                    ? enabled
+                    : Stream.of(ca, certificate, serverName, keyPassword, caPassword)
+                            .anyMatch(Objects::nonNull);
         }
 
         private void applyTo(FluxkeeperClientBuilder builder) {
-            builder.tls(ca == null ? null : Path.of(ca));
+            builder.tls(ca == null ? null : Path.of(ca)).tlsPasswords(keyPassword, caPassword);
             if (certificate != null && key != null) {
                 builder.certificate(Path.of(certificate), Path.of(key));
             }

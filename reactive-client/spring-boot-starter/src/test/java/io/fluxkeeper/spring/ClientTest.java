@@ -1,5 +1,6 @@
 package io.fluxkeeper.spring;
 
+import javax.crypto.spec.SecretKeySpec;
 import static io.fluxkeeper.spring.Stage.PATIENCE;
 import static io.fluxkeeper.spring.Stage.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,20 +12,26 @@ import io.fluxkeeper.client.Codec;
 import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.core.znode.CreateMode;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.mock.env.MockEnvironment;
 
 /** Tests the client bean and its configuration properties. */
 @ExtendWith(OutputCaptureExtension.class)
@@ -65,6 +72,27 @@ class ClientTest {
         application.close();
 
         assertThat(stage.client.raw().exists("/here").block()).isNull();
+    }
+
+    /** The client can tell that a store has no certificate only after the right password has opened it. */
+    @ParameterizedTest
+    @CsvSource({"ca-password, ca", "key-password, certificate key"})
+    void passwordOpensItsStore(String password, String files, @TempDir Path directory) throws Exception {
+        Path file = directory.resolve("store.p12");
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        store.setKeyEntry("other", new SecretKeySpec(new byte[16], "AES"), "secret".toCharArray(), null);
+        try (OutputStream out = Files.newOutputStream(file)) {
+            store.store(out, "secret".toCharArray());
+        }
+        MockEnvironment environment = new MockEnvironment().withProperty("fluxkeeper.tls." + password, "secret");
+        List.of(files.split(" ")).forEach(name -> environment.setProperty("fluxkeeper.tls." + name, file.toString()));
+
+        FluxkeeperProperties properties =
+                Binder.get(environment).bindOrCreate("fluxkeeper", FluxkeeperProperties.class);
+
+        assertThatThrownBy(() -> properties.clientBuilder().connect()).hasMessageContaining("has no certificate entry");
+        assertThat(properties.tls().toString()).doesNotContain("secret");
     }
 
     record Farewell(FluxkeeperClient client) implements DisposableBean {
