@@ -17,6 +17,7 @@ import io.fluxkeeper.core.znode.WithData;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.Disposable;
 import reactor.core.publisher.Flux;
@@ -320,6 +321,15 @@ public final class FluxkeeperClient extends DeprecatedOperations {
      */
     public Disposable beforeClose(Mono<Void> step) {
         return session.beforeClose(step);
+    }
+
+    /**
+     * Not part of the API: lets a recipe keep one object of a type per client and root.
+     *
+     * @hidden
+     */
+    public <T> T attachment(Class<T> type, Supplier<T> initial) {
+        return type.cast(session.attachments().computeIfAbsent(List.of(type, root()), absent -> initial.get()));
     }
 
     static BadRequestException badArguments(IllegalArgumentException invalid) {

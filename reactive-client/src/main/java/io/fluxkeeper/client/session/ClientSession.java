@@ -27,8 +27,10 @@ import io.fluxkeeper.core.protocol.WriteStamp;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -77,6 +79,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     /** The number of activities that would fail if the client moved to another peer, such as point-in-time listings. */
     private final AtomicInteger peerPins = new AtomicInteger();
 
+    private final Map<Object, Object> attachments = new ConcurrentHashMap<>();
     private final CloseSteps closeSteps = new CloseSteps();
     private final SessionStates states;
     private final SessionEvents events = new SessionEvents();
@@ -250,6 +253,11 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     /** Registers a step that {@link #close} waits for, until the result is disposed. Thread-safe. */
     public Disposable beforeClose(Mono<Void> step) {
         return closeSteps.add(step);
+    }
+
+    /** The state that recipes keep for this client. Thread-safe. */
+    public Map<Object, Object> attachments() {
+        return attachments;
     }
 
     public ClientOptions options() {

@@ -98,11 +98,7 @@ final class Acquisition implements Subscription {
         Mono<SessionEvent.Opened> opened =
                 client.sessionEvents().ofType(SessionEvent.Opened.class).next();
         Duration limit = client.sessionTimeout();
-        return isTryLock() ? opened.timeout(limit, Mono.error(() -> timeoutError(limit))) : opened;
-    }
-
-    private boolean isTryLock() {
-        return Duration.ZERO.equals(spec.timeout());
+        return spec.isTryLock() ? opened.timeout(limit, Mono.error(() -> timeoutError(limit))) : opened;
     }
 
     /** Runs a cancellable step. Finished steps are removed, because they would pile up during an outage. */
@@ -147,7 +143,7 @@ final class Acquisition implements Subscription {
     }
 
     private Mono<Void> awaitGrant(List<WaitQueue> queues, LeaseTimer leaseTimer) {
-        Mono<Void> busy = isTryLock() ? Mono.error(() -> timeoutError(Duration.ZERO)) : null;
+        Mono<Void> busy = spec.isTryLock() ? Mono.error(() -> timeoutError(Duration.ZERO)) : null;
         Mono<Void> turns = Flux.fromIterable(queues)
                 .flatMap(queue -> queue.awaitTurn(busy), LockSpec.NODES_MAX)
                 .then();
@@ -212,7 +208,7 @@ final class Acquisition implements Subscription {
         boolean lostLockNode = failure instanceof WaitQueue.LockNodeGoneException
                 || failure instanceof WaitQueue.BehindCuratorException
                 || failure instanceof SessionExpiredException;
-        if (!lostLockNode && (isTryLock() || !RetryPolicy.isTransient(failure))) {
+        if (!lostLockNode && (spec.isTryLock() || !RetryPolicy.isTransient(failure))) {
             fail(failure);
             return;
         }

@@ -39,9 +39,7 @@ public final class Lease implements AutoCloseable {
         this.description = "the lock on " + spec;
         this.scope = new WorkScope(description, leaseTimer);
         this.fence = Fence.of(nodes.session(), description, nodes.taken(), nodes.paths());
-        this.presence = LockNodeMonitor.awaitDeletion(nodes.session(), queues)
-                .takeUntilOther(leaseTimer.sessionOver())
-                .subscribe(null, ended -> lose(), this::lose);
+        this.presence = LockNodeMonitor.awaitLoss(leaseTimer, queues).subscribe(null, ended -> lose(), this::lose);
     }
 
     /** Marks the lock as lost, because a lock node was deleted or the session ended. */

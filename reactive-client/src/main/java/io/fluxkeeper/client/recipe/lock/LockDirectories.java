@@ -9,8 +9,6 @@ import io.fluxkeeper.core.protocol.Condition;
 import io.fluxkeeper.core.znode.CreateMode;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
-import java.time.Duration;
-import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
 /**
@@ -21,11 +19,6 @@ import reactor.core.publisher.Mono;
  * data or ACL removes that mark.
  */
 final class LockDirectories {
-    /** How long a directory stays after a release, so that a busy lock does not keep recreating it. */
-    private static final Duration IDLE_MIN = Duration.ofSeconds(5);
-    /** Limits how long a deletion can delay closing the client. */
-    private static final Duration CLOSE_DELAY_MAX = Duration.ofSeconds(1);
-
     private static final int TEMPORARY_VERSION = 1;
 
     private LockDirectories() {}
@@ -51,20 +44,13 @@ final class LockDirectories {
                 && stat.aversion() == 0;
     }
 
-    /**
-     * Deletes the directory after {@link #IDLE_MIN}, or when the client closes, unless it has been used again. If that
-     * fails, the lock's next user tries again.
-     */
-    static void deleteWhenIdle(FluxkeeperClient client, ZnodePath directory) {
-        Zxid released = client.lastSeen();
-        Mono<Void> deletion = client.at(directory.value())
+    /** Also deletes the temporary parents that become empty. Ignores failures. */
+    static Mono<Void> deleteIfUnusedSince(FluxkeeperClient client, ZnodePath directory, Zxid released) {
+        return client.at(directory.value())
                 .stat()
                 .filter(stat -> !stat.pzxid().isAfter(released))
                 .flatMap(stat -> deleteUpwards(client, directory, stat))
-                .onErrorComplete(FluxkeeperException.class)
-                .cache();
-        Disposable atClose = client.beforeClose(deletion.timeout(CLOSE_DELAY_MAX, Mono.empty()));
-        Mono.delay(IDLE_MIN).then(deletion).doFinally(end -> atClose.dispose()).subscribe();
+                .onErrorComplete(FluxkeeperException.class);
     }
 
     private static Mono<Void> deleteUpwards(FluxkeeperClient client, ZnodePath path, Stat stat) {

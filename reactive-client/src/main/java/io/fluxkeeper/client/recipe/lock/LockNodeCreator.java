@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -35,6 +36,9 @@ final class LockNodeCreator {
     /** The stat of each lock directory, in spec order. */
     private final List<Stat> directories;
 
+    /** Whether the stats come from an earlier acquisition, and must not be used without a condition. */
+    private final boolean cached;
+
     /** The lock paths at which our nodes need extra znodes for Curator; see {@link CuratorNames}. */
     private final Set<ZnodePath> withCurator;
 
@@ -45,11 +49,13 @@ final class LockNodeCreator {
             FluxkeeperClient session,
             LockSpec spec,
             List<Stat> directories,
+            boolean cached,
             Set<ZnodePath> withCurator) {
         this.client = client;
         this.session = session;
         this.spec = spec;
         this.directories = directories;
+        this.cached = cached;
         this.withCurator = withCurator;
         this.data = LockNodeData.newFor(spec.holder()).toBytes();
     }
@@ -57,10 +63,20 @@ final class LockNodeCreator {
     /** Creates any missing lock directories. Creates no lock nodes yet, so it is safe to cancel. */
     static Mono<LockNodeCreator> to(
             LockSpec spec, FluxkeeperClient client, FluxkeeperClient session, Set<ZnodePath> withCurator) {
+        IdleDirectories idle = IdleDirectories.of(client);
+        List<Stat> known = spec.parts().stream()
+                .map(part -> idle.pollStat(part.path()))
+                .filter(Objects::nonNull)
+                .toList();
+        // During an outage, a try-lock must fail on the read: a lost create is recovered for as long as the session
+        // lives.
+        if (known.size() == spec.parts().size() && !spec.isTryLock()) {
+            return Mono.just(new LockNodeCreator(client, session, spec, known, true, withCurator));
+        }
         return Flux.fromIterable(spec.parts())
                 .concatMap(part -> LockDirectories.ensure(session, part.path()))
                 .collectList()
-                .map(directories -> new LockNodeCreator(client, session, spec, directories, withCurator));
+                .map(directories -> new LockNodeCreator(client, session, spec, directories, false, withCurator));
     }
 
     /**
@@ -90,6 +106,7 @@ final class LockNodeCreator {
      */
     private Mono<LockNodes> createInSameDirectories(List<Operation> creations) {
         Mono<LockNodes> unchecked = session.raw().multi(creations).map(done -> taken(done.results(), done.zxid()));
+        Mono<LockNodes> restart = Mono.error(() -> new WaitQueue.LockNodeGoneException(spec.toString()));
         List<Condition> same = temporaryDirectories();
         return same.isEmpty()
                 ? unchecked
@@ -97,9 +114,9 @@ final class LockNodeCreator {
                         .when(same, creations, List.of())
                         .filter(ServerReply.Chosen::held)
                         .map(done -> taken(done.results(), done.zxid()))
-                        .switchIfEmpty(Mono.error(() -> new WaitQueue.LockNodeGoneException(spec.toString())))
+                        .switchIfEmpty(restart)
                         // An ensemble that does not support conditions yet also keeps its lock directories.
-                        .onErrorResume(BadRequestException.class, unsupported -> unchecked);
+                        .onErrorResume(BadRequestException.class, unsupported -> cached ? restart : unchecked);
     }
 
     /** The path and czxid of each temporary directory. */
@@ -115,7 +132,11 @@ final class LockNodeCreator {
     }
 
     private void abandonDirectories() {
-        temporaryDirectories().forEach(directory -> LockDirectories.deleteWhenIdle(client, directory.path()));
+        for (int i = 0; i < directories.size(); i++) {
+            if (LockDirectories.isTemporary(directories.get(i))) {
+                IdleDirectories.of(client).released(client, spec.parts().get(i).path(), directories.get(i));
+            }
+        }
     }
 
     /** The name prefixes of the znodes for one lock path: one per permit, then any {@link CuratorNames#twins}. */

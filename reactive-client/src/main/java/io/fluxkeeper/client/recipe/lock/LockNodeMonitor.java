@@ -4,6 +4,7 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import io.fluxkeeper.client.OtherHistoryException;
 import io.fluxkeeper.client.TreeEvent;
 import io.fluxkeeper.client.WatchSpec;
+import io.fluxkeeper.client.recipe.support.LeaseTimer;
 import io.fluxkeeper.client.recipe.support.RetryPolicy;
 import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.protocol.EventType;
@@ -38,10 +39,14 @@ final class LockNodeMonitor {
         this.seen = queue.seen();
     }
 
-    /** Completes when any of the lock nodes is gone. Uses one watch per lock path. */
-    static Mono<Void> awaitDeletion(FluxkeeperClient session, List<WaitQueue> queues) {
+    /** Completes when any of the lock nodes is gone, or the session has ended. Uses one watch per lock path. */
+    static Mono<Void> awaitLoss(LeaseTimer lease, List<WaitQueue> queues) {
+        return Mono.delay(WATCH_DELAY)
+                .flatMap(late -> awaitDeletion(lease.client(), queues).takeUntilOther(lease.sessionOver()));
+    }
+
+    private static Mono<Void> awaitDeletion(FluxkeeperClient session, List<WaitQueue> queues) {
         return Flux.fromIterable(queues)
-                .delaySubscription(WATCH_DELAY)
                 .flatMap(
                         queue -> new LockNodeMonitor(session, queue)
                                 .awaitDeletion()

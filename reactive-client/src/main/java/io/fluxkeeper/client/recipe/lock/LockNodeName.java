@@ -72,9 +72,9 @@ record LockNodeName(String name, Kind kind, int number, boolean needsTwins) {
         }
     }
 
-    /** Whether neither this library nor Curator chose the name, so that it may be an application's own znode. */
-    boolean isForeign() {
-        return !KNOWN_PREFIX.matcher(name).lookingAt();
+    /** Whether this library or Curator chose the name. Any other child may be an application's own znode. */
+    static boolean hasKnownPrefix(String name) {
+        return KNOWN_PREFIX.matcher(name).lookingAt();
     }
 
     /**

@@ -143,6 +143,10 @@ public final class LockSpec {
         return timeout;
     }
 
+    boolean isTryLock() {
+        return Duration.ZERO.equals(timeout);
+    }
+
     /** The safety margin; null for the default. */
     @Nullable Duration notice() {
         return notice;

@@ -21,7 +21,8 @@ import reactor.core.publisher.Mono;
 /**
  * The wait queue of a lock, as seen by one lock node. The node watches only its nearest conflicting predecessor. When
  * that predecessor is deleted, the queue is read again, because the predecessor may have given up without holding the
- * lock. Stale reads are safe, because a node can lose predecessors but never gain any.
+ * lock, and an ACL that hides it is also reported as a deletion. Stale reads are safe, because a node can lose
+ * predecessors but never gain any.
  *
  * <p>Semaphore permits are granted in queue order too. A client that obtains its permits updates the data of its last
  * node. The update notifies the next client that it has become the first waiter. Only the first waiter watches for
@@ -137,6 +138,9 @@ final class WaitQueue {
 
     /** Drops the children that are only named like lock nodes, such as a persistent {@code block-0000000000}. */
     private Mono<ServerReply.ChildNames> withoutPersistentChildren(ServerReply.ChildNames page) {
+        if (page.names().stream().allMatch(LockNodeName::hasKnownPrefix)) {
+            return Mono.just(page);
+        }
         return Flux.fromIterable(page.names())
                 .filterWhen(this::mayBeLockNode)
                 .collectList()
@@ -145,7 +149,7 @@ final class WaitQueue {
 
     private Mono<Boolean> mayBeLockNode(String child) {
         LockNodeName name = LockNodeName.of(child);
-        return name == null || !name.isForeign()
+        return name == null || LockNodeName.hasKnownPrefix(child)
                 ? Mono.just(name != null)
                 : client.at(path)
                         .child(child)

@@ -1,0 +1,79 @@
+package io.fluxkeeper.client.recipe.lock;
+
+import io.fluxkeeper.client.FluxkeeperClient;
+import io.fluxkeeper.core.Zxid;
+import io.fluxkeeper.core.znode.Stat;
+import io.fluxkeeper.core.znode.ZnodePath;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import reactor.core.Disposable;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * The temporary lock directories in which one client has released a lock within {@link #IDLE_MIN}. Each has one timer
+ * for its deletion, however often its lock is used. Thread-safe.
+ */
+final class IdleDirectories {
+    /** How long a directory stays after a release, so that a busy lock does not keep recreating it. */
+    private static final Duration IDLE_MIN = Duration.ofSeconds(5);
+
+    /** Limits how long a deletion can delay closing the client. */
+    private static final Duration CLOSE_DELAY_MAX = Duration.ofSeconds(1);
+
+    private record Release(FluxkeeperClient client, Zxid zxid, long nanos, AtomicReference<@Nullable Stat> stat) {}
+
+    private final Map<ZnodePath, Release> lastReleases = new ConcurrentHashMap<>();
+
+    private IdleDirectories() {}
+
+    static IdleDirectories of(FluxkeeperClient client) {
+        return client.attachment(IdleDirectories.class, IdleDirectories::new);
+    }
+
+    /**
+     * Deletes the directory after {@link #IDLE_MIN}, or when the client closes, unless it has been used again. If that
+     * fails, the lock's next user tries again.
+     */
+    void released(FluxkeeperClient client, ZnodePath directory, Stat stat) {
+        Release release = new Release(client, client.lastSeen(), now(), new AtomicReference<>(stat));
+        if (lastReleases.put(directory, release) == null) {
+            Mono<Void> deletion = Mono.defer(() -> delete(directory)).cache();
+            Disposable atClose = client.beforeClose(deletion.timeout(CLOSE_DELAY_MAX, Mono.empty()));
+            Mono.defer(() -> Mono.delay(untilIdle(directory)))
+                    .repeat(() -> !untilIdle(directory).isZero())
+                    .then(deletion)
+                    .doFinally(end -> atClose.dispose())
+                    .subscribe();
+        }
+    }
+
+    /**
+     * Returns the stat that the last holder used, which saves a read; null if there is none. It may be stale, so it is
+     * returned only once, and a retry reads the directory.
+     */
+    @Nullable Stat pollStat(ZnodePath directory) {
+        Release last = lastReleases.get(directory);
+        return last == null ? null : last.stat().getAndSet(null);
+    }
+
+    private Duration untilIdle(ZnodePath directory) {
+        Release last = lastReleases.get(directory);
+        return Duration.ofNanos(last == null ? 0 : Math.max(0, last.nanos() + IDLE_MIN.toNanos() - now()));
+    }
+
+    private Mono<Void> delete(ZnodePath directory) {
+        Release last = Objects.requireNonNull(lastReleases.remove(directory));
+        return LockDirectories.deleteIfUnusedSince(last.client(), directory, last.zxid());
+    }
+
+    /** The clock of {@link Mono#delay}, which a simulation replaces. */
+    private static long now() {
+        return Schedulers.parallel().now(TimeUnit.NANOSECONDS);
+    }
+}
