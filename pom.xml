@@ -469,6 +469,8 @@
               <arg>-Xlint:all,-processing,-serial,-try,-classfile,-options</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
+              <!-- With invokedynamic, each new shape of concatenation generates classes at startup. -->
+              <arg>-XDstringConcat=inline</arg>
               <arg>${errorprone.main}</arg>
             </compilerArgs>
             <annotationProcessorPaths>
