@@ -1,5 +1,6 @@
 package io.fluxkeeper.client.connection;
 
+import org.jspecify.annotations.Nullable;
 /**
  * A peer's client address.
  *
@@ -39,6 +40,17 @@ public record Address(String host, int port) {
         } catch (NumberFormatException notANumber) {
             throw new IllegalArgumentException("the port is missing or not a number in \"" + text + "\"", notANumber);
         }
+    }
+
+    // Written out, because the JVM would generate classes for these two methods at the start of every command.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Address address && host.equals(address.host) && port == address.port;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * host.hashCode() + port;
     }
 
     @Override

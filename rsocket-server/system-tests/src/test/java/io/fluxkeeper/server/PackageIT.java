@@ -56,7 +56,13 @@ class PackageIT {
             assertThat(run(command(unpacked, launcher, "-c", address, "create", "/a", data)))
                     .isEqualTo("/a\n");
             Launcher get = command(unpacked, launcher, "get", "/a").environment("FLUXKEEPER_CONNECT", address);
+            get.environment("FLUXKEEPER_OPTS", "-Xlog:class+load:file=get.log");
             assertThat(run(get)).startsWith(data);
+            String loaded = Files.readString(unpacked.resolve("get.log"));
+            assertThat(List.of("cli.GetCommand", "epoll.Native", "logging.LogManager", "java.time.MonthDay"))
+                    .as("a command does not initialize unused libraries")
+                    .filteredOn(name -> loaded.contains(name + " "))
+                    .containsExactly("cli.GetCommand");
             assertThat(temporary.resolve("my data")).isDirectory();
 
             // Signals the peer itself, since the launcher execs it.

@@ -113,6 +113,7 @@ public final class ApiCodec implements MessageCodec {
         this.stamps = mapper(format, constraints(FRAME_BYTES_MAX, StreamReadConstraints.DEFAULT_MAX_DEPTH))
                 // Duplicate detection would keep every field name of an oversized request in the heap.
                 .disable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
+                .disable(DeserializationFeature.EAGER_DESERIALIZER_FETCH) // a client never reads stamps
                 .readerFor(WriteStamp.class)
                 .with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
     }

@@ -17,6 +17,21 @@ public final class Routes {
      * @param stream true for a request-stream, false for a request-response
      */
     public record Route<Q extends ClientRequest, R>(String name, Class<Q> request, Class<R> reply, boolean stream) {
+        // Written out, because the JVM would generate classes for these two methods at the start of every command.
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Route<?, ?> route
+                    && name.equals(route.name)
+                    && request == route.request
+                    && reply == route.reply
+                    && stream == route.stream;
+        }
+
+        @Override
+        public int hashCode() {
+            return name.hashCode();
+        }
+
         @Override
         public String toString() {
             return name;

@@ -20,10 +20,7 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
-        // One event loop is enough, and starts faster.
-        System.setProperty("reactor.netty.ioWorkerCount", "1");
-        // Keeps Netty from loading the flight recorder.
-        System.setProperty("io.netty.jfr.enabled", "false");
+        LibraryDefaults.apply();
         Thread running = Thread.currentThread();
         AtomicBoolean ending = new AtomicBoolean();
         CountDownLatch ended = new CountDownLatch(1);
