@@ -6,7 +6,6 @@ import io.fluxkeeper.core.consensus.Membership;
 import io.fluxkeeper.core.consensus.Role;
 import io.fluxkeeper.core.consensus.log.ReplicatedEntry;
 import io.fluxkeeper.core.consensus.membership.JointConfig;
-import io.fluxkeeper.core.consensus.membership.VoterSet;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.replica.contract.ReplicaInput;
@@ -42,7 +41,7 @@ final class UnsafeRecoveries {
 
     private final Histories histories = new Histories();
     private final TreeSet<PeerId> accepting = new TreeSet<>();
-    private final Set<VoterSet> generations = new HashSet<>();
+    private final Set<PeerId> adoptedForcedConfig = new HashSet<>();
     private boolean parted;
     private int written;
 
@@ -73,7 +72,7 @@ final class UnsafeRecoveries {
 
     void knows(PeerId peer, JointConfig members) {
         if (members.committed().isForced()) {
-            generations.add(members.committed());
+            adoptedForcedConfig.add(peer);
         }
         if (!atWork || parted || members.committed().number() >= 0) {
             return;
@@ -114,9 +113,12 @@ final class UnsafeRecoveries {
         }
     }
 
-    /** Two generations whose messages cross can both yield. Every peer must then ask for the operator. */
+    /**
+     * If messages cross, the original generation and a forced one can yield to each other. Every peer has then followed
+     * an overruled configuration, and must ask for the operator. No other loss of all votes is tolerated.
+     */
     private boolean haveAllLostTheirVotes() {
-        return generations.size() > 1
+        return adoptedForcedConfig.containsAll(simulation.ids())
                 && simulation.peers().stream()
                         .allMatch(peer -> peer.isUp()
                                 && peer.view().status().membership() == Membership.LEARNER
