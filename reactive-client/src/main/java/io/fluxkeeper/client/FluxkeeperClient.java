@@ -324,12 +324,12 @@ public final class FluxkeeperClient extends DeprecatedOperations {
     }
 
     /**
-     * Not part of the API: lets a recipe keep one object of a type per client and root.
+     * Not part of the API: lets a recipe keep one object of a type per client.
      *
      * @hidden
      */
     public <T> T attachment(Class<T> type, Supplier<T> initial) {
-        return type.cast(session.attachments().computeIfAbsent(List.of(type, root()), absent -> initial.get()));
+        return type.cast(session.attachments().computeIfAbsent(type, absent -> initial.get()));
     }
 
     static BadRequestException badArguments(IllegalArgumentException invalid) {

@@ -1,6 +1,5 @@
 package io.fluxkeeper.spring;
 
-import javax.crypto.spec.SecretKeySpec;
 import static io.fluxkeeper.spring.Stage.PATIENCE;
 import static io.fluxkeeper.spring.Stage.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,6 +17,7 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;

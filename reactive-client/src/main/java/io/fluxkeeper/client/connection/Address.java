@@ -1,6 +1,7 @@
 package io.fluxkeeper.client.connection;
 
 import org.jspecify.annotations.Nullable;
+
 /**
  * A peer's client address.
  *

@@ -79,7 +79,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     /** The number of activities that would fail if the client moved to another peer, such as point-in-time listings. */
     private final AtomicInteger peerPins = new AtomicInteger();
 
-    private final Map<Object, Object> attachments = new ConcurrentHashMap<>();
+    private final Map<Class<?>, Object> attachments = new ConcurrentHashMap<>();
     private final CloseSteps closeSteps = new CloseSteps();
     private final SessionStates states;
     private final SessionEvents events = new SessionEvents();
@@ -256,7 +256,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     }
 
     /** The state that recipes keep for this client. Thread-safe. */
-    public Map<Object, Object> attachments() {
+    public Map<Class<?>, Object> attachments() {
         return attachments;
     }
 

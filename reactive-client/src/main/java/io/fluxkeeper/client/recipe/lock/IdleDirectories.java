@@ -28,7 +28,9 @@ final class IdleDirectories {
 
     private record Release(FluxkeeperClient client, Zxid zxid, long nanos, AtomicReference<@Nullable Stat> stat) {}
 
-    private final Map<ZnodePath, Release> lastReleases = new ConcurrentHashMap<>();
+    private record Directory(ZnodePath root, ZnodePath path) {}
+
+    private final Map<Directory, Release> lastReleases = new ConcurrentHashMap<>();
 
     private IdleDirectories() {}
 
@@ -40,7 +42,8 @@ final class IdleDirectories {
      * Deletes the directory after {@link #IDLE_MIN}, or when the client closes, unless it has been used again. If that
      * fails, the lock's next user tries again.
      */
-    void released(FluxkeeperClient client, ZnodePath directory, Stat stat) {
+    void released(FluxkeeperClient client, ZnodePath path, Stat stat) {
+        Directory directory = new Directory(client.root(), path);
         Release release = new Release(client, client.lastSeen(), now(), new AtomicReference<>(stat));
         if (lastReleases.put(directory, release) == null) {
             Mono<Void> deletion = Mono.defer(() -> delete(directory)).cache();
@@ -57,19 +60,19 @@ final class IdleDirectories {
      * Returns the stat that the last holder used, which saves a read; null if there is none. It may be stale, so it is
      * returned only once, and a retry reads the directory.
      */
-    @Nullable Stat pollStat(ZnodePath directory) {
-        Release last = lastReleases.get(directory);
+    @Nullable Stat pollStat(FluxkeeperClient client, ZnodePath path) {
+        Release last = lastReleases.get(new Directory(client.root(), path));
         return last == null ? null : last.stat().getAndSet(null);
     }
 
-    private Duration untilIdle(ZnodePath directory) {
+    private Duration untilIdle(Directory directory) {
         Release last = lastReleases.get(directory);
         return Duration.ofNanos(last == null ? 0 : Math.max(0, last.nanos() + IDLE_MIN.toNanos() - now()));
     }
 
-    private Mono<Void> delete(ZnodePath directory) {
+    private Mono<Void> delete(Directory directory) {
         Release last = Objects.requireNonNull(lastReleases.remove(directory));
-        return LockDirectories.deleteIfUnusedSince(last.client(), directory, last.zxid());
+        return LockDirectories.deleteIfUnusedSince(last.client(), directory.path(), last.zxid());
     }
 
     /** The clock of {@link Mono#delay}, which a simulation replaces. */

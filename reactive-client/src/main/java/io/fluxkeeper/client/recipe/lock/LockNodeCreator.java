@@ -65,7 +65,7 @@ final class LockNodeCreator {
             LockSpec spec, FluxkeeperClient client, FluxkeeperClient session, Set<ZnodePath> withCurator) {
         IdleDirectories idle = IdleDirectories.of(client);
         List<Stat> known = spec.parts().stream()
-                .map(part -> idle.pollStat(part.path()))
+                .map(part -> idle.pollStat(client, part.path()))
                 .filter(Objects::nonNull)
                 .toList();
         // During an outage, a try-lock must fail on the read: a lost create is recovered for as long as the session
