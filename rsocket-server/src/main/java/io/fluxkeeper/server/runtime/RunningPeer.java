@@ -233,6 +233,7 @@ public final class RunningPeer implements ReplicaListener {
                 adminAddress);
 
         registerMeters(inputs, opened.stateSize());
+        var unused = serving.thenRun(() -> warnAboutMemory(opened.stateSize()));
         mailbox = inputs;
         loop.start(new EffectExecutor(peers.port(), clients.port(), new DiskThreads(journal, store, values), this));
         healthState.warnWith(opened.stateSize()::healthWarning);
@@ -243,6 +244,11 @@ public final class RunningPeer implements ReplicaListener {
         if (failedMeanwhile != null) {
             throw failedMeanwhile;
         }
+    }
+
+    private void warnAboutMemory(StateSize size) {
+        MemoryWarnings.of(size.treeBytes(), config.replica().treeBytesMax())
+                .forEach(warning -> LOG.warn("peer {}: {}", config.id(), warning));
     }
 
     private void registerMeters(ReplicaMailbox inputs, StateSize size) {

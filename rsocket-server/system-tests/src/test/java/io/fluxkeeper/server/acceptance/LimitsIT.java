@@ -1,6 +1,7 @@
 package io.fluxkeeper.server.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.jdi.ThreadReference;
 import java.time.Duration;
@@ -40,6 +41,20 @@ class LimitsIT extends Installation {
                 .as("the tree is full before it has 50,000 znodes")
                 .isTrue();
         assertThat(api.tryCreate("/too-large", 400_000)).contains("TOO_LARGE");
+    }
+
+    @Test
+    void aRestartWithTooLittleMemoryIsReported() throws Exception {
+        LaunchedPeer peer = peer().jvmOption("-Xmx256m").start();
+        peer.api().call("znode.multi", ApiClient.creates(500, "/n-"));
+        peer.stop();
+        assertThat(peer.log()).doesNotContain("TREE_FULL", "-Xmx");
+
+        peer.set("replica.treeBytesMax", "8KiB").jvmOption("-Xmx128m").start();
+
+        await().atMost(DEADLINE)
+                .untilAsserted(
+                        () -> assertThat(peer.log()).contains("limit of 8192", "TREE_FULL", "at least -Xmx256m"));
     }
 
     @Test
