@@ -66,6 +66,9 @@ function entry(text) {
 function textOf(item) {
   const field = item.firstChild;
   const identity = field.value === field.defaultValue ? field.dataset.original : field.value.trim();
+  if (!identity.includes(":")) {
+    throw new Error(`The identity ${identity} needs a scheme, such as user:anna, ip:10.0.0.0/8 or world:anyone.`);
+  }
   return JSON.stringify(identity) + ":" + [...item.querySelectorAll(":checked")].map(box => box.value).join("");
 }
 

@@ -3,7 +3,7 @@
 import * as changes from "./changes.js";
 import * as clients from "./clients.js";
 import * as overview from "./overview.js";
-import { follow, get, signedIn, signIn } from "./peer.js";
+import { follow, get, signedIn, signIn, UNAUTHORIZED } from "./peer.js";
 import * as peers from "./peers.js";
 import * as quotas from "./quotas.js";
 import * as route from "./route.js";
@@ -30,7 +30,9 @@ async function enter(event) {
   try {
     showStatus(await get("status"));
   } catch (refused) {
-    $("refusal").textContent = shown(refused.message);
+    $("refusal").textContent = refused.status === UNAUTHORIZED && !$("token").value.includes(":")
+      ? "This token is not valid. Use the contents of operator.token in this peer's data directory, or an operator's NAME:TOKEN."
+      : shown(refused.message);
     return;
   }
   $("token").value = "";

@@ -1,5 +1,6 @@
 // The HTTP client for the peer that served this page. The token is not stored in a cookie, so other pages cannot use it.
 
+export const UNAUTHORIZED = 401;
 export const GONE = 404;
 export const CONFLICT = 409;
 
@@ -22,7 +23,7 @@ export class Refusal extends Error {
   }
 
   get isForStranger() {
-    return this.status === 401 || this.status === 403;
+    return this.status === UNAUTHORIZED || this.status === 403;
   }
 }
 

@@ -556,6 +556,19 @@ class ConsoleIT {
     }
 
     @Test
+    void anExactPathIsFoundEvenIfTheSearchStopsEarly() throws Exception {
+        createChildren("/Haystack", 100); // these matches come first, and fill the result
+        client.multi()
+                .create(CreateSpec.of("/haystack"))
+                .create(CreateSpec.of("/haystack/item"))
+                .run()
+                .block(SOON);
+        browser.awaitText("#tree", "haystack");
+        browser.type("#sought", "/haystack/item" + ENTER);
+        browser.awaitText("#found", "/haystack/item");
+    }
+
+    @Test
     void settingsHaveUnits() throws Exception {
         view("peers");
         browser.awaitText("#settings", "changeLogBytesMax");
@@ -576,7 +589,9 @@ class ConsoleIT {
 
         browser.click("#acl [value=w]");
         browser.click("#acl-add");
-        browser.press("ip:10.0.0.0/33" + ENTER);
+        browser.press("anna" + ENTER);
+        browser.awaitText("#acl-said", "such as user:anna");
+        browser.type("#acl li:last-child [type=text]", "ip:10.0.0.0/33" + ENTER);
         browser.awaitText("#acl-said", "10.0.0.0/33");
         browser.type("#acl li:last-child [type=text]", "user:anna" + ENTER);
         await().atMost(SOON)
