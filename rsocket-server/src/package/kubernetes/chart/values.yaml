@@ -9,6 +9,7 @@ image:
   pullSecrets: []
 
 # A peer's memory request and limit: half for the heap, a quarter for network buffers, and a quarter for the JVM itself.
+# At least 1024.
 memoryMiB: 2048
 cpu: 500m
 jvmOptions: ""
@@ -20,6 +21,8 @@ storage:
 
 # More keys of the peer's configuration file, nested, such as {access: {required: user}}.
 config: {}
+# Keep this longer than config.shutdownTimeout: a stopping leader first transfers leadership.
+terminationGracePeriodSeconds: 30
 
 # Port 2181, for ZooKeeper clients.
 zookeeper:

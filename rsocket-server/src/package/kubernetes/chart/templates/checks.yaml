@@ -11,8 +11,14 @@
     {{- fail (printf "config.%s must not be set: the chart manages it (see values.yaml and kubernetes.md)" .) }}
   {{- end }}
 {{- end }}
-{{- if regexMatch "-Xmx|MaxHeapSize|MaxRAM|MaxDirectMemorySize" .Values.jvmOptions }}
+{{- if regexMatch "-Xm[sx]|(Max|Initial)HeapSize|MaxRAM|MaxDirectMemorySize" .Values.jvmOptions }}
   {{- fail "jvmOptions must not size the memory: set memoryMiB, which also sets the container's limit" }}
+{{- end }}
+{{- if regexMatch `^([0-9]{1,3}([.][0-9]*)?M|0?[.][0-9]*G)` .Values.storage.size }}
+  {{- fail "storage.size must be at least 1G: a peer keeps 256 MiB free, and needs room for its journal" }}
+{{- end }}
+{{- if regexMatch ":[^/]*$" .Values.image.repository }}
+  {{- fail "image.repository must not have a tag: set image.tag" }}
 {{- end }}
 
 {{- if and (or .Values.backup.tokenSecretName .Values.restore) (not .Values.backup.claimName) }}

@@ -20,8 +20,7 @@ spec:
         {{- merge (dict) .Values.podAnnotations (dict "prometheus.io/scrape" "true" "prometheus.io/port" "7600") | toYaml | nindent 8 }}
     spec:
       {{- include "fluxkeeper.pod" . | nindent 6 }}
-      # Longer than shutdownTimeout: a stopping leader first transfers leadership.
-      terminationGracePeriodSeconds: 30
+      terminationGracePeriodSeconds: {{ .Values.terminationGracePeriodSeconds }}
       topologySpreadConstraints:
         {{- range $key, $policy := .Values.spread }}
         - topologyKey: {{ $key }}

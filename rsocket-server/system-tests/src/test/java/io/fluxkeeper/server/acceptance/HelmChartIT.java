@@ -20,6 +20,7 @@ class HelmChartIT extends Installation {
     private static final String EVERYTHING =
             "replicas=5,tls.secretName=tls,storage.className=fast,config.webSocketPort=7800,"
                     + "backup.claimName=backups,backup.tokenSecretName=token,backup.certificateSecretName=job,"
+                    + "image.repository=registry:5000/fk,cpu=1.5,storage.size=1500Mi,backup.schedule=@daily,terminationGracePeriodSeconds=90,"
                     + "extraVolumes[0].name=jaas,extraVolumes[0].secret.secretName=jaas,"
                     + "extraVolumeMounts[0].name=jaas,extraVolumeMounts[0].mountPath=/jaas";
 
@@ -58,6 +59,11 @@ class HelmChartIT extends Installation {
             memoryMiB=512                               | memoryMiB
             tls.peers=off                               | peers
             jvmOptions=-Xmx2g                           | set memoryMiB
+            jvmOptions=-Xms2g                           | set memoryMiB
+            storage.size=100Mi                          | storage.size must be at least
+            image.repository=registry:5000/fk:0.4.0     | set image.tag
+            cpu=2cores                                  | cpu
+            backup.schedule=daily                       | schedule
             config.acceptLoss=true                      | config.acceptLoss must not be set
             config.tls.clients=required                 | config.tls.clients must not be set
             restore=file                                | backup.claimName must
