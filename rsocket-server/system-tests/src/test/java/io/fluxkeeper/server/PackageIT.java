@@ -59,7 +59,7 @@ class PackageIT {
             get.environment("FLUXKEEPER_OPTS", "-Xlog:class+load:file=get.log");
             assertThat(run(get)).startsWith(data);
             String loaded = Files.readString(unpacked.resolve("get.log"));
-            assertThat(List.of("cli.GetCommand", "epoll.Native", "logging.LogManager", "java.time.MonthDay"))
+            assertThat(List.of("cli.GetCommand", "epoll.Native", "LogManager$RootLogger", "java.time.MonthDay"))
                     .as("a command does not initialize unused libraries")
                     .filteredOn(name -> loaded.contains(name + " "))
                     .containsExactly("cli.GetCommand");
