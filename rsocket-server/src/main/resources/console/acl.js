@@ -1,7 +1,7 @@
 // The ACL editor. A save is conditional on the ACL version that the edit began with.
 
-import { change, CONFLICT, exactly } from "./peer.js";
-import { $, button, made, reporting, shown } from "./text.js";
+import { change, CONFLICT, ifUnchanged } from "./peer.js";
+import { $, button, createElement, escapeInvisible, reporting } from "./text.js";
 
 const PERMISSIONS = { c: "create", d: "delete", r: "read", w: "write", a: "admin" };
 
@@ -16,7 +16,7 @@ export function start(reload) {
     return reload();
   };
   $("acl").addEventListener("input", () => setEdited(true));
-  $("acl").addEventListener("submit", reporting("acl-said", () => save().then(finish)));
+  $("acl").addEventListener("submit", reporting("acl-error", () => save().then(finish)));
   $("acl-undo").addEventListener("click", finish);
   $("acl-add").addEventListener("click", () => {
     $("acl-entries").appendChild(entry(":r")).firstChild.focus();
@@ -30,12 +30,12 @@ export function discard() {
 }
 
 export function show(znode) {
-  $("acl-summary").replaceChildren(...znode.acl.map(text => made("span", text, { class: "badge" })));
+  $("acl-summary").replaceChildren(...znode.acl.map(text => createElement("span", text, { class: "badge" })));
   const isSame = base?.stat.czxid === znode.stat.czxid && base.stat.aversion === znode.stat.aversion;
   if (base?.path !== znode.path || !edited && !isSame) {
     base = znode;
     $("acl-entries").replaceChildren(...znode.acl.map(entry));
-    $("acl-said").textContent = "";
+    $("acl-error").textContent = "";
     setEdited(false);
   }
 }
@@ -48,12 +48,16 @@ function setEdited(value) {
 function entry(text) {
   const identity = text.slice(0, text.lastIndexOf(":"));
   const granted = text.slice(identity.length);
-  const item = made("li", [
-    made("input", null, {
-      type: "text", value: shown(identity), "data-original": identity, required: "", placeholder: "user:anna", "aria-label": "Identity",
+  const item = createElement("li", [
+    createElement("input", null, {
+      type: "text", value: escapeInvisible(identity), "data-original": identity,
+      required: "", placeholder: "user:anna", "aria-label": "Identity",
     }),
     ...Object.entries(PERMISSIONS).map(([value, name]) =>
-      made("label", [made("input", null, { type: "checkbox", value, ...granted.includes(value) && { checked: "" } }), name])),
+      createElement("label", [
+        createElement("input", null, { type: "checkbox", value, ...granted.includes(value) && { checked: "" } }),
+        name,
+      ])),
     button("×", "Remove this entry", () => {
       item.remove();
       setEdited(true);
@@ -77,7 +81,7 @@ async function save() {
   if (entries.length === 0) {
     throw new Error("An ACL must have at least one entry.");
   }
-  await change("PUT", "acl", { ...exactly(base), version: base.stat.aversion }, entries.join("\n")).catch(failed => {
-    throw failed.status === CONFLICT ? new Error("The ACL has changed meanwhile. Undo loads the current one.") : failed;
+  await change("PUT", "acl", { ...ifUnchanged(base), version: base.stat.aversion }, entries.join("\n")).catch(error => {
+    throw error.status === CONFLICT ? new Error("The ACL has changed meanwhile. Undo loads the current one.") : error;
   });
 }

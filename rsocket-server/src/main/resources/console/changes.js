@@ -1,7 +1,7 @@
 // The log of changes since sign-in.
 
 import { linkTo } from "./route.js";
-import { $, made } from "./text.js";
+import { $, createElement } from "./text.js";
 
 const LOG_MAX = 500;
 const DRAW_MILLIS = 300;
@@ -13,7 +13,7 @@ export function start() {
   $("kind").addEventListener("change", filter);
 }
 
-export function happened(event) {
+export function record(event) {
   if (pending.length === 0) {
     setTimeout(() => pending.splice(0).forEach(draw), DRAW_MILLIS);
   } else if (pending.length === LOG_MAX) {
@@ -23,10 +23,10 @@ export function happened(event) {
 }
 
 function draw({ event, at }) {
-  const item = made("li", null, { "data-path": event.path, "data-type": event.type });
+  const item = createElement("li", null, { "data-path": event.path, "data-type": event.type });
   const version = event.stat && event.type === "DATA_CHANGED" ? `, version ${event.stat.version}` : "";
   const type = event.type.toLowerCase().replaceAll("_", " ");
-  item.append(made("time", at.toLocaleTimeString()), made("strong", type + version), linkTo(event.path));
+  item.append(createElement("time", at.toLocaleTimeString()), createElement("strong", type + version), linkTo(event.path));
   item.hidden = !isWanted(item);
   $("log").prepend(item);
   $("log").children[LOG_MAX]?.remove();

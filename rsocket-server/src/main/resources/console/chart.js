@@ -1,6 +1,6 @@
 // A small graph of one metric over time, with a scale that starts at zero.
 
-import { made } from "./text.js";
+import { createElement } from "./text.js";
 import { duration } from "./units.js";
 
 const HEADROOM = 1.15;
@@ -19,10 +19,10 @@ export function chart(title, points, format) {
     graph.append(svg("polygon", { points: `0,100 ${line} 100,100` }), svg("polyline", { points: line }));
   }
   const legend = span > 0 ? ["last " + rounded(span), "peak " + format(peak)] : ["collecting …"];
-  return made("figure", [
-    made("figcaption", [made("span", title), made("strong", latest)]),
+  return createElement("figure", [
+    createElement("figcaption", [createElement("span", title), createElement("strong", latest)]),
     graph,
-    made("p", legend.map(part => made("span", part)), { class: "hint" }),
+    createElement("p", legend.map(part => createElement("span", part)), { class: "hint" }),
   ], { class: "card" });
 }
 

@@ -3,7 +3,7 @@
 import { get, list } from "./peer.js";
 import { linkTo } from "./route.js";
 import { actions, fillTable, row } from "./table.js";
-import { $, button, describe, made, reporting, shown } from "./text.js";
+import { $, button, createElement, describe, escapeInvisible, reporting } from "./text.js";
 import { counted, duration, number, time } from "./units.js";
 
 const CLIENTS_MAX = 10_000;
@@ -27,10 +27,10 @@ function draw() {
     [address, protocol, ...identities, ...sessions].join(" ").toLowerCase().includes(filter));
   const rows = matching.slice(0, ROWS_MAX).map(client => row(COLUMNS, [
     client.address, client.protocol, time(client.since),
-    client.identities.map(identity => (identity === "super:" ? made("span", "operator", { class: "badge" }) : identity)),
+    client.identities.map(identity => (identity === "super:" ? createElement("span", "operator", { class: "badge" }) : identity)),
     client.sessions && withRest(client.sessions, client.sessionCount),
     client.watchCount && number(client.watchCount), number(client.requests),
-    actions(button("Details", `Details of connection ${client.id}`, reporting("clients-said", () => details(client)))),
+    actions(button("Details", `Details of connection ${client.id}`, reporting("clients-error", () => details(client)))),
   ]));
   fillTable($("client-table"), COLUMNS, rows, "No clients found.");
   $("client-count").textContent =
@@ -42,14 +42,14 @@ const withRest = (first, count) => (count > first.length ? [...first, `and ${num
 async function details({ id, address }) {
   const { sessions, sessionCount, watches, watchCount } = await get("connection", { id });
   const listed = (first, count) => (count === 0 ? "none" : withRest(first, count));
-  $("client-name").textContent = shown("Client " + address);
+  $("client-name").textContent = escapeInvisible("Client " + address);
   describe($("client-details"), {
     "Sessions": listed(sessions.map(session => `${session.id}, timeout ${duration(session.timeoutMillis)}`), sessionCount),
     "Ephemerals": listed(
       sessions.flatMap(session => session.ephemerals.map(path => linkTo(path))),
       sessions.reduce((sum, session) => sum + session.ephemeralCount, 0)),
     "Watches": listed(
-      watches.map(({ path, kind }) => [linkTo(path), " ", made("span", kind.toLowerCase(), { class: "hint" })]),
+      watches.map(({ path, kind }) => [linkTo(path), " ", createElement("span", kind.toLowerCase(), { class: "hint" })]),
       watchCount),
   });
   $("client").showModal();

@@ -8,7 +8,7 @@ import * as peers from "./peers.js";
 import * as quotas from "./quotas.js";
 import * as route from "./route.js";
 import * as search from "./search.js";
-import { $, shown } from "./text.js";
+import { $, escapeInvisible } from "./text.js";
 import * as tree from "./tree.js";
 import * as users from "./users.js";
 import * as znode from "./znode.js";
@@ -17,27 +17,27 @@ const RETRY_MILLIS = 2000;
 const POLL_MILLIS = 3000;
 const POLLED = { overview, peers, clients, users, quotas };
 
-const here = new AbortController();
+const changeStream = new AbortController();
 const polling = new Set(); // the views with a request in flight
 let view = null;
 
-$("entrance").addEventListener("submit", enter);
+$("sign-in").addEventListener("submit", submitSignIn);
 $("leave").addEventListener("click", () => location.reload());
 
-async function enter(event) {
+async function submitSignIn(event) {
   event.preventDefault();
   signIn($("token").value);
   try {
     showStatus(await get("status"));
-  } catch (refused) {
-    $("refusal").textContent = refused.status === UNAUTHORIZED && !$("token").value.includes(":")
+  } catch (error) {
+    $("sign-in-error").textContent = error.status === UNAUTHORIZED && !$("token").value.includes(":")
       ? "This token is not valid. Use the contents of operator.token in this peer's data directory, or an operator's NAME:TOKEN."
-      : shown(refused.message);
+      : escapeInvisible(error.message);
     return;
   }
   $("token").value = "";
-  $("who").textContent = shown("Signed in as " + signedIn());
-  $("entrance").hidden = true;
+  $("who").textContent = escapeInvisible("Signed in as " + signedIn());
+  $("sign-in").hidden = true;
   $("views").hidden = $("leave").hidden = false;
   [tree, znode, search, changes, clients, users, quotas].forEach(module => module.start());
   addEventListener("hashchange", navigate);
@@ -48,8 +48,8 @@ async function enter(event) {
 
 /** Shows the peer's id and its warning, if any, such as an unprotected peer port. */
 function showStatus({ peer, note }) {
-  document.querySelectorAll(".self").forEach(place => (place.textContent = peer));
-  $("warning").textContent = shown(note ?? "");
+  document.querySelectorAll(".self").forEach(element => (element.textContent = peer));
+  $("warning").textContent = escapeInvisible(note ?? "");
 }
 
 async function navigate() {
@@ -61,7 +61,7 @@ async function navigate() {
     $(tab.dataset.view).hidden = tab.dataset.view !== view;
   }
   $("warning").hidden = view === "overview"; // which lists the warning among the problems
-  $("poll-said").textContent = "";
+  $("poll-error").textContent = "";
   $("client").close();
   poll(view);
   if (view === "znodes") {
@@ -81,27 +81,27 @@ async function poll(name) {
   }
   polling.add(name);
   const failure = await Promise.all([get("status").then(showStatus), POLLED[name].refresh()])
-    .then(() => "", failed => failed.message);
+    .then(() => "", error => error.message);
   polling.delete(name);
   if (name === view) {
-    $("poll-said").textContent = shown(failure);
+    $("poll-error").textContent = escapeInvisible(failure);
   }
 }
 
-function link(state, words) {
+function showConnection(state, message) {
   $("link").dataset.state = state;
-  $("link").textContent = shown(words);
+  $("link").textContent = escapeInvisible(message);
 }
 
 /** Follows the change stream while the page is open. After a reconnect, all displayed data is reloaded. */
 async function listen() {
   for (;;) {
     try {
-      await follow("changes", { path: "/" }, here.signal, hear);
-      link("broken", "The change stream ended; reconnecting");
-    } catch (failed) {
-      link("broken", failed.message + " Trying again");
-      if (failed.isForStranger) {
+      await follow("changes", { path: "/" }, changeStream.signal, onChange);
+      showConnection("broken", "The change stream ended; reconnecting");
+    } catch (error) {
+      showConnection("broken", error.message + " Trying again");
+      if (error.isAccessDenied) {
         location.reload(); // the token is not valid any more
       }
     }
@@ -109,13 +109,13 @@ async function listen() {
   }
 }
 
-function hear(event) {
-  link("live", "live");
+function onChange(event) {
+  showConnection("live", "live");
   if (event.type === "BEGIN" || event.type === "RESET") {
     tree.reload();
-    znode.again();
+    znode.scheduleReload();
   } else if (event.path && event.type !== "PRESENT") {
-    changes.happened(event);
+    changes.record(event);
     tree.changed(event.path, event.type);
     znode.changed(event.path);
   }

@@ -1,7 +1,7 @@
 // The past values of the selected znode. They are loaded only while the section is open, since that scans the change log.
 
 import { get } from "./peer.js";
-import { $, made, reporting, shown } from "./text.js";
+import { $, createElement, escapeInvisible, reporting } from "./text.js";
 import { time } from "./units.js";
 import { bytesOf, preview } from "./value.js";
 
@@ -29,7 +29,7 @@ export function show(path, mzxid) {
 function reload() {
   view &&= { ...view, next: null }; // a new object ends the load in progress
   $("revisions").replaceChildren();
-  $("history-said").textContent = "";
+  $("history-error").textContent = "";
   if (view && $("history").open) {
     load();
   }
@@ -54,24 +54,24 @@ async function load() {
     } while (page.next && found < ITEMS_PER_CLICK);
     $("older").hidden = !page.next;
     $("reach").textContent = page.next ? "" : `The history begins at zxid ${page.keptFrom}. Earlier changes are not kept.`;
-  } catch (failed) {
+  } catch (error) {
     if (view === loading) {
-      $("reach").textContent = shown(failed.message);
+      $("reach").textContent = escapeInvisible(error.message);
     }
   }
 }
 
 function revision(path, { zxid, type, stat, data }) {
-  const item = made("li");
+  const item = createElement("li");
   const details = stat ? `, version ${stat.version}, ${stat.dataLength} bytes, ${time(stat.mtime)}` : "";
-  item.append(made("span", `${zxid} ${TYPES[type]}${details}`, { class: "hint" }));
+  item.append(createElement("span", `${zxid} ${TYPES[type]}${details}`, { class: "hint" }));
   if (stat) {
     const text = preview(bytesOf(data));
-    const restore = made("button", "Restore …", { type: "button" });
-    restore.addEventListener("click", reporting("history-said", () => onRestore(path, zxid)));
+    const restore = createElement("button", "Restore …", { type: "button" });
+    restore.addEventListener("click", reporting("history-error", () => onRestore(path, zxid)));
     item.append(
-      zxid === view.mzxid ? made("span", "current", { class: "hint" }) : restore,
-      made("code", text.length > PREVIEW_CHARACTERS ? text.slice(0, PREVIEW_CHARACTERS) + " …" : text));
+      zxid === view.mzxid ? createElement("span", "current", { class: "hint" }) : restore,
+      createElement("code", text.length > PREVIEW_CHARACTERS ? text.slice(0, PREVIEW_CHARACTERS) + " …" : text));
   }
   return item;
 }

@@ -1,7 +1,7 @@
 // The holders and waiters of a lock or election.
 
 import { get } from "./peer.js";
-import { $, made, shown } from "./text.js";
+import { $, createElement, escapeInvisible } from "./text.js";
 import { time } from "./units.js";
 
 /** The peer does not look for a queue among more children. */
@@ -10,21 +10,21 @@ const CHILDREN_MAX = 20_000;
 let requests = 0; // counted so that stale responses are ignored
 
 export async function show({ path, stat }) {
-  const asked = ++requests;
+  const request = ++requests;
   const { items = [], more = 0, failure } = stat.numChildren === 0 || stat.numChildren > CHILDREN_MAX
     ? {}
-    : await get("holders", { path }).catch(failed => ({ failure: failed.message }));
-  if (asked !== requests) {
+    : await get("holders", { path }).catch(error => ({ failure: error.message }));
+  if (request !== requests) {
     return;
   }
   $("line").hidden = items.length === 0 && !failure;
-  $("line-hint").textContent = shown(failure ?? (more > 0 ? `And ${more} more.` : ""));
+  $("line-hint").textContent = escapeInvisible(failure ?? (more > 0 ? `And ${more} more.` : ""));
   $("waiting").replaceChildren(...items.map(place => {
-    const item = made("li", null, place.holds ? { class: "holds" } : {});
+    const item = createElement("li", null, place.holds ? { class: "holds" } : {});
     item.append(
-      made("span", `${place.name || "(unnamed)"} ${place.holds ? "holds" : "waits"}`),
+      createElement("span", `${place.name || "(unnamed)"} ${place.holds ? "holds" : "waits"}`),
       " ",
-      made("span", `session ${place.session}, queued since ${time(place.since)}`, { class: "hint" }));
+      createElement("span", `session ${place.session}, queued since ${time(place.since)}`, { class: "hint" }));
     return item;
   }));
 }

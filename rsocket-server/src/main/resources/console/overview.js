@@ -3,7 +3,7 @@
 import { chart } from "./chart.js";
 import { assess, roleOf } from "./health.js";
 import { get, metrics } from "./peer.js";
-import { $, made, update } from "./text.js";
+import { $, createElement, update } from "./text.js";
 import { counted, duration, number, size } from "./units.js";
 
 const rate = timer => (now, before) => 1000 * (now[timer].count - before[timer].count) / (now.time - before.time);
@@ -27,17 +27,17 @@ export async function refresh() {
     showHealth(assess(peers, metric), peers);
     update($("graphs"), GRAPHS.map(([title, value, format]) =>
       chart(title, samples.slice(1).map((now, index) => ({ time: now.time, value: value(now, samples[index]) })), format)));
-  } catch (failed) {
-    showHealth({ level: "bad", verdict: "Health unknown", summary: "", problems: [failed.message] }, []);
+  } catch (error) {
+    showHealth({ level: "bad", verdict: "Health unknown", summary: "", problems: [error.message] }, []);
   }
 }
 
 function showHealth({ level, verdict, summary, problems }, peers) {
   $("health").dataset.level = level;
-  update($("verdict"), [made("strong", verdict), made("span", summary, { class: "hint" })]);
-  update($("problems"), problems.map(problem => made("li", problem)));
-  update($("members"), peers.map(peer => made("li", [
-    made("strong", peer.failure ? "Unreachable" : `Peer ${peer.peer}, ${roleOf(peer)}`),
-    made("span", peer.address + (peer.failure ? "" : " · " + counted(peer.sessions, "session")), { class: "hint" }),
+  update($("verdict"), [createElement("strong", verdict), createElement("span", summary, { class: "hint" })]);
+  update($("problems"), problems.map(problem => createElement("li", problem)));
+  update($("members"), peers.map(peer => createElement("li", [
+    createElement("strong", peer.failure ? "Unreachable" : `Peer ${peer.peer}, ${roleOf(peer)}`),
+    createElement("span", peer.address + (peer.failure ? "" : " · " + counted(peer.sessions, "session")), { class: "hint" }),
   ], { "data-level": peer.serving ? "good" : "bad" })));
 }

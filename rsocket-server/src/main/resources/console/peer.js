@@ -1,7 +1,7 @@
 // The HTTP client for the peer that served this page. The token is not stored in a cookie, so other pages cannot use it.
 
 export const UNAUTHORIZED = 401;
-export const GONE = 404;
+export const NOT_FOUND = 404;
 export const CONFLICT = 409;
 
 /** Longer than the peer's own timeouts. */
@@ -16,30 +16,30 @@ export function signIn(typed) {
 /** Returns the name of the signed-in user. */
 export const signedIn = () => (token.includes(":") ? token.slice(0, token.indexOf(":")) : "this peer's operator");
 
-export class Refusal extends Error {
-  constructor(status, words) {
-    super(words);
+export class HttpError extends Error {
+  constructor(status, message) {
+    super(message);
     this.status = status;
   }
 
-  get isForStranger() {
+  get isAccessDenied() {
     return this.status === UNAUTHORIZED || this.status === 403;
   }
 }
 
 async function send(method, page, parameters, body, signal = AbortSignal.timeout(TIMEOUT_MILLIS)) {
   const query = new URLSearchParams(parameters);
-  let answer;
+  let response;
   try {
-    answer = await fetch(`${page}?${query}`, { method, body, signal, headers: { Authorization: "Bearer " + token } });
-  } catch (failed) {
-    throw new Refusal(0, "The peer cannot be reached.");
+    response = await fetch(`${page}?${query}`, { method, body, signal, headers: { Authorization: "Bearer " + token } });
+  } catch (error) {
+    throw new HttpError(0, "The peer cannot be reached.");
   }
-  if (!answer.ok) {
-    const refusal = await answer.json().catch(() => ({}));
-    throw new Refusal(answer.status, refusal.error ?? "The peer returned HTTP " + answer.status + ".");
+  if (!response.ok) {
+    const details = await response.json().catch(() => ({}));
+    throw new HttpError(response.status, details.error ?? "The peer returned HTTP " + response.status + ".");
   }
-  return answer;
+  return response;
 }
 
 export async function get(page, parameters = {}) {
@@ -60,7 +60,7 @@ export async function list(page, parameters, wanted) {
 }
 
 /** The condition for writing a znode as it was read. It includes the czxid, since recreating restarts the versions. */
-export const exactly = ({ path, stat }) => ({ path, version: stat.version, czxid: stat.czxid });
+export const ifUnchanged = ({ path, stat }) => ({ path, version: stat.version, czxid: stat.czxid });
 
 export async function change(method, page, parameters, body) {
   return (await send(method, page, parameters, body)).json();
@@ -73,9 +73,9 @@ export async function metrics() {
 }
 
 /** Calls back for each server-sent event, and returns when the stream ends. */
-export async function follow(page, parameters, signal, heard) {
-  const answer = await send("GET", page, parameters, undefined, signal);
-  const reader = answer.body.pipeThrough(new TextDecoderStream()).getReader();
+export async function follow(page, parameters, signal, onEvent) {
+  const response = await send("GET", page, parameters, undefined, signal);
+  const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
   let rest = "";
   for (;;) {
     const { done, value } = await reader.read();
@@ -84,6 +84,6 @@ export async function follow(page, parameters, signal, heard) {
     }
     const events = (rest + value).split("\n\n");
     rest = events.pop();
-    events.filter(event => event.startsWith("data: ")).forEach(event => heard(JSON.parse(event.slice(6))));
+    events.filter(event => event.startsWith("data: ")).forEach(event => onEvent(JSON.parse(event.slice(6))));
   }
 }

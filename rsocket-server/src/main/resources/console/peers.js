@@ -3,7 +3,7 @@
 import { roleOf } from "./health.js";
 import { get, metrics } from "./peer.js";
 import { fillTable, noteRow, row } from "./table.js";
-import { $, describe, made } from "./text.js";
+import { $, createElement, describe } from "./text.js";
 import { duration, number, size, time } from "./units.js";
 
 const COLUMNS = ["Peer", "Address", "Role", "Lag", "Disk free", "Disk write", "Znodes", "Sessions", "Clients", "Version"];
@@ -28,7 +28,7 @@ export async function refresh() {
 
 function withUnit([name, value]) {
   const format = UNITS.find(([pattern]) => pattern.test(name))?.[1] ?? number;
-  return [name, made("span", format(value), { title: value })];
+  return [name, createElement("span", format(value), { title: value })];
 }
 
 /** Returns a row with the peer's figures, and a second row if there is a note or an error. */

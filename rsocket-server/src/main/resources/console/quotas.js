@@ -3,7 +3,7 @@
 import { change, list } from "./peer.js";
 import { linkTo } from "./route.js";
 import { actions, fillTable, row } from "./table.js";
-import { $, ask, button, made, reporting } from "./text.js";
+import { $, button, confirmDialog, createElement, reporting } from "./text.js";
 import { number, size } from "./units.js";
 
 const QUOTAS_MAX = 1000;
@@ -12,7 +12,7 @@ const COLUMNS = ["Path", "Znodes", "Data", ""];
 let quotas = [];
 
 export function start() {
-  $("set-quota").addEventListener("submit", reporting("set-quota-said", save));
+  $("set-quota").addEventListener("submit", reporting("set-quota-error", save));
 }
 
 export async function refresh() {
@@ -24,7 +24,7 @@ export async function refresh() {
     usage(use.bytes, limits.softBytes, limits.hardBytes, size),
     actions(
       button("Edit", `Edit the quota of ${path}`, () => edit(path)),
-      button("Remove …", `Remove the quota of ${path}`, reporting("quotas-said", () => remove(path)))),
+      button("Remove …", `Remove the quota of ${path}`, reporting("quotas-error", () => remove(path)))),
   ])), "There are no quotas.");
   $("more-quotas").textContent = more ? `Showing the first ${number(items.length)} quotas.` : "";
 }
@@ -36,10 +36,10 @@ function usage(used, soft, hard, format) {
   const isFull = hard !== null && used >= hard;
   const isOver = soft !== null && used > soft;
   const note = isFull ? "full" : soft === null ? "" : `${isOver ? "over the " : ""}soft limit ${format(soft)}`;
-  return made("div", [
+  return createElement("div", [
     hard === null ? format(used) : `${format(used)} of ${format(hard)}`, " ",
-    made("span", note, { class: "hint" }),
-    made("progress", null, { value: used, max: hard ?? soft, "aria-hidden": true }),
+    createElement("span", note, { class: "hint" }),
+    createElement("progress", null, { value: used, max: hard ?? soft, "aria-hidden": true }),
   ], { "data-level": isFull ? "bad" : isOver ? "warning" : "good" });
 }
 
@@ -57,7 +57,7 @@ async function save() {
 }
 
 async function remove(path) {
-  if (await ask(`Remove the quota of ${path}? Its znodes stay.`, "Remove")) {
+  if (await confirmDialog(`Remove the quota of ${path}? Its znodes stay.`, "Remove")) {
     await change("DELETE", "quotas", { path });
     await refresh();
   }

@@ -1,7 +1,7 @@
 // Deletes a znode with its subtree, after the user has confirmed the number of znodes.
 
-import { change, exactly, get } from "./peer.js";
-import { $, ask, shown } from "./text.js";
+import { change, get, ifUnchanged } from "./peer.js";
+import { $, confirmDialog, escapeInvisible } from "./text.js";
 import { counted, number } from "./units.js";
 
 /** Resolves to whether the znode was deleted. */
@@ -10,10 +10,11 @@ export async function remove(znode) {
   try {
     const below = await descendants(znode.path);
     const subtree = below === 0 ? "" : ` and the ${counted(below, "znode")} below it`;
-    if (!await ask(`Permanently delete ${znode.path}${subtree}?`, below === 0 ? "Delete" : `Delete ${number(below + 1)} znodes`)) {
+    const label = below === 0 ? "Delete" : `Delete ${number(below + 1)} znodes`;
+    if (!await confirmDialog(`Permanently delete ${znode.path}${subtree}?`, label)) {
       return false;
     }
-    await (below === 0 ? change("DELETE", "znode", exactly(znode)) : removeSubtree(znode, below + 1));
+    await (below === 0 ? change("DELETE", "znode", ifUnchanged(znode)) : removeSubtree(znode, below + 1));
     return true;
   } finally {
     $("remove").disabled = false;
@@ -38,9 +39,9 @@ async function removeSubtree(znode, confirmed) {
   let total = 0;
   const stopped = why => new Error(total === 0 ? why : `Stopped after deleting ${counted(total, "znode")}: ${why}`);
   while (total < confirmed) {
-    $("progress").textContent = shown(`Deleting ${znode.path}: ${number(total)} of ${number(confirmed)} …`);
-    const { deleted, more } = await change("DELETE", "znode", { ...exactly(znode), recursive: 1 })
-      .catch(failed => Promise.reject(stopped(failed.message)));
+    $("progress").textContent = escapeInvisible(`Deleting ${znode.path}: ${number(total)} of ${number(confirmed)} …`);
+    const { deleted, more } = await change("DELETE", "znode", { ...ifUnchanged(znode), recursive: 1 })
+      .catch(error => Promise.reject(stopped(error.message)));
     total += deleted;
     if (!more) {
       return;

@@ -1,12 +1,12 @@
 // The page's location: #/VIEW, or #/znodes/PATH for a znode. It survives signing in, so it can be shared as a link.
 
-import { made } from "./text.js";
+import { createElement } from "./text.js";
 
 export const parentOf = path => path.slice(0, Math.max(1, path.lastIndexOf("/")));
 export const childOf = (parent, name) => (parent === "/" ? "" : parent) + "/" + name;
 
 export const locationOf = path => "#/znodes" + path.split("/").map(encodeURIComponent).join("/");
-export const linkTo = (path, text = path) => made("a", text, { href: locationOf(path), class: "path" });
+export const linkTo = (path, text = path) => createElement("a", text, { href: locationOf(path), class: "path" });
 
 export function openZnode(path) {
   if (location.hash === locationOf(path)) {

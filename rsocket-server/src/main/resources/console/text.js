@@ -1,21 +1,22 @@
 // Untrusted strings are only ever inserted as text. Control and format characters are escaped, because they could
 // reorder or disguise the surrounding text.
 
-const UNSEEN = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
+const INVISIBLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 const DEPTH_MAX = 40;
 
 export const $ = id => document.getElementById(id);
 
-export function shown(text) {
+export function escapeInvisible(text) {
   const escaped = unit => "\\u" + unit.charCodeAt(0).toString(16).padStart(4, "0");
-  return String(text).replace(UNSEEN, sign => sign.split("").map(escaped).join(""));
+  return String(text).replace(INVISIBLE, character => character.split("").map(escaped).join(""));
 }
 
-/** Like shown(), but keeps line breaks and tabs. */
-export const shownInLines = text => text.split(/(\r?\n|\t)/).map((part, place) => (place % 2 ? part : shown(part))).join("");
+/** Like escapeInvisible(), but keeps line breaks and tabs. */
+export const escapeInvisibleInLines = text =>
+  text.split(/(\r?\n|\t)/).map((part, index) => (index % 2 ? part : escapeInvisible(part))).join("");
 
 /** Pretty-prints JSON without parsing it, so that numbers and keys stay exactly as written. */
-export function laidOut(json) {
+export function formatJson(json) {
   let depth = 0;
   const newLine = () => "\n" + "  ".repeat(Math.min(depth, DEPTH_MAX));
   return json.replace(/"(?:[^"\\]|\\.)*"|\{\s*\}|\[\s*\]|[{}[\],:]|\s+/g, part => {
@@ -41,28 +42,28 @@ export function laidOut(json) {
 /** Fills a description list. An array becomes one entry per element, so a string cannot fake a second entry. */
 export function describe(list, lines) {
   update(list, Object.entries(lines).flatMap(([name, value]) => [
-    made("dt", name),
-    ...(Array.isArray(value) ? entries("dd", value) : [made("dd", value)]),
+    createElement("dt", name),
+    ...(Array.isArray(value) ? entries("dd", value) : [createElement("dd", value)]),
   ]));
 }
 
-export const entries = (tag, values) => values.map(value => made(tag, value, { class: "entry" }));
+export const entries = (tag, values) => values.map(value => createElement(tag, value, { class: "entry" }));
 
 export function isPlain(text) {
-  return text.replace(/[\t\r\n]/g, "").search(UNSEEN) < 0;
+  return text.replace(/[\t\r\n]/g, "").search(INVISIBLE) < 0;
 }
 
 /** Creates an element. The content is a text, an element, or an array of these. */
-export function made(tag, content, attributes = {}) {
+export function createElement(tag, content, attributes = {}) {
   const element = document.createElement(tag);
-  element.append(...[content ?? []].flat().map(part => (part instanceof Node ? part : shown(part))));
+  element.append(...[content ?? []].flat().map(part => (part instanceof Node ? part : escapeInvisible(part))));
   Object.entries(attributes).forEach(([name, value]) => element.setAttribute(name, value));
   return element;
 }
 
 /** The label must identify the action's target, because update() keeps a button that looks the same. */
 export function button(text, label, action) {
-  const element = made("button", text, { type: "button", "aria-label": shown(label) });
+  const element = createElement("button", text, { type: "button", "aria-label": escapeInvisible(label) });
   element.addEventListener("click", action);
   return element;
 }
@@ -88,19 +89,19 @@ export const reporting = (id, action) => async event => {
   $(id).textContent = "";
   try {
     await action();
-  } catch (failed) {
-    $(id).textContent = shown(failed.message);
+  } catch (error) {
+    $(id).textContent = escapeInvisible(error.message);
   }
 };
 
 /** Shows a confirmation dialog with a text or a form field, and resolves to whether the user confirmed. */
-export function ask(question, agree, content) {
+export function confirmDialog(question, confirmLabel, content) {
   const dialog = $("question");
   const isText = typeof content === "string";
-  $("asked").textContent = shown(question);
-  $("agree").textContent = agree;
+  $("question-text").textContent = escapeInvisible(question);
+  $("agree").textContent = confirmLabel;
   $("shown").hidden = !isText;
-  $("shown").textContent = isText ? shownInLines(content) : "";
+  $("shown").textContent = isText ? escapeInvisibleInLines(content) : "";
   $("field").replaceChildren(content instanceof Node ? content : "");
   $("cancel").onclick = () => dialog.close("no");
   dialog.returnValue = "no";
@@ -110,9 +111,9 @@ export function ask(question, agree, content) {
 }
 
 /** Asks for one line of text, and resolves to null if the user cancels. */
-export async function askFor(question, agree, attributes) {
-  const field = made("input", null, { required: "", autofocus: "", "aria-labelledby": "asked", ...attributes });
-  const agreed = await ask(question, agree, field);
+export async function promptDialog(question, confirmLabel, attributes) {
+  const field = createElement("input", null, { required: "", autofocus: "", "aria-labelledby": "question-text", ...attributes });
+  const confirmed = await confirmDialog(question, confirmLabel, field);
   field.remove();
-  return agreed ? field.value : null;
+  return confirmed ? field.value : null;
 }

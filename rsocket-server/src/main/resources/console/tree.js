@@ -1,13 +1,13 @@
 // The tree view. A change reloads its parent's listing after a short delay, so that a burst of changes costs only one
 // request.
 
-import { get, GONE, list } from "./peer.js";
+import { get, list, NOT_FOUND } from "./peer.js";
 import { childOf, openZnode, parentOf } from "./route.js";
-import { $, button, made } from "./text.js";
+import { $, button, createElement } from "./text.js";
 import { counted, number } from "./units.js";
 
 const PAGE = 100;
-const SOON_MILLIS = 300;
+const RELOAD_DELAY_MILLIS = 300;
 
 const branches = new Map(); // the displayed znodes, by path
 const stale = new Set();
@@ -52,17 +52,17 @@ export async function reveal(path) {
 function add(path, name) {
   const branch = {
     path,
-    toggle: made("button", "▸", { type: "button", "aria-expanded": "false", "aria-label": "Children", tabindex: "-1" }),
-    name: made("button", name, { type: "button", "aria-current": path === chosen }),
-    count: made("span", null, { class: "count", title: "Children" }),
-    filter: made("input", null, { type: "search", placeholder: "Filter children", "aria-label": "Filter children" }),
-    summary: made("span", null, { class: "hint", role: "status" }),
-    children: made("ul"),
+    toggle: createElement("button", "▸", { type: "button", "aria-expanded": "false", "aria-label": "Children", tabindex: "-1" }),
+    name: createElement("button", name, { type: "button", "aria-current": path === chosen }),
+    count: createElement("span", null, { class: "count", title: "Children" }),
+    filter: createElement("input", null, { type: "search", placeholder: "Filter children", "aria-label": "Filter children" }),
+    summary: createElement("span", null, { class: "hint", role: "status" }),
+    children: createElement("ul"),
     open: false,
     wanted: PAGE,
   };
-  branch.tools = made("div", [branch.filter, branch.summary], { class: "tools", hidden: "" });
-  branch.item = made("li", [branch.toggle, branch.name, branch.count, branch.tools, branch.children], { "data-path": path });
+  branch.tools = createElement("div", [branch.filter, branch.summary], { class: "tools", hidden: "" });
+  branch.item = createElement("li", [branch.toggle, branch.name, branch.count, branch.tools, branch.children], { "data-path": path });
   branch.toggle.addEventListener("click", () => (branch.open ? close(branch) : open(branch)));
   branch.name.addEventListener("click", () => openZnode(path));
   branch.filter.addEventListener("input", () => {
@@ -107,7 +107,7 @@ function renew(branch) {
     if (stale.size > 0) {
       renew(branches.get([...stale][0]) ?? branches.get("/"));
     }
-  }, SOON_MILLIS);
+  }, RELOAD_DELAY_MILLIS);
 }
 
 async function read(branch) {
@@ -122,9 +122,9 @@ async function read(branch) {
       showCounts(branch, listing);
       show(branch, listing);
     }
-  } catch (failed) {
-    if (failed.status !== GONE) { // a deleted znode is removed when its parent is reloaded
-      branch.children.replaceChildren(made("li", failed.message, { class: "said" }));
+  } catch (error) {
+    if (error.status !== NOT_FOUND) { // a deleted znode is removed when its parent is reloaded
+      branch.children.replaceChildren(createElement("li", error.message, { class: "error" }));
     }
   }
 }
@@ -170,7 +170,7 @@ function show(branch, { items, more }) {
     return child.item;
   }));
   if (more) {
-    branch.children.append(made("li", button("More …", "More children", () => {
+    branch.children.append(createElement("li", button("More …", "More children", () => {
       branch.wanted += PAGE;
       read(branch);
     })));

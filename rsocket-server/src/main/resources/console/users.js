@@ -2,7 +2,7 @@
 
 import { change, list } from "./peer.js";
 import { actions, fillTable, row } from "./table.js";
-import { $, ask, askFor, button, made, reporting, shown } from "./text.js";
+import { $, button, confirmDialog, createElement, escapeInvisible, promptDialog, reporting } from "./text.js";
 import { number } from "./units.js";
 
 const USERS_MAX = 1000;
@@ -12,7 +12,7 @@ const COLUMNS = ["User", "Password", "Tokens", "Connections", "Watches", "Reques
 let isFirst = false;
 
 export function start() {
-  $("add-user").addEventListener("submit", changing(add, "add-user-said"));
+  $("add-user").addEventListener("submit", changing(add, "add-user-error"));
   $("hide-token").addEventListener("click", () => showToken("", ""));
 }
 
@@ -29,7 +29,7 @@ function userRow({ name, password, tokens, operator }, clients) {
   const total = field => number(clients.reduce((sum, client) => sum + (client[field] ?? 0), 0));
   const token = program => [program, " ", button("Revoke", `Revoke ${program} of ${name}`, changing(() => revoke(name, program)))];
   return row(COLUMNS, [
-    made("span", [name, " ", operator ? made("span", "operator", { class: "badge" }) : ""]),
+    createElement("span", [name, " ", operator ? createElement("span", "operator", { class: "badge" }) : ""]),
     password ? "set" : "none", tokens.map(token), number(clients.length), total("watchCount"), total("requests"),
     actions(
       button("Password …", `Set the password of ${name}`, changing(() => setPassword(name))),
@@ -38,25 +38,26 @@ function userRow({ name, password, tokens, operator }, clients) {
   ]);
 }
 
-const changing = (action, place = "users-said") => reporting(place, () => action().then(refresh));
+const changing = (action, place = "users-error") => reporting(place, () => action().then(refresh));
 const pageOf = name => "users/" + encodeURIComponent(name);
 
 async function add() {
-  if (!isFirst || await ask("Once there is a user, only operators may change settings and members, or list clients.", "Add user")) {
+  const warning = "Once there is a user, only operators may change settings and members, or list clients.";
+  if (!isFirst || await confirmDialog(warning, "Add user")) {
     await change("POST", pageOf($("user-name").value), {}, $("user-password").value);
     $("add-user").reset();
   }
 }
 
 async function setPassword(name) {
-  const password = await askFor(`New password for ${name}`, "Set password", { type: "password", autocomplete: "new-password" });
+  const password = await promptDialog(`New password for ${name}`, "Set password", { type: "password", autocomplete: "new-password" });
   if (password !== null) {
     await change("PUT", pageOf(name), {}, password);
   }
 }
 
 async function addToken(name) {
-  const program = await askFor(`Which program of ${name} gets the token? An existing token of that name is revoked.`, "Create token");
+  const program = await promptDialog(`Which program of ${name} gets the token? An existing token of that name is revoked.`, "Create token");
   if (program !== null) {
     showToken(name, (await change("POST", pageOf(name), { program })).token);
     $("hide-token").focus();
@@ -65,17 +66,17 @@ async function addToken(name) {
 
 function showToken(name, token) {
   $("issued").hidden = !token;
-  $("issued-token").textContent = shown(`${name}:${token}`);
+  $("issued-token").textContent = escapeInvisible(`${name}:${token}`);
 }
 
 async function revoke(name, program) {
-  if (await ask(`Revoke the token ${program} of ${name}, and close the connections that use it?`, "Revoke")) {
+  if (await confirmDialog(`Revoke the token ${program} of ${name}, and close the connections that use it?`, "Revoke")) {
     await change("DELETE", pageOf(name), { program });
   }
 }
 
 async function remove(name) {
-  if (await ask(`Remove ${name}, and close this user's connections?`, "Remove")) {
+  if (await confirmDialog(`Remove ${name}, and close this user's connections?`, "Remove")) {
     await change("DELETE", pageOf(name), {});
   }
 }

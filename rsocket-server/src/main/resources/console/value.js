@@ -1,7 +1,7 @@
 // Reads, decodes and downloads the values of znodes.
 
 import { CONFLICT, get } from "./peer.js";
-import { made } from "./text.js";
+import { createElement } from "./text.js";
 
 /** The most that the admin port accepts in a write. */
 export const WRITE_BYTES_MAX = 1 << 20;
@@ -33,9 +33,9 @@ export async function load(path, known, bytesMax = WRITE_BYTES_MAX) {
       const bytes = znode.whole ? bytesOf(znode.data) : isKnown ? known.bytes : await allParts(znode, bytesMax);
       const whole = bytes.length >= znode.stat.dataLength;
       return { ...znode, bytes, whole, text: decode(bytes, whole) };
-    } catch (failed) {
-      if (failed.status !== CONFLICT || attempt === ATTEMPTS_MAX) {
-        throw failed;
+    } catch (error) {
+      if (error.status !== CONFLICT || attempt === ATTEMPTS_MAX) {
+        throw error;
       }
     }
   }
@@ -65,6 +65,6 @@ export function hexDump(bytes) {
 export async function download(path) {
   const { bytes } = await load(path, null, Infinity);
   const href = URL.createObjectURL(new Blob([bytes], { type: "application/octet-stream" }));
-  made("a", null, { href, download: path.split("/").at(-1) || "root" }).click();
+  createElement("a", null, { href, download: path.split("/").at(-1) || "root" }).click();
   setTimeout(() => URL.revokeObjectURL(href), DOWNLOAD_MILLIS);
 }

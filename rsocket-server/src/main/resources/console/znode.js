@@ -4,37 +4,37 @@
 import * as acl from "./acl.js";
 import * as history from "./history.js";
 import * as holders from "./holders.js";
-import { change, CONFLICT, exactly, GONE } from "./peer.js";
+import { change, CONFLICT, ifUnchanged, NOT_FOUND } from "./peer.js";
 import { remove } from "./remove.js";
 import { childOf, linkTo, openZnode, parentOf } from "./route.js";
 import * as stat from "./stat.js";
-import { $, ask, isPlain, laidOut, made, reporting, shown, shownInLines, update } from "./text.js";
+import { $, confirmDialog, createElement, escapeInvisible, escapeInvisibleInLines, formatJson, isPlain, reporting, update } from "./text.js";
 import { counted, number, size } from "./units.js";
 import { download, HEX_BYTES_MAX, hexDump, load, preview, WRITE_BYTES_MAX } from "./value.js";
 
-const SOON_MILLIS = 300;
+const RELOAD_DELAY_MILLIS = 300;
 
 let timer = null;
-let chosen = null; // the selected path
-let seen = null; // the chosen path, once its znode has been shown
-let at = null; // the znode as last read, or null
+let selectedPath = null; // the selected path
+let displayedPath = null; // the chosen path, once its znode has been shown
+let loaded = null; // the znode as last read, or null
 
 export function start() {
-  $("edit").addEventListener("submit", reporting("said", () => write(at, fromField($("value").value, at.text))));
-  $("remove").addEventListener("click", reporting("said", removeShown));
-  $("download").addEventListener("click", reporting("said", () => download(at.path)));
+  $("edit").addEventListener("submit", reporting("error", () => write(loaded, fromField($("value").value, loaded.text))));
+  $("remove").addEventListener("click", reporting("error", removeShown));
+  $("download").addEventListener("click", reporting("error", () => download(loaded.path)));
   $("upload").addEventListener("click", () => $("file").click());
-  $("file").addEventListener("change", reporting("said", upload));
+  $("file").addEventListener("change", reporting("error", upload));
   $("undo").addEventListener("click", undo);
-  $("value").addEventListener("input", buttons);
-  $("create").addEventListener("submit", reporting("create-said", create));
-  acl.start(readAgain);
+  $("value").addEventListener("input", updateButtons);
+  $("create").addEventListener("submit", reporting("create-error", create));
+  acl.start(reload);
   history.start(restore);
 }
 
-export const selected = () => chosen;
+export const selected = () => selectedPath;
 
-const isEdited = () => at !== null && at.text !== null && $("value").value !== forField(at.text);
+const isEdited = () => loaded !== null && loaded.text !== null && $("value").value !== forField(loaded.text);
 
 /** Normalizes line endings as a textarea does. */
 const forField = text => text.replace(/\r\n?/g, "\n");
@@ -46,16 +46,16 @@ const hasMixedLineEnds = text => fromField(forField(text), text) !== text;
 
 /** Selects a znode, unless the user wants to keep unsaved edits. Resolves to whether it is selected. */
 export async function show(path) {
-  if (at?.path === path && chosen === path) {
-    again();
+  if (loaded?.path === path && selectedPath === path) {
+    scheduleReload();
     return true;
   }
-  if ((isEdited() || acl.isEdited()) && !await ask(`Leave ${at.path} without saving?`, "Leave")) {
+  if ((isEdited() || acl.isEdited()) && !await confirmDialog(`Leave ${loaded.path} without saving?`, "Leave")) {
     return false;
   }
-  chosen = path;
-  seen = null;
-  $("said").textContent = "";
+  selectedPath = path;
+  displayedPath = null;
+  $("error").textContent = "";
   await read(path);
   return true;
 }
@@ -63,24 +63,24 @@ export async function show(path) {
 /** Loads and shows the znode, unless another one is selected before the response arrives. */
 async function read(path) {
   try {
-    const now = await load(path, at);
-    if (chosen === path) {
+    const now = await load(path, loaded);
+    if (selectedPath === path) {
       fill(now);
     }
-  } catch (failed) {
-    if (chosen === path) {
-      empty(path, failed.message);
+  } catch (error) {
+    if (selectedPath === path) {
+      empty(path, error.message);
     }
   }
 }
 
-function empty(path, why) {
-  at = null;
+function empty(path, reason) {
+  loaded = null;
   acl.discard();
   showPath(path);
   $("type").textContent = "";
   $("content").hidden = true;
-  say(why);
+  showNotice(reason);
   history.show(path, null);
 }
 
@@ -88,81 +88,81 @@ function empty(path, why) {
 function showPath(path) {
   const names = path.split("/");
   update($("path"), path === "/" ? [linkTo(path)] : names.slice(1).map((name, index) =>
-    made("span", ["/", linkTo(names.slice(0, index + 2).join("/"), name)])));
+    createElement("span", ["/", linkTo(names.slice(0, index + 2).join("/"), name)])));
 }
 
 function undo() {
-  $("said").textContent = "";
-  fill(at);
-  again(); // it may have changed during editing
+  $("error").textContent = "";
+  fill(loaded);
+  scheduleReload(); // it may have changed during editing
 }
 
 /** Reloads if the change affects the selected znode. Curator's semaphore keeps its queue two levels down. */
 export function changed(path) {
-  if (path === chosen || parentOf(path) === chosen || !$("line").hidden && parentOf(parentOf(path)) === chosen) {
-    again();
+  if (path === selectedPath || parentOf(path) === selectedPath || !$("line").hidden && parentOf(parentOf(path)) === selectedPath) {
+    scheduleReload();
   }
 }
 
 /** Reloads the znode after a short delay, without overwriting unsaved edits. */
-export function again() {
+export function scheduleReload() {
   timer ??= setTimeout(() => {
     timer = null;
-    readAgain();
-  }, SOON_MILLIS);
+    reload();
+  }, RELOAD_DELAY_MILLIS);
 }
 
-async function readAgain() {
-  const before = at;
-  const path = chosen;
+async function reload() {
+  const before = loaded;
+  const path = selectedPath;
   if (path === null) {
     return;
   }
-  const isStillShown = () => at === before && chosen === path;
+  const isStillShown = () => loaded === before && selectedPath === path;
   try {
-    const now = await load(path, at);
+    const now = await load(path, loaded);
     if (!isStillShown()) {
-      again(); // the view changed during the request, and may be stale
-    } else if (!isEdited() || at.path !== path) {
+      scheduleReload(); // the view changed during the request, and may be stale
+    } else if (!isEdited() || loaded.path !== path) {
       fill(now);
     } else {
-      say(now.stat.mzxid === before.stat.mzxid ? "" : `This znode has ${whatBecameOf(before, now)}.`);
+      showNotice(now.stat.mzxid === before.stat.mzxid ? "" : `This znode has ${describeChange(before, now)}.`);
       showDetails(now);
     }
-  } catch (failed) {
-    if (failed.status === GONE && isStillShown()) {
-      missing(path, failed.message);
+  } catch (error) {
+    if (error.status === NOT_FOUND && isStillShown()) {
+      missing(path, error.message);
     }
   }
 }
 
 /** Reports a missing znode as deleted only if it was displayed before. */
-function missing(path, why) {
-  if (seen !== path) {
-    empty(path, why);
+function missing(path, reason) {
+  if (displayedPath !== path) {
+    empty(path, reason);
   } else if (isEdited()) {
-    say("This znode has been deleted.");
+    showNotice("This znode has been deleted.");
   } else {
     empty(path, "This znode has been deleted.");
   }
 }
 
-const whatBecameOf = (before, now) => (now.stat.czxid === before.stat.czxid
+const describeChange = (before, now) => (now.stat.czxid === before.stat.czxid
   ? `changed meanwhile: it is at version ${now.stat.version}`
   : "been deleted and created again");
 
-function say(news) {
-  $("news").hidden = !news;
-  $("news").textContent = shown(news);
+function showNotice(notice) {
+  $("news").hidden = !notice;
+  $("news").textContent = escapeInvisible(notice);
 }
 
 function fill(znode) {
-  if (at?.path !== znode.path) {
+  if (loaded?.path !== znode.path) {
     $("line").hidden = true;
   }
-  at = znode;
-  seen = znode.path;
-  say("");
+  loaded = znode;
+  displayedPath = znode.path;
+  showNotice("");
   $("content").hidden = false;
   showPath(znode.path);
   $("version").textContent = `version ${znode.stat.version}, ${counted(znode.stat.dataLength, "byte")}`;
@@ -170,8 +170,8 @@ function fill(znode) {
   $("value").wrap = znode.text === null ? "off" : "soft";
   $("value").readOnly = znode.text === null || !znode.whole || hasMixedLineEnds(znode.text);
   $("value-hint").textContent = hint(znode);
-  buttons();
-  layOut(znode.text);
+  updateButtons();
+  showJson(znode.text);
   showDetails(znode);
   history.show(znode.path, znode.stat.mzxid);
 }
@@ -186,37 +186,37 @@ function hint(znode) {
   if (!znode.whole) {
     return "The value is too large to edit here. " + first(znode.bytes.length);
   }
-  if (hasMixedLineEnds(at.text)) {
+  if (hasMixedLineEnds(loaded.text)) {
     return "The value has line endings that the editor cannot preserve, so it cannot be edited here.";
   }
-  return isPlain(at.text) ? "" : "The value has invisible characters. The JSON view shows them escaped.";
+  return isPlain(loaded.text) ? "" : "The value has invisible characters. The JSON view shows them escaped.";
 }
 
-function buttons() {
+function updateButtons() {
   $("save").disabled = $("undo").disabled = !isEdited();
 }
 
-function layOut(text) {
+function showJson(text) {
   let json = null;
   try {
     const value = JSON.parse(text);
-    json = typeof value === "object" && value !== null ? laidOut(text) : null;
+    json = typeof value === "object" && value !== null ? formatJson(text) : null;
   } catch (noJson) {
     // not JSON: shown below as a JSON string if it has invisible characters
   }
   json ??= text !== null && !isPlain(text) ? JSON.stringify(text) : null;
   $("json").hidden = json === null;
-  $("laid-out").textContent = shownInLines(json ?? "");
+  $("formatted-json").textContent = escapeInvisibleInLines(json ?? "");
 }
 
 async function upload() {
-  const known = at;
+  const known = loaded;
   const [file] = $("file").files;
   $("file").value = ""; // so that the same file can be chosen again
   if (file.size > WRITE_BYTES_MAX) {
     throw new Error(`An upload must be at most ${size(WRITE_BYTES_MAX)}, but ${file.name} has ${number(file.size)} bytes.`);
   }
-  if (await ask(`Replace the value of ${known.path} with ${file.name} (${size(file.size)})?`, "Replace")) {
+  if (await confirmDialog(`Replace the value of ${known.path} with ${file.name} (${size(file.size)})?`, "Replace")) {
     await write(known, file);
   }
 }
@@ -225,15 +225,15 @@ async function write(znode, value) {
   const { path } = znode;
   for (let known = znode; ;) {
     try {
-      await change("PUT", "znode", exactly(known), value);
+      await change("PUT", "znode", ifUnchanged(known), value);
       break;
-    } catch (failed) {
-      if (failed.status !== CONFLICT) {
-        throw failed;
+    } catch (error) {
+      if (error.status !== CONFLICT) {
+        throw error;
       }
     }
-    const now = await load(path, at);
-    if (!await ask(`${path} has ${whatBecameOf(known, now)}. Overwrite this?`, "Overwrite", now.text ?? "(binary data)")) {
+    const now = await load(path, loaded);
+    if (!await confirmDialog(`${path} has ${describeChange(known, now)}. Overwrite this?`, "Overwrite", now.text ?? "(binary data)")) {
       return;
     }
     known = now;
@@ -242,25 +242,25 @@ async function write(znode, value) {
 }
 
 async function restore(path, zxid) {
-  const known = at;
+  const known = loaded;
   const value = await history.valueAt(path, zxid);
   const question = known ? `Set ${path} to this value?` : `Create ${path} with this value? It will be persistent and open to everyone.`;
-  if (await ask(question, "Restore", preview(value))) {
-    await (known ? change("PUT", "znode", exactly(known), value) : change("POST", "znode", { path, parents: 1 }, value));
+  if (await confirmDialog(question, "Restore", preview(value))) {
+    await (known ? change("PUT", "znode", ifUnchanged(known), value) : change("POST", "znode", { path, parents: 1 }, value));
     await read(path);
   }
 }
 
 async function removeShown() {
-  const { path } = at;
-  if (await remove(at) && chosen === path) {
+  const { path } = loaded;
+  if (await remove(loaded) && selectedPath === path) {
     empty(path, "This znode has been deleted.");
     openZnode(parentOf(path));
   }
 }
 
 async function create() {
-  const path = childOf(at.path, $("child").value);
+  const path = childOf(loaded.path, $("child").value);
   await change("POST", "znode", { path }, $("child-value").value);
   $("create").reset();
   openZnode(path);

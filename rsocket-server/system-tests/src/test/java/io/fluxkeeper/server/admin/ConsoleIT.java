@@ -128,8 +128,8 @@ class ConsoleIT {
                 "http://" + ensemble.peer(shown).orElseThrow().adminAddress().orElseThrow() + "/console"));
 
         browser.type("#token", "wrong");
-        browser.click("#entrance button");
-        browser.awaitText("#refusal", "operator.token");
+        browser.click("#sign-in button");
+        browser.awaitText("#sign-in-error", "operator.token");
         browser.type(
                 "#token",
                 Files.readString(ensemble.dataDirectory(shown).resolve("operator.token"))
@@ -144,7 +144,7 @@ class ConsoleIT {
 
     private static void signOut() throws IOException, InterruptedException {
         browser.click("#leave");
-        browser.awaitText("#entrance", "Sign in");
+        browser.awaitText("#sign-in", "Sign in");
     }
 
     private static void signInAsAnna() throws IOException, InterruptedException {
@@ -166,7 +166,7 @@ class ConsoleIT {
     }
 
     private static void confirm(String question) throws IOException, InterruptedException {
-        browser.awaitText("#asked", question);
+        browser.awaitText("#question-text", question);
         browser.click("#agree");
     }
 
@@ -206,7 +206,7 @@ class ConsoleIT {
     /** Selects the znode by searching for it, which works however the tree is expanded. */
     private static void choose(String path) throws IOException, InterruptedException {
         browser.awaitText("#tree", path.split("/", -1)[1]); // the follower has applied the write
-        browser.type("#sought", path.substring(path.lastIndexOf('/') + 1));
+        browser.type("#search-text", path.substring(path.lastIndexOf('/') + 1));
         browser.click("#search button");
         browser.awaitText("#found", path);
         browser.click("#found li > *");
@@ -233,8 +233,8 @@ class ConsoleIT {
         choose("/settings");
         browser.awaitText("#json", "As JSON");
         unfold("#json");
-        browser.awaitText("#laid-out", "\"greeting\": \"hello\",\n");
-        browser.awaitText("#laid-out", "    12345678901234567890\n");
+        browser.awaitText("#formatted-json", "\"greeting\": \"hello\",\n");
+        browser.awaitText("#formatted-json", "    12345678901234567890\n");
         browser.photograph(PICTURES.resolve("znode.png"));
 
         browser.type("#value", "{\"greeting\":\"bye\"}");
@@ -256,7 +256,7 @@ class ConsoleIT {
         browser.awaitText("#revisions li:nth-child(2)", "rate=100 <b>€</b>");
         browser.photograph(PICTURES.resolve("history.png"));
         browser.click("#revisions li:nth-child(2) button");
-        browser.awaitText("#asked", "Set /pushed");
+        browser.awaitText("#question-text", "Set /pushed");
         browser.click("#agree");
         browser.awaitText("#version", "version 3");
         await().atMost(SOON).until(() -> value("/pushed").equals(large));
@@ -264,11 +264,11 @@ class ConsoleIT {
         client.at("/pushed").delete().block(SOON);
         browser.awaitText("#news", "has been deleted");
         choose("/settings");
-        browser.type("#sought", "/pushed" + ENTER);
+        browser.type("#search-text", "/pushed" + ENTER);
         browser.awaitText("#revisions li:nth-child(1)", "deleted");
         browser.awaitText("#revisions li:nth-child(3)", "rate=0");
         browser.click("#revisions li:nth-child(3) button");
-        browser.awaitText("#asked", "Create /pushed");
+        browser.awaitText("#question-text", "Create /pushed");
         browser.click("#agree");
         awaitTyped("rate=0");
         browser.click("#history summary");
@@ -305,7 +305,7 @@ class ConsoleIT {
         set("/reborn", "theirs");
 
         browser.click("#save");
-        browser.awaitText("#asked", "deleted and created again");
+        browser.awaitText("#question-text", "deleted and created again");
         browser.click("#question button[value=no]");
         assertThat(value("/reborn")).isEqualTo("theirs");
 
@@ -339,7 +339,7 @@ class ConsoleIT {
         choose("/parent/offspring");
         unfold("#about");
         browser.click("#remove");
-        browser.awaitText("#asked", "Permanently delete /parent/offspring");
+        browser.awaitText("#question-text", "Permanently delete /parent/offspring");
         browser.click("#agree");
         await().atMost(SOON).until(() -> browser.text("#path").equals("/parent"));
         assertThat(client.raw()
@@ -371,7 +371,7 @@ class ConsoleIT {
         browser.run("""
                 performance.clearResourceTimings();
                 return import(new URL("znode.js", document.querySelector("script").src)).then(znode => {
-                  znode.again(); // as after a change of the znode that is left
+                  znode.scheduleReload(); // as after a change to the previously selected znode
                   return znode.show("/never");
                 });
                 """);
@@ -417,7 +417,7 @@ class ConsoleIT {
                 .block(SOON);
         app.admin().setQuota("/config", new QuotaLimits(8L, null, 10L, 1024L)).block(SOON);
         choose("/config/limits");
-        browser.type("#sought", "x" + BACKSPACE);
+        browser.type("#search-text", "x" + BACKSPACE);
         unfold("#access");
         String ground = "return getComputedStyle(document.body).backgroundColor";
         try {
@@ -494,7 +494,7 @@ class ConsoleIT {
         String path = "/linked/50% #1?/ü";
         client.raw().createWithParents(path, null).block(SOON);
         browser.awaitText("#tree", "linked");
-        browser.type("#sought", "#1?/Ü" + ENTER);
+        browser.type("#search-text", "#1?/Ü" + ENTER);
         browser.awaitText("#found", path);
         browser.click("#found a");
         browser.awaitText("#path", path);
@@ -545,7 +545,7 @@ class ConsoleIT {
         browser.photograph(PICTURES.resolve("binary.png"));
 
         browser.upload("#file", Files.write(directory.resolve("huge"), new byte[(1 << 20) + 1]));
-        browser.awaitText("#said", "at most 1 MiB");
+        browser.awaitText("#error", "at most 1 MiB");
         browser.upload("#file", Files.write(directory.resolve("upload"), bytes));
         confirm("Replace the value of /image.bin");
         browser.awaitText("#version", "600,000 bytes");
@@ -564,7 +564,7 @@ class ConsoleIT {
                 .run()
                 .block(SOON);
         browser.awaitText("#tree", "haystack");
-        browser.type("#sought", "/haystack/item" + ENTER);
+        browser.type("#search-text", "/haystack/item" + ENTER);
         browser.awaitText("#found", "/haystack/item");
     }
 
@@ -583,16 +583,16 @@ class ConsoleIT {
         browser.click("#acl [value=w]");
         command("setacl", "/guarded", "world:anyone:rw");
         browser.click("#acl-save");
-        browser.awaitText("#acl-said", "changed meanwhile");
+        browser.awaitText("#acl-error", "changed meanwhile");
         browser.click("#acl-undo");
-        await().atMost(SOON).until(() -> browser.text("#acl-said").isEmpty());
+        await().atMost(SOON).until(() -> browser.text("#acl-error").isEmpty());
 
         browser.click("#acl [value=w]");
         browser.click("#acl-add");
         browser.press("anna" + ENTER);
-        browser.awaitText("#acl-said", "such as user:anna");
+        browser.awaitText("#acl-error", "such as user:anna");
         browser.type("#acl li:last-child [type=text]", "ip:10.0.0.0/33" + ENTER);
-        browser.awaitText("#acl-said", "10.0.0.0/33");
+        browser.awaitText("#acl-error", "10.0.0.0/33");
         browser.type("#acl li:last-child [type=text]", "user:anna" + ENTER);
         await().atMost(SOON)
                 .untilAsserted(() -> assertThat(
@@ -642,7 +642,7 @@ class ConsoleIT {
         browser.click("#path a");
         await().atMost(SOON).until(() -> browser.text("#path").equals("/wide"));
         browser.click("#remove");
-        browser.awaitText("#asked", "the 50,000 znodes below it");
+        browser.awaitText("#question-text", "the 50,000 znodes below it");
         browser.click("#cancel");
     }
 
@@ -731,7 +731,7 @@ class ConsoleIT {
         awaitTyped(written);
         browser.awaitText("#value-hint", "invisible characters");
         unfold("#json");
-        browser.awaitText("#laid-out", "\\u202egnp.exe");
+        browser.awaitText("#formatted-json", "\\u202egnp.exe");
         assertThat(browser.run("return document.querySelectorAll('main b, main img').length")
                         .asInt())
                 .isZero();
