@@ -1,6 +1,6 @@
 // Finds znodes by a part of their name or path.
 
-import { get, NOT_FOUND } from "./peer.js";
+import { get } from "./peer.js";
 import { linkTo, openZnode } from "./route.js";
 import { $, createElement, reporting } from "./text.js";
 
@@ -11,22 +11,14 @@ export function start() {
 
 async function find() {
   const name = $("search-text").value;
-  const path = name.startsWith("/") ? name.replace(/(.)\/$/, "$1") : null;
-  if (path) {
-    openZnode(path); // also reaches the history of a deleted znode
+  if (name.startsWith("/")) {
+    openZnode(name.replace(/(.)\/$/, "$1")); // also reaches the history of a deleted znode
   }
   show([], "Searching …");
   const { items, complete } = await get("find", { name });
-  if (path && !complete && !items.includes(path) && await exists(path)) {
-    items.unshift(path);
-  }
   if ($("search-text").value === name) {
     show(items, (items.length === 0 ? "Nothing found" : items.length + " found") + (complete ? "." : "; there may be more."));
   }
-}
-
-function exists(path) {
-  return get("znodes", { path, limit: 1 }).then(() => true, error => error.status === NOT_FOUND ? false : Promise.reject(error));
 }
 
 function show(paths, summary) {

@@ -1,5 +1,6 @@
 package io.fluxkeeper.server.admin;
 
+import java.util.LinkedHashSet;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ListedChild;
 import io.fluxkeeper.core.protocol.ReadStamp;
@@ -18,7 +19,7 @@ import reactor.core.publisher.Mono;
 
 /**
  * {@code /find?name=lock&path=/a}: finds the znodes below a path whose names contain a text, ignoring case. A text with
- * slashes also matches the names of the ancestors.
+ * slashes also matches the names of the ancestors. A znode whose whole path is the text comes first, so it is found even if the search stops early.
  */
 public record FindPage(AdminQuery adminQuery) implements AdminEndpoint {
     private static final int ITEMS_MAX = 100;
@@ -39,10 +40,16 @@ public record FindPage(AdminQuery adminQuery) implements AdminEndpoint {
             throw new AdminRequestException("the name parameter is required, as in /find?name=lock");
         }
         Search search = new Search(name.toLowerCase(Locale.ROOT));
-        return Flux.just(new PendingListing(query.znode("path"), null))
-                .expand(search::follow)
-                .then(Mono.fromSupplier(search::result));
-    }
+        ZnodePath top = query.znode("path");
+return adminQuery.inspect(replica -> isPathBelow(top, name) ? replica.znode(name) : null)
+.doOnNext(exact -> search.found.add(name))
+.thenMany(Flux.just(new PendingListing(top, null)).expand(search::follow))
+.then(Mono.fromSupplier(search::result));
+}
+
+private static boolean isPathBelow(ZnodePath top, String text) {
+try { ZnodePath path = new ZnodePath(text); return top.contains(path) && !top.equals(path); } catch (IllegalArgumentException notAPath) { return false; }
+}
 
     /**
      * A page of children still to be searched.
@@ -56,7 +63,7 @@ public record FindPage(AdminQuery adminQuery) implements AdminEndpoint {
     private final class Search {
         private final String part;
         private final long until = System.nanoTime() + SubtreeScan.TIME_MAX.toNanos();
-        private final List<String> found = new ArrayList<>();
+        private final Set<String> found = new LinkedHashSet<>();
         private int scanned;
         private long characters;
         private int listings = 1;
