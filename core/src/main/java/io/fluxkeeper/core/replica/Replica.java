@@ -318,8 +318,15 @@ public final class Replica {
     /** Returns the problems that both the status and the readiness probe show; null if there are none. */
     public @Nullable String healthWarning() {
         String disk = diskLow ? "free disk space is below journal.freeBytesMin: free space, or delete znodes" : null;
-        return withWarning(withWarning(membershipWarning(), disk), context.status.serving() ? null : missingLinks());
-    }
+        String space = withWarning(disk, treeWarning());
+return withWarning(withWarning(membershipWarning(), space), context.status.serving() ? null : missingLinks());
+}
+
+/** Warns just below the limit, because writes that do not fit are rejected before the tree reaches it. */
+private @Nullable String treeWarning() {
+long bytesMax = context.config.bounds().treeBytesMax();
+return bytesMax > 0 && treeBytes() > bytesMax - bytesMax / 100 ? "the tree takes over 99% of replica.treeBytesMax: delete znodes, or raise the heap or that limit" : null;
+}
 
     private @Nullable String missingLinks() {
         List<PeerId> missing = context.config.ensemble().others().stream()

@@ -253,13 +253,15 @@ class ReplicaTest {
         SessionId session = open();
         ask(create("/small", new WriteStamp(session, 1, 0)));
         ask(set("/small", 200, null));
-        for (int i = 0; replica.treeBytes() < TREE_BYTES_MAX - 50_000; i++) {
+assertThat(replica.healthWarning()).isNull();
+for (int i = 0; replica.treeBytes() < TREE_BYTES_MAX - 50_000; i++) {
             ask(new ClientRequest.Create("/" + i, new byte[30_000], CreateMode.PERSISTENT, null, null));
         }
         ask(new ClientRequest.Create("/large", new byte[1_000], CreateMode.PERSISTENT, null, null));
         ask(set("/large", 1_000 + (int) (TREE_BYTES_MAX - replica.treeBytes()), null));
         long full = replica.treeBytes();
         assertThat(full).isEqualTo(TREE_BYTES_MAX);
+assertThat(replica.healthWarning()).contains("replica.treeBytesMax");
         String why = "The tree has no room for this write: the tree already takes " + full + " of its " + TREE_BYTES_MAX
                 + " bytes of heap (replica.treeBytesMax). Delete znodes, or raise that limit or the heap at every peer";
 
@@ -272,7 +274,7 @@ class ReplicaTest {
         assertRefused(refused, ErrorCode.TREE_FULL, why);
         assertThat(full).isEqualTo(replica.treeBytes());
         assertThat(ask(new ClientRequest.Delete(ZnodePath.of("/large"), -1, new WriteStamp(session, 3, 0))))
-                .as("it took its number, so that this one may follow")
+                .as("the rejected write consumed its cxid, so this one follows without a gap")
                 .isInstanceOf(ServerReply.Deleted.class);
 
         assertThat(ask(create("/a", new WriteStamp(session, 2, 0)))).isEqualTo(refused);
