@@ -17,8 +17,8 @@ import reactor.core.publisher.Operators;
 
 /**
  * A subscription to a cache's changes. Undelivered changes to the same znode are merged into one, and a creation
- * followed by a deletion cancels out. The backlog therefore has at most one entry for each znode that is in the cache
- * now or that the subscriber still believes to exist.
+ * followed by a deletion cancels out. The backlog is therefore bounded: one entry per cached znode, plus one per
+ * deletion that has not been delivered yet.
  */
 final class CacheSubscription implements Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(CacheSubscription.class);
@@ -33,7 +33,7 @@ final class CacheSubscription implements Subscription {
      */
     private final AtomicInteger wip = new AtomicInteger(1);
 
-    /** Guarded by itself. */
+    /** The undelivered changes, oldest first. Synchronize on this map to access it. */
     private final Map<ZnodePath, Change> waiting = new LinkedHashMap<>();
 
     private volatile boolean done;
@@ -84,8 +84,8 @@ final class CacheSubscription implements Subscription {
     }
 
     /**
-     * Only one thread emits at a time. A concurrent caller just increments {@code wip}, which makes the emitting thread
-     * loop again.
+     * Emits the pending changes. If another thread is already emitting, only increments {@code wip}, which makes that
+     * thread loop again.
      */
     private void emit() {
         if (wip.getAndIncrement() == 0) {
@@ -120,8 +120,8 @@ final class CacheSubscription implements Subscription {
     }
 
     /**
-     * A subscriber that throws is treated as cancelled (Reactive Streams rule 2.13). The cache and other subscribers
-     * are not affected.
+     * Passes a change to the subscriber. A subscriber that throws is treated as cancelled (Reactive Streams rule 2.13).
+     * The cache and other subscribers are not affected.
      */
     private void deliver(Change change) {
         try {

@@ -20,7 +20,7 @@ final class ChunkedRead {
      */
     static final int PART_BYTES = 256 << 10;
 
-    /** If the value is replaced between two parts, the read starts over. It fails after this many restarts. */
+    /** The maximum number of times a read starts over because the value was replaced between two parts. */
     private static final int RETRIES_MAX = 4;
 
     private final ClientSession session;

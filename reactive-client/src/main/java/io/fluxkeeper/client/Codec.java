@@ -9,14 +9,18 @@ import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts objects to and from znode data. An implementation must be thread-safe and must not block. It never sees a
- * null value: the four bytes {@code null} are reserved for that.
+ * Converts objects to and from znode data. An implementation must be thread-safe and must not block. It need not handle
+ * null values, which the client itself stores as the text {@code null}.
  */
 public interface Codec {
-    /** @param type the declared type if it is known, otherwise the value's class */
+    /**
+     * Converts a value to znode data.
+     *
+     * @param type the declared type if it is known, otherwise the value's class
+     */
     byte[] encode(Object value, Type type) throws IOException;
 
-    /** Returns an instance of the type. Any exception marks the data as invalid. */
+    /** Converts znode data to an instance of the type. If this method throws, the data is treated as invalid. */
     @Nullable Object decode(byte[] data, Type type) throws IOException;
 
     /** The default codec: JSON with the Jackson modules on the class path. It ignores unknown fields. */
@@ -30,7 +34,8 @@ public interface Codec {
             @Override
             public byte[] encode(Object value, Type type) throws IOException {
                 JavaType declared = mapper.constructType(type);
-                // Polymorphic elements get their type ids only from the container's declared type.
+                // Write a collection or map with its declared type, or Jackson omits the type ids of polymorphic
+                // elements.
                 return (declared.isContainerType() ? mapper.writerFor(declared) : mapper.writer())
                         .writeValueAsBytes(value);
             }

@@ -16,8 +16,8 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * The methods that {@link FluxkeeperClient} keeps for existing programs. Each names its replacement, and has an exact
- * equivalent of the same name in {@link #raw} or {@link #admin}.
+ * The deprecated methods of {@link FluxkeeperClient}, kept for backward compatibility. Each method delegates to the
+ * method of the same name in {@link #raw} or {@link #admin}, and its Javadoc names the recommended replacement.
  */
 public abstract class DeprecatedOperations {
     DeprecatedOperations() {}

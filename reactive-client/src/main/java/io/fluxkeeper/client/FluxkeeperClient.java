@@ -285,9 +285,9 @@ public final class FluxkeeperClient extends DeprecatedOperations {
     }
 
     /**
-     * The remaining lease: how long the session is guaranteed to stay alive without further contact with the service,
-     * measured from when the last acknowledged heartbeat was sent. At zero, another client may hold this session's
-     * locks.
+     * Returns the remaining lease: how long the session is guaranteed to stay alive without further contact with the
+     * service. The lease is counted from the send time of the last acknowledged heartbeat. Once it reaches zero,
+     * another client may hold this session's locks.
      */
     public Duration leaseLeft() {
         return session.leaseLeft(boundSession);
@@ -302,20 +302,24 @@ public final class FluxkeeperClient extends DeprecatedOperations {
     }
 
     /**
-     * Closes the client once the result is subscribed to; blocking programs use {@link FluxkeeperConnection}. First
-     * stops the work of recipes and waits for it, for at most the session timeout. Then closes the session after all
-     * earlier writes, which deletes its ephemeral znodes. Later calls fail with {@link ClientClosedException}.
-     * Completes when the service confirms, or else after {@code requestTimeout}, in which case the session is left to
-     * expire. If no peer is reachable, waits only for {@code connectTimeout}, or the session timeout if writes are
-     * pending. Cancelling has no effect.
+     * Closes the client when the result is subscribed to. Blocking programs can use {@link FluxkeeperConnection}
+     * instead.
+     *
+     * <p>The client first stops any work running in recipes, and waits up to the session timeout for that work to end.
+     * After all earlier writes, it closes the session, which deletes the session's ephemeral znodes. Later calls fail
+     * with {@link ClientClosedException}.
+     *
+     * <p>The result completes when the service confirms the close. Without confirmation, it completes after
+     * {@code requestTimeout}, and the session is left to expire. If no peer is reachable, the wait is limited to
+     * {@code connectTimeout}, or to the session timeout if writes are pending. Cancelling has no effect.
      */
     public Mono<Void> close() {
         return session.close();
     }
 
     /**
-     * Registers a step that {@link #close} runs and waits for while the session is still usable, as recipes do to stop
-     * their work. If the client is already closing, the step runs at once.
+     * Registers a cleanup step. {@link #close} runs the step to completion while the session is still usable. Recipes
+     * use this to stop their work. If the client is already closing, the step runs immediately.
      *
      * @return unregisters the step
      */
@@ -324,7 +328,8 @@ public final class FluxkeeperClient extends DeprecatedOperations {
     }
 
     /**
-     * Not part of the API: lets a recipe keep one object of a type per client.
+     * Returns this client's single instance of the given type, creating it on first use. Recipes keep per-client state
+     * this way. Not part of the API.
      *
      * @hidden
      */

@@ -53,8 +53,8 @@ public final class FluxkeeperClientBuilder {
     private @Nullable Path ownKey;
     private @Nullable String serverName;
     /**
-     * Built lazily from the four TLS fields above and cached, because the command line builds several clients but needs
-     * only one TLS context.
+     * The TLS context, built from the TLS options on first use. It is cached because the command line builds several
+     * clients with the same options.
      */
     private @Nullable ClientTls cachedTls;
 
@@ -126,8 +126,8 @@ public final class FluxkeeperClientBuilder {
     }
 
     /**
-     * The session expires when the service has not heard from the client for this long. The service may adjust the
-     * value.
+     * Sets the session timeout. The session expires when the service has not heard from the client for this long. The
+     * service may adjust the value.
      */
     public FluxkeeperClientBuilder sessionTimeout(Duration timeout) {
         sessionTimeout = timeout;
@@ -197,7 +197,8 @@ public final class FluxkeeperClientBuilder {
     }
 
     /**
-     * Not part of the API: lets a peer connect with the certificates that it has already loaded.
+     * Uses an existing TLS context, so that a server acting as a client can reuse its loaded certificates. Not part of
+     * the API.
      *
      * @hidden
      */
@@ -355,7 +356,10 @@ public final class FluxkeeperClientBuilder {
                 });
     }
 
-    /** Like {@link #connect}, but blocks, and returns a resource for {@code try}. Throws the failure. */
+    /**
+     * Like {@link #connect}, but blocks until connected and throws on failure. Use the result in a
+     * {@code try}-with-resources statement.
+     */
     public FluxkeeperConnection open() {
         return new FluxkeeperConnection(connect().blockOptional().orElseThrow());
     }

@@ -13,7 +13,7 @@ import io.fluxkeeper.client.support.Closing;
  * }</pre>
  */
 public record FluxkeeperConnection(FluxkeeperClient client) implements AutoCloseable {
-    /** Runs {@link FluxkeeperClient#close} and waits for it, unless this thread must not block or is interrupted. */
+    /** Closes the client and waits until it is closed. Does not wait on a non-blocking or interrupted thread. */
     @Override
     public void close() {
         Closing.run(client.close());

@@ -19,10 +19,17 @@ import reactor.core.publisher.Mono;
 
 /** Assembles a znode's history, or one past value, from the pages of {@code znode.history}. */
 record HistoryReader(ClientSession session, ZnodePath path) {
-    /** The caller's zxid may come from another peer, and a peer that lags behind would reject it as a future one. */
+    /**
+     * The freshness of a read at a caller-supplied zxid. The peer must catch up first: the zxid may come from another
+     * peer, and a lagging peer would reject it as being in the future.
+     */
     private static final Freshness FOR_GIVEN_ZXID = Freshness.linearizable();
 
-    /** @throws IllegalArgumentException if the limit is out of range */
+    /**
+     * Lists up to {@code limit} revisions, newest first.
+     *
+     * @throws IllegalArgumentException if the limit is out of range
+     */
     Mono<ZnodeHistory> list(@Nullable Zxid at, int limit, Freshness freshness) {
         if (limit < 1 || limit > ClientRequest.GetHistory.LIMIT_MAX) {
             throw new IllegalArgumentException(
@@ -67,7 +74,7 @@ record HistoryReader(ClientSession session, ZnodePath path) {
                 throw rejection(
                         found,
                         ErrorCode.NO_NODE,
-                        " did not exist at zxid " + at + ", or you may not read its value of then");
+                        " did not exist at zxid " + at + ", or you lack permission to read that revision");
             }
             ServerReply.Data part = new ServerReply.Data(entry.zxid(), NullableBytes.of(entry.data()), stat);
             if (ChunkedRead.length(part) == 0 && stat.dataLength() > 0) {

@@ -62,7 +62,8 @@ final class MissingZnodes {
                 .flatMap(path -> client.raw()
                         .create(path.value(), null)
 
-                        // The znode exists, or access is denied. Without a session, the credentials were refused.
+                        // Ignore a rejected create: the znode exists, or access is denied. If the client has no live
+                        // session, however, its credentials were rejected, so retry.
                         .onErrorComplete(failure -> failure instanceof RefusedException
                                 && !client.leaseLeft().isZero()))
                 .retryWhen(Retry.fixedDelay(Long.MAX_VALUE, RETRY_DELAY)

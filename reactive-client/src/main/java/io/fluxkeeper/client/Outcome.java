@@ -73,7 +73,10 @@ public final class Outcome {
         throw wrongType(operation, "deleteSubtree");
     }
 
-    /** Returns the outcome without its first operations, such as a fence's checks. The rest are numbered from 0. */
+    /**
+     * Returns a copy that omits the given number of leading operations, such as a fence's checks. The remaining
+     * operations are renumbered from 0.
+     */
     public Outcome skip(int operations) {
         return new Outcome(zxid, held, results.subList(operations, results.size()));
     }

@@ -28,7 +28,7 @@ final class QuotaZnodes {
         this.use = QuotaPaths.use(this.path);
     }
 
-    /** Empty if no quota is set. */
+    /** Reads the quota's limits and usage; empty if no quota is set. */
     Mono<Quota> read() {
         return client.raw()
                 .get(limits)
@@ -37,7 +37,7 @@ final class QuotaZnodes {
                 .flatMap(found -> client.raw()
                         .get(use)
                         .mapNotNull(reply -> QuotaUse.parse(reply.data()))
-                        .map(there -> new Quota(found, there)));
+                        .map(usage -> new Quota(found, usage)));
     }
 
     Mono<Void> set(QuotaLimits wanted) {
@@ -62,8 +62,8 @@ final class QuotaZnodes {
     }
 
     /**
-     * Whether the missing znode is the one that the quota applies to, rather than one that stores the quota. Operation
-     * 0 of the multi checks that this target exists.
+     * Whether the multi failed because the quota's target znode does not exist, which operation 0 checks. Otherwise the
+     * missing znode is the one that stores the limits.
      */
     private static boolean isTargetMissing(NoNodeException missing) {
         return Integer.valueOf(0).equals(missing.failedOperation());

@@ -55,8 +55,8 @@ public final class RawClient {
     }
 
     /**
-     * Creates a znode. Fails with {@link NodeExistsException}, or with {@link NoNodeException} if the parent is
-     * missing.
+     * Creates a znode. Fails with {@link NodeExistsException} if it already exists, or with {@link NoNodeException} if
+     * the parent is missing.
      *
      * @param path in a sequential mode, the prefix before the sequence number, which may end with {@code /}; the
      *     response has the full path
@@ -361,9 +361,9 @@ public final class RawClient {
     }
 
     /**
-     * Returns the names in a page, or throws if the signal is an error. {@link #childNames} queues errors behind the
-     * pages so that an error cannot overtake buffered names. A {@link ListingEndedException} tells the caller to resume
-     * after the last name fetched, so the caller would otherwise miss those names.
+     * Returns the names in a page, or throws if the signal is an error. Handling errors as ordinary items keeps them
+     * from overtaking buffered names. Otherwise a caller that resumes after a {@link ListingEndedException} would miss
+     * the buffered names.
      */
     private static List<String> namesOf(Signal<ServerReply.ChildNames> signal) {
         Throwable failure = signal.getThrowable();

@@ -7,7 +7,7 @@ import reactor.core.publisher.Flux;
 
 /** Closes clients at JVM shutdown, so that other clients need not wait for their sessions to expire. */
 final class ShutdownHookCloser {
-    /** An unresponsive service must not delay shutdown for longer than this. */
+    /** The maximum time that JVM shutdown waits for the clients to close. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Set<FluxkeeperClient> OPEN = ConcurrentHashMap.newKeySet();
@@ -18,7 +18,7 @@ final class ShutdownHookCloser {
 
     private ShutdownHookCloser() {}
 
-    /** Registers the client until it terminates. */
+    /** Registers the client to be closed at JVM shutdown. A client that terminates earlier is unregistered. */
     static void add(FluxkeeperClient client) {
         OPEN.add(client);
         client.sessionStates().ignoreElements().onErrorComplete().subscribe(null, null, () -> OPEN.remove(client));

@@ -54,10 +54,10 @@ public sealed interface TreeEvent {
     sealed interface OfZnode extends TreeEvent, WithData {
         ZnodePath path();
 
-        /** Null if not requested, or if the znode was deleted. */
+        /** The znode's stat; null if stats were not requested or the znode was deleted. */
         @Nullable Stat stat();
 
-        /** Null if not requested, if the znode was deleted, or if the data is null. */
+        /** The znode's data; null if data was not requested, the znode was deleted, or the stored data is null. */
         @Override
         byte @Nullable [] data();
 

@@ -133,14 +133,14 @@ public final class UserAccounts {
 
     private static Mono<Void> validateName(String name) {
         return Mono.defer(() -> {
-            String wrong = Users.validateName(name);
-            return wrong == null
+            String problem = Users.validateName(name);
+            return problem == null
                     ? Mono.empty()
-                    : Mono.error(FluxkeeperClient.badArguments(new IllegalArgumentException(wrong)));
+                    : Mono.error(FluxkeeperClient.badArguments(new IllegalArgumentException(problem)));
         });
     }
 
-    /** Hashing is deliberately slow, so it runs on a scheduler for blocking work. */
+    /** Hashes the password with a random salt. Hashing is deliberately slow, so it runs off the event loop. */
     private static Mono<PasswordHash> hash(String password) {
         return Mono.fromCallable(() -> {
                     if (password.isEmpty()) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param scope the znode itself, its children, or its whole subtree
  * @param depth levels of the subtree; null for all
  * @param types the changes to report; null for all
- * @param from reports changes after this position; null for those after the subscription
+ * @param from the position after which changes are reported; null to start when the watch is subscribed to
  * @param withData whether events carry the data
  * @param withStat whether events carry the stat
  * @param conflated whether a slow subscriber gets only the newest event of each path

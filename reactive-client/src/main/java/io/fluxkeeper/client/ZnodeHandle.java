@@ -46,7 +46,11 @@ public final class ZnodeHandle {
         return path;
     }
 
-    /** @throws IllegalArgumentException if the name is invalid */
+    /**
+     * Returns a handle for the named child.
+     *
+     * @throws IllegalArgumentException if the name is invalid
+     */
     public ZnodeHandle child(String name) {
         return new ZnodeHandle(client, path.child(name), freshness);
     }
@@ -65,7 +69,10 @@ public final class ZnodeHandle {
         return stat().hasElement();
     }
 
-    /** Precedes a request that takes no freshness. That suffices because a client's reads never go back in time. */
+    /**
+     * Waits until the peer is as up to date as this handle requires, by reading the stat. Used before requests that
+     * have no freshness parameter: a client's next read never sees older state than its previous one.
+     */
     private Mono<?> catchUp() {
         return freshness instanceof Freshness.Local ? Mono.empty() : stat();
     }
@@ -79,8 +86,9 @@ public final class ZnodeHandle {
     }
 
     /**
-     * Reads the value that the znode had at this zxid; empty if the {@link #history()} shows it as deleted then. Fails with
-     * {@link BadRequestException} if the history has no revision at or before the zxid, or the zxid is in the future.
+     * Reads the value that the znode had at the given zxid; empty if the znode had been deleted by then. Fails with
+     * {@link BadRequestException} if the zxid is in the future, or if the {@link #history()} has no revision at or
+     * before it.
      */
     public Mono<Znode> getAt(Zxid zxid) {
         return client.raw()
@@ -89,7 +97,10 @@ public final class ZnodeHandle {
                 .onErrorComplete(NoNodeException.class);
     }
 
-    /** Lists the newest 100 revisions, even of a deleted znode. A peer of an older release fails this with {@link BadRequestException}. */
+    /**
+     * Lists the znode's newest 100 revisions, even if it has been deleted. Fails with {@link BadRequestException} if
+     * the connected peer runs a release without znode history.
+     */
     public Mono<ZnodeHistory> history() {
         return history(null, REVISIONS_DEFAULT);
     }
@@ -184,8 +195,8 @@ public final class ZnodeHandle {
     }
 
     /**
-     * Creates a persistent znode. Fails with {@link NodeExistsException}, or with {@link NoNodeException} if the parent
-     * is missing.
+     * Creates a persistent znode. Fails with {@link NodeExistsException} if it already exists, or with
+     * {@link NoNodeException} if the parent is missing.
      */
     public Mono<Znode> create(byte @Nullable [] data) {
         return create(data, CreateMode.PERSISTENT);
@@ -304,7 +315,7 @@ public final class ZnodeHandle {
         return setAcl(acl, Operation.ANY_VERSION);
     }
 
-    /** Replaces the list if it has this {@link ZnodeAcl#version}; otherwise fails with {@link BadVersionException}. */
+    /** Replaces the ACL if it has this {@link ZnodeAcl#version}; otherwise fails with {@link BadVersionException}. */
     public Mono<Stat> setAcl(List<Acl> acl, int version) {
         return client.raw().setAcl(path.value(), acl, version).map(ServerReply.AclSet::stat);
     }

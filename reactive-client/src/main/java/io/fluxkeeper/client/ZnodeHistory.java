@@ -8,7 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values that a znode has had, as far as the change log keeps them and the client was allowed to read them.
+ * A znode's current and past values. A past value is included only if the change log still holds it and the client had
+ * permission to read it.
  *
  * @param revisions newest first
  * @param next the zxid at which to continue for older revisions; null if there are none
@@ -24,7 +25,8 @@ public record ZnodeHistory(
     }
 
     /**
-     * The result of one transaction. As in a watch, losing read access appears as a delete, and gaining it as a create.
+     * The znode's state after one transaction. As in a watch, an ACL change that revokes this client's read access
+     * appears as a delete, and one that grants access appears as a create.
      *
      * @param stat null for a delete
      * @param preview the start of the data, or null if there is none; {@link ZnodeHandle#getAt} reads all of it

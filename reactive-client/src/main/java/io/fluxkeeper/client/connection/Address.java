@@ -43,7 +43,8 @@ public record Address(String host, int port) {
         }
     }
 
-    // Written out, because the JVM would generate classes for these two methods at the start of every command.
+    // equals and hashCode are explicit to speed up command-line startup: a record's default implementations make the
+    // JVM generate classes at run time.
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Address address && host.equals(address.host) && port == address.port;

@@ -96,8 +96,8 @@ public final class ClientLoop implements Executor {
     }
 
     /**
-     * Logs code that blocks this loop until the result is disposed. Disabled with a test clock. Must be called on this
-     * loop.
+     * Starts a watchdog that logs any code that blocks this loop. Dispose of the result to stop the watchdog. Does
+     * nothing with a test clock. Must be called on this loop.
      */
     public Disposable watchForBlocking() {
         return givenTimer == null ? EventLoopWatchdog.watch(events) : Disposables.disposed();
@@ -126,7 +126,7 @@ public final class ClientLoop implements Executor {
         return events;
     }
 
-    /** Null outside a simulation. */
+    /** Returns the simulated host that runs this loop; null outside a simulation. */
     public @Nullable SimulatedHost simulated() {
         return simulated;
     }

@@ -96,7 +96,7 @@ public final class Connector {
         private final Consumer<Throwable> failed;
         private final Disposable timeout;
         private boolean onFirstBytes;
-        private boolean over;
+        private boolean finished;
         private @Nullable Link link;
 
         Attempt(Address address, Consumer<Link> connected, Consumer<Throwable> failed) {
@@ -104,7 +104,7 @@ public final class Connector {
             this.connected = connected;
             this.failed = failed;
             this.timeout = loop.after(connectTimeout, () -> {
-                if (!over) {
+                if (!finished) {
                     abort();
                     failed.accept(timeoutError(address));
                 }
@@ -114,14 +114,14 @@ public final class Connector {
         @Override
         protected void hookOnNext(RSocket rsocket) {
             loop.execute(() -> {
-                if (over) {
+                if (finished) {
                     rsocket.dispose();
                 } else {
                     link = new Link(address, rsocket, loop);
                     rsocket.onClose()
                             .subscribe(
                                     closed -> {}, this::hookOnError, () -> hookOnError(new ClosedChannelException()));
-                    connectedOnceHeard();
+                    completeIfReady();
                 }
             });
         }
@@ -134,7 +134,8 @@ public final class Connector {
         @Override
         public void onInvalidFrame(DecoderException why) {
             loop.execute(() -> {
-                // The link may already be in use, because the first bytes complete the attempt even if invalid.
+                // Close the link too. The attempt succeeds as soon as any bytes arrive, even invalid ones, so the link
+                // may already be in use.
                 if (link != null) {
                     link.violated(why);
                 }
@@ -143,7 +144,7 @@ public final class Connector {
         }
 
         private void fail(Throwable why) {
-            if (!over) {
+            if (!finished) {
                 abort();
                 failed.accept(why);
             }
@@ -157,12 +158,12 @@ public final class Connector {
         public void onFirstBytes() {
             loop.execute(() -> {
                 onFirstBytes = true;
-                connectedOnceHeard();
+                completeIfReady();
             });
         }
 
-        private void connectedOnceHeard() {
-            if (onFirstBytes && link != null && !over) {
+        private void completeIfReady() {
+            if (onFirstBytes && link != null && !finished) {
                 end();
                 connected.accept(link);
             }
@@ -177,7 +178,7 @@ public final class Connector {
 
         /** Aborts the attempt, unless it has already finished. */
         void abort() {
-            if (!over) {
+            if (!finished) {
                 end();
                 cancel();
                 if (link != null) {
@@ -187,7 +188,7 @@ public final class Connector {
         }
 
         private void end() {
-            over = true;
+            finished = true;
             timeout.dispose();
         }
     }

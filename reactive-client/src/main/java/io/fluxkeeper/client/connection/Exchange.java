@@ -34,7 +34,7 @@ public class Exchange<R> {
     private final Routes.Route<?, R> route;
     private final int attempt;
     private ReplyHandler<? super R> handler;
-    private boolean over;
+    private boolean finished;
 
     Exchange(Link link, Routes.Route<?, R> route, int attempt, ReplyHandler<? super R> handler) {
         this.link = link;
@@ -45,12 +45,12 @@ public class Exchange<R> {
 
     /** Cancels the request; its response will be ignored. */
     public void cancel() {
-        over = true;
+        finished = true;
         handler = DISCARD;
     }
 
     final boolean isOver() {
-        return over;
+        return finished;
     }
 
     final Link link() {
@@ -63,7 +63,7 @@ public class Exchange<R> {
 
     /** Decodes and delivers the response. The bytes may be overwritten after this call. */
     final void replied(MessageCodec form, byte[] bytes, int offset, int length) {
-        if (over) {
+        if (finished) {
             return;
         }
         R reply;
@@ -77,21 +77,21 @@ public class Exchange<R> {
             link.loop().reportLinkageError(linkageError);
             return;
         }
-        over = true;
+        finished = true;
         handler.onReply(reply, attempt);
     }
 
     final void refused(ServerReply.Refused refused) {
-        if (!over) {
-            over = true;
+        if (!finished) {
+            finished = true;
             handler.onRefused(refused, attempt);
         }
     }
 
     /** Notifies the handler that no response will arrive. */
     final void lost(Throwable cause) {
-        if (!over) {
-            over = true;
+        if (!finished) {
+            finished = true;
             handler.onLost(cause, attempt);
         }
     }

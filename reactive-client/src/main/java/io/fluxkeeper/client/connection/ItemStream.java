@@ -11,7 +11,7 @@ public abstract class ItemStream<R> {
     private final Link link;
     private final Routes.Route<?, R> route;
     private final StreamHandler<? super R> handler;
-    private boolean over;
+    private boolean ended;
 
     ItemStream(Link link, Routes.Route<?, R> route, StreamHandler<? super R> handler) {
         this.link = link;
@@ -33,9 +33,9 @@ public abstract class ItemStream<R> {
         return route;
     }
 
-    /** Whether the handler gets no more signals. */
+    /** Whether the stream has ended or was cancelled, after which the handler is no longer called. */
     final boolean isOver() {
-        return over;
+        return ended;
     }
 
     /**
@@ -44,8 +44,8 @@ public abstract class ItemStream<R> {
      * @return false if the stream had already ended
      */
     boolean end() {
-        boolean ends = !over;
-        over = true;
+        boolean ends = !ended;
+        ended = true;
         return ends;
     }
 
@@ -68,7 +68,7 @@ public abstract class ItemStream<R> {
         }
     }
 
-    /** The connection was lost, or the stream ended without an API error. */
+    /** Notifies the handler that the connection was lost or the stream ended without an API error. */
     final void lost(Throwable cause) {
         if (end()) {
             handler.onLost(cause);

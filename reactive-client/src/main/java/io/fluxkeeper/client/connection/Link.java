@@ -24,8 +24,8 @@ public final class Link {
     private static final int REQUEST_BYTES_USUAL = 256;
 
     /**
-     * Bytes reserved for the frame's headers and metadata, and for the growth of a request that is resent with newer
-     * field values.
+     * The part of the message size limit that a request may not use. It leaves room for frame headers and metadata, and
+     * for a retry whose updated fields encode to more bytes.
      */
     private static final int HEADROOM_BYTES = 1_024;
 
@@ -188,7 +188,10 @@ public final class Link {
                 traceParent == null ? RouteMetadata.of(route.name()) : RouteMetadata.of(route.name(), traceParent));
     }
 
-    /** Writing to memory cannot fail, so an I/O error means that the request contains invalid Unicode. */
+    /**
+     * Returns the error for a request that cannot be encoded. Writing to memory cannot fail, so an {@code IOException}
+     * means that the request contains invalid Unicode.
+     */
     static BadRequestException encodingError(Routes.Route<?, ?> route, IOException why) {
         return new BadRequestException(
                 ErrorCode.BAD_ARGUMENTS, "a " + route.name() + " request cannot be encoded: " + why.getMessage(), null);

@@ -16,8 +16,8 @@ final class LoopProbe {
     static final int WAITING_SAMPLES = 3;
 
     /**
-     * The loop counts as blocked after this many samples even if its thread is runnable. Higher than
-     * {@link #WAITING_SAMPLES}, because threads on an overloaded machine are also runnable without making progress.
+     * The loop counts as blocked after this many samples even if its thread is runnable. This threshold is higher than
+     * {@link #WAITING_SAMPLES}, because a runnable thread may just be waiting for a CPU on an overloaded machine.
      */
     static final int BUSY_SAMPLES = 20;
 

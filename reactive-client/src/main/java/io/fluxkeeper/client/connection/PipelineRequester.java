@@ -169,7 +169,10 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
         return exchange;
     }
 
-    /** A lower bound of the encoded size, which saves encoding a large value only to find that it does not fit. */
+    /**
+     * Returns the size of the request's znode data, or 0 if it has none. This lets the caller detect a request that is
+     * too large for a batch without encoding it first.
+     */
     private static int dataBytes(ClientRequest request) {
         byte[] data = request instanceof ClientRequest.SetData set
                 ? set.data()
@@ -343,13 +346,13 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
         });
     }
 
-    /** After a connection loss, this may be called on any thread, even during a send. */
+    /** Ends the pipeline. After a connection loss, RSocket may call this on any thread, even during a send. */
     @Override
     public void onError(Throwable error) {
         end(error, StreamErrors.isViolation(error));
     }
 
-    /** A protocol violation: a Fluxkeeper peer never completes the pipeline. */
+    /** Treats completion as a protocol violation, because a Fluxkeeper peer never completes the pipeline. */
     @Override
     public void onComplete() {
         end(
@@ -376,7 +379,7 @@ final class PipelineRequester implements CoreSubscriber<Payload> {
         });
     }
 
-    /** An exception thrown by one subscriber must not affect the responses of others. */
+    /** Runs a subscriber's callback and logs any exception, so that other subscribers still get their responses. */
     private static void guarded(Runnable signal) {
         try {
             signal.run();

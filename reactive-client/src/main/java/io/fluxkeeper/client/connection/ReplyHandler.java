@@ -10,7 +10,11 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the route's response type
  */
 public interface ReplyHandler<R> {
-    /** @param attempt the value passed when the request was sent */
+    /**
+     * Called with the response to a successful request.
+     *
+     * @param attempt the value passed when the request was sent
+     */
     void onReply(R reply, int attempt);
 
     void onRefused(ServerReply.Refused refused, int attempt);
@@ -20,6 +24,6 @@ public interface ReplyHandler<R> {
         return null;
     }
 
-    /** No response will arrive on this connection. */
+    /** Called when the request can no longer get a response, for example because the connection was lost. */
     void onLost(Throwable cause, int attempt);
 }

@@ -165,7 +165,10 @@ final class SharedStreamsRequester {
             }
         }
 
-        /** An older peer without shared streams answers UNKNOWN_ROUTE. Reports that as LIMIT_REACHED instead. */
+        /**
+         * Translates UNKNOWN_ROUTE to LIMIT_REACHED. An older peer answers UNKNOWN_ROUTE because it does not support
+         * shared streams, so the client cannot open any more watches on that peer.
+         */
         private static ServerReply.Refused translateUnknownRoute(ServerReply.Refused refused) {
             return refused.code() != ErrorCode.UNKNOWN_ROUTE
                     ? refused

@@ -26,7 +26,7 @@ public abstract class SimulatedHost implements Timer {
         return OF_THREAD::remove;
     }
 
-    /** Null outside a simulation. */
+    /** Returns the simulated host for the calling thread; null outside a simulation. */
     static @Nullable SimulatedHost current() {
         Supplier<SimulatedHost> hosts = OF_THREAD.get();
         return hosts == null ? null : hosts.get();
@@ -43,7 +43,7 @@ public abstract class SimulatedHost implements Timer {
         return host == null ? new Random() : new Random(host.nextSeed());
     }
 
-    /** Returns the call, extended to add its request and outcome to the simulation's history. */
+    /** Wraps the call so that its request and outcome are recorded in the simulation's history. */
     public abstract <R> Mono<R> recorded(Routes.Route<?, R> route, Supplier<ClientRequest> request, Mono<R> call);
 
     protected abstract long nextSeed();

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class StreamErrors {
     private static final int APPLICATION_CODE_MIN = ErrorCode.NO_NODE.wireCode();
 
-    /** Matches the error that a peer port returns to a client's SETUP frame. */
+    /** Matches the error that a client gets if it connects to the peer port instead of the client port. */
     private static final Pattern PEERS_PORT = Pattern.compile("wanted \\d+ bytes, \\d+ are left.*");
 
     private StreamErrors() {}

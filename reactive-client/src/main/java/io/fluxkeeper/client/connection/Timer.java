@@ -8,6 +8,6 @@ public interface Timer {
     /** Monotonic time in nanoseconds, from an arbitrary origin. */
     long nanos();
 
-    /** Runs the task once, on any thread, after the delay, unless it is disposed of before. */
+    /** Runs the task once after the delay, on any thread. Disposing of the result cancels the task. */
     Disposable schedule(Duration delay, Runnable task);
 }

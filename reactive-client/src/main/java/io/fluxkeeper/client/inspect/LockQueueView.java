@@ -28,7 +28,10 @@ public final class LockQueueView {
     /** Matches a name with a sequence number, which becomes negative after 2^31 - 1. */
     private static final Pattern NUMBERED = Pattern.compile("(.*?)(?:(?<=-)-)?[0-9]{10}");
 
-    /** The text before the sequence number that marks a shared lock in Fluxkeeper, Curator and Kazoo. */
+    /**
+     * The name suffixes that identify a shared lock in Fluxkeeper, Curator and Kazoo. The sequence number follows the
+     * suffix.
+     */
     private static final List<String> SHARED = List.of("-shared-lock-", "__READ__", "__rlock__");
 
     /** Matches the duplicate lock znodes that exist only for compatibility with Curator. */

@@ -6,9 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/** Shows data as text, or as marked base64 if it is not text. */
+/** Formats znode data for display: as text if possible, otherwise as Base64 with the prefix {@link #BASE64}. */
 public final class Text {
-    /** Marks data that is not text. */
+    /** The prefix printed before Base64-encoded binary data. */
     public static final String BASE64 = "base64:";
 
     private Text() {}

@@ -30,7 +30,7 @@ public record Context(String name, SortedMap<String, String> values) {
     /** The keys whose values are file names. */
     public static final List<String> FILES = List.of("ca", "cert", "key", PASSWORD_FILE, TOKEN_FILE);
 
-    /** The environment variable of each option that has one. */
+    /** Maps option names to the environment variables that can also set them. */
     public static final Map<String, String> VARIABLES = Map.of(
             CONNECT,
             "FLUXKEEPER_CONNECT",

@@ -141,9 +141,9 @@ public final class ContextFile {
         if (find(section, key) != null) {
             throw error("key '" + key + "' is set twice; remove one of the lines");
         }
-        String wrong = section == null ? null : Context.validate(key, value);
-        if (wrong != null) {
-            throw error(wrong);
+        String problem = section == null ? null : Context.validate(key, value);
+        if (problem != null) {
+            throw error(problem);
         }
         return new ContextLine(line, section, key, value);
     }
@@ -278,8 +278,8 @@ public final class ContextFile {
             } finally {
                 Files.deleteIfExists(whole);
             }
-        } catch (IOException cannot) {
-            throw new ContextException(file + " cannot be written: " + cannot);
+        } catch (IOException failure) {
+            throw new ContextException(file + " cannot be written: " + failure);
         }
     }
 

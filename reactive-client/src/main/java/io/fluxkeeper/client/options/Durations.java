@@ -40,7 +40,7 @@ public final class Durations {
     private static Duration number(String text) {
         Matcher matcher = TIME.matcher(text);
         if (!matcher.matches()) {
-            throw wrong(text);
+            throw syntaxError(text);
         }
         String unit = matcher.group(2).toLowerCase(Locale.ROOT);
         if (unit.isEmpty()) {
@@ -64,11 +64,11 @@ public final class Durations {
         try {
             return Duration.parse(text);
         } catch (DateTimeParseException noDuration) {
-            throw wrong(text);
+            throw syntaxError(text);
         }
     }
 
-    private static IllegalArgumentException wrong(String text) {
+    private static IllegalArgumentException syntaxError(String text) {
         return new IllegalArgumentException(
                 "a duration must be a number with a unit, such as 500ms, 10s or 2m, not '" + text + "'");
     }

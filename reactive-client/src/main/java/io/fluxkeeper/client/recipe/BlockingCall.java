@@ -12,8 +12,8 @@ import reactor.core.scheduler.Scheduler;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * One subscription to {@link Work#blocking}. Each gets a thread, because work on a partition may never return, and
- * would starve other partitions in a shared pool. The recipe's concurrency bounds the number of threads.
+ * Runs one subscription to {@link Work#blocking} on a dedicated thread. A shared pool is not used, because work on a
+ * partition may run forever and would starve other partitions. The recipe's concurrency bounds the number of threads.
  */
 final class BlockingCall<T> {
     private static final Logger LOG = LoggerFactory.getLogger(BlockingCall.class);

@@ -8,9 +8,10 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * Work that takes time to stop. A lock, election, partition, queue or task waits for such work before it lets another
- * process take over, and so does closing the client. The recipe is found through the Reactor context, so the result
- * must be part of the publisher that you return to the recipe.
+ * Wraps work that cannot stop instantly, such as blocking code or work that needs cleanup. A recipe (a lock, election,
+ * partition, queue or task) waits for wrapped work to stop before it lets another process take over. Closing the client
+ * waits too. The wrapper finds its recipe through the Reactor context, so it must be part of the publisher that you
+ * return to the recipe.
  *
  * <pre>{@code
  * lock.using(client, fence -> Work.blocking(() -> export(fence)))
@@ -27,8 +28,9 @@ public final class Work {
     }
 
     /**
-     * Runs blocking work on a thread of its own, which is interrupted when the work must stop. The recipe releases only
-     * after the work has returned, unless the session ends first. Completes empty if the work returns null.
+     * Runs blocking work on a dedicated thread, which is interrupted when the work must stop. The recipe keeps its lock
+     * or other resource until the work has returned, unless the session ends first. Completes empty if the work returns
+     * null.
      */
     public static <T> Mono<T> blocking(Callable<? extends @Nullable T> work) {
         return Mono.create(sink -> new BlockingCall<T>(work, sink).start());
@@ -43,8 +45,9 @@ public final class Work {
     }
 
     /**
-     * Subscribes to the cleanup after the work has completed, failed or been cancelled. The recipe releases only after
-     * the cleanup, which is cancelled when the lease runs out, and after one session timeout at the latest.
+     * Runs the work, and subscribes to the cleanup once the work has completed, failed or been cancelled. The recipe
+     * keeps its lock or other resource until the cleanup ends. The cleanup is cancelled if the lease runs out or if it
+     * takes longer than the session timeout.
      */
     public static <T> Flux<T> withCleanup(Flux<T> work, Publisher<?> cleanup) {
         Mono<Void> cleaned = Flux.from(cleanup).then();

@@ -32,7 +32,7 @@ final class Documents {
 
     private Documents() {}
 
-    /** The format that a file name extension stands for, if any. */
+    /** Returns the format indicated by the name's extension; null if it is not a YAML or properties extension. */
     static @Nullable Format formatOfName(String name) {
         if (name.endsWith(".yml") || name.endsWith(".yaml")) {
             return Format.YAML;
@@ -40,7 +40,7 @@ final class Documents {
         return name.endsWith(".properties") ? Format.PROPERTIES : null;
     }
 
-    /** The format of the first line that looks like an entry, if any. */
+    /** Guesses the document's format from its first key-value line; null if there is no such line. */
     static @Nullable Format formatOfText(String text) {
         Matcher entry = ENTRY.matcher(text);
         if (!entry.find()) {
@@ -50,7 +50,8 @@ final class Documents {
     }
 
     /**
-     * Returns the properties of each document in the text that applies to the active profiles.
+     * Parses the text, which may contain several documents, and returns one property map per document. Skips documents
+     * that do not apply to the active profiles.
      *
      * @throws SetupException if the text is invalid
      */
@@ -60,11 +61,11 @@ final class Documents {
                     .filter(document -> isActive(document, profiles))
                     .map(document -> valuesOf((EnumerablePropertySource<?>) document))
                     .toList();
-        } catch (IOException | RuntimeException wrong) {
+        } catch (IOException | RuntimeException invalid) {
             throw new SetupException(
-                    "The znode " + znode + " is not a valid " + format + " document: " + wrong.getMessage(),
+                    "The znode " + znode + " is not a valid " + format + " document: " + invalid.getMessage(),
                     "Correct the znode's data.",
-                    wrong);
+                    invalid);
         }
     }
 
@@ -72,7 +73,7 @@ final class Documents {
         if (format == Format.YAML) {
             return new YamlPropertySourceLoader().load(name, new ByteArrayResource(text.getBytes(UTF_8)));
         }
-        // Znodes hold UTF-8, but this loader reads ISO 8859-1.
+        // Escape non-ASCII characters: znodes hold UTF-8, but Spring's properties loader reads ISO 8859-1.
         String escaped = NOT_ASCII
                 .matcher(text)
                 .replaceAll(match -> match.group()
@@ -98,7 +99,7 @@ final class Documents {
         for (String name : document.getPropertyNames()) {
             values.put(name, Objects.requireNonNullElse(document.getProperty(name), ""));
         }
-        // Spring's YAML loader files a bare scalar, such as "limit:5", under this name.
+        // Reject plain text such as "limit:5". Spring's YAML loader returns it as one property named "document".
         Assert.isTrue(!values.keySet().equals(Set.of("document")), "entries must have the form 'key: value'");
         return values;
     }

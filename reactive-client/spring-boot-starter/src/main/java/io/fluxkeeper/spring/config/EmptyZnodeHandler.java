@@ -10,8 +10,8 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.core.convert.ConverterNotFoundException;
 
 /**
- * Leaves a map or nested object unset if its znode is empty. Such a znode looks like an empty string until its first
- * child is created, and only the target type tells the two apart.
+ * Leaves a map or nested object unset, instead of failing to bind it, if its znode has no data and no children. An
+ * empty znode is imported as an empty string, which Spring cannot convert to a map or object.
  */
 final class EmptyZnodeHandler extends AbstractBindHandler {
     EmptyZnodeHandler(BindHandler parent) {

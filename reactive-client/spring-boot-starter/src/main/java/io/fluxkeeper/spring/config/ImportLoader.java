@@ -6,8 +6,9 @@ import org.springframework.boot.context.config.ConfigDataLoader;
 import org.springframework.boot.context.config.ConfigDataLoaderContext;
 
 /**
- * Reserves an import's position among the property sources. {@link ImportReader} reads it later, because Spring Boot
- * has not yet loaded the profile-specific files, which may name another ensemble, root or user.
+ * Adds an empty placeholder for an import, which reserves its precedence among the property sources.
+ * {@link ImportReader} reads the znodes later, after Spring Boot has loaded the profile-specific files, because those
+ * files may configure a different ensemble, root or user.
  */
 final class ImportLoader implements ConfigDataLoader<ImportedPath> {
     @Override

@@ -24,7 +24,7 @@ import reactor.core.publisher.Mono;
  * import that cannot be read stays empty until {@link ImportFollower} fills it.
  */
 abstract class ImportReader implements Ordered {
-    /** Spring Boot 4 moved the interface, so each major version has an adapter. */
+    /** The adapter for Spring Boot 3. Spring Boot 4 has {@code EnvironmentPostProcessor} in a different package. */
     static final class Boot3 extends ImportReader implements org.springframework.boot.env.EnvironmentPostProcessor {
         Boot3(DeferredLogFactory logs) {
             super(logs);
@@ -39,7 +39,10 @@ abstract class ImportReader implements Ordered {
 
     private final Log log;
 
-    /** Once set, the remaining optional imports are skipped, so that startup waits for the timeout only once. */
+    /**
+     * Whether an earlier import could not reach the ensemble. If so, the remaining optional imports are skipped, so
+     * that startup waits for the timeout only once.
+     */
     private boolean unreachable;
 
     ImportReader(DeferredLogFactory logs) {
@@ -52,11 +55,11 @@ abstract class ImportReader implements Ordered {
     }
 
     public void postProcessEnvironment(ConfigurableEnvironment environment, @Nullable SpringApplication application) {
-        // Early versions of Spring Boot 4 call both adapters.
+        // Skip imports that were already read: early versions of Spring Boot 4 call both Boot3 and Boot4.
         List<ImportedPath> pending = ZnodePropertySource.allOf(environment).stream()
                 .map(ZnodePropertySource::imported)
                 .filter(imported -> imported.root == null)
-                .sorted(Comparator.comparing(imported -> imported.ofProfile)) // a failure names the configured path
+                .sorted(Comparator.comparing(imported -> imported.ofProfile)) // report base path errors first
                 .toList();
         if (pending.isEmpty()) {
             return;
@@ -73,8 +76,8 @@ abstract class ImportReader implements Ordered {
                                 imported.with(settings, service.clientBuilder().root()), service);
                 environment.getPropertySources().replace(source.getName(), source);
             }
-        } catch (IllegalArgumentException wrong) {
-            throw SetupException.ofClient(wrong);
+        } catch (IllegalArgumentException invalid) {
+            throw SetupException.ofClient(invalid);
         }
     }
 

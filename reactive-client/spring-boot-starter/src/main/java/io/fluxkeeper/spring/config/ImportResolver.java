@@ -12,8 +12,8 @@ import org.springframework.util.StringUtils;
 
 /**
  * Resolves an import location to znode paths. For example, {@code fluxkeeper:/config/app} resolves to
- * {@code /config/app}, plus {@code /config/app,PROFILE} for each active profile. A document is named like a file:
- * {@code /config/app.yml}, plus {@code /config/app-PROFILE.yml}.
+ * {@code /config/app}, plus {@code /config/app,PROFILE} for each active profile. If the path has a YAML or properties
+ * extension, the profile goes before the extension: {@code /config/app.yml}, plus {@code /config/app-PROFILE.yml}.
  */
 final class ImportResolver implements ConfigDataLocationResolver<ImportedPath> {
     @Override
@@ -51,11 +51,11 @@ final class ImportResolver implements ConfigDataLocationResolver<ImportedPath> {
     private static ZnodePath parse(String path, ConfigDataLocation location) {
         try {
             return ZnodePath.of(path);
-        } catch (IllegalArgumentException wrong) {
+        } catch (IllegalArgumentException invalid) {
             throw new SetupException(
-                    location + " cannot be imported: " + wrong.getMessage(),
+                    location + " cannot be imported: " + invalid.getMessage(),
                     "Import a znode path, such as fluxkeeper:/config/app. Set server addresses in fluxkeeper.addresses.",
-                    wrong);
+                    invalid);
         }
     }
 }

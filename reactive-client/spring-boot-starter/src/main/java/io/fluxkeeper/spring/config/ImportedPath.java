@@ -18,8 +18,8 @@ final class ImportedPath extends ConfigDataResource {
     final ImportProperties settings;
 
     /**
-     * The root used at startup. Later reads use it too, even if the application's client has another root. Null if
-     * the import was not read at startup.
+     * The client root (chroot) under which this import was read at startup; null if it was not read at startup. Later
+     * reads use the same root, even if the application's client has a different one.
      */
     final @Nullable ZnodePath root;
 

@@ -47,13 +47,13 @@ public final class LiveProperties<T> implements Supplier<T> {
             value = binding.get();
             valid = true;
             values.tryEmitNext(value);
-        } catch (BeansException wrong) {
+        } catch (BeansException invalid) {
             valid = false;
             LOG.warn(
                     "The new configuration is invalid, so {} keeps its last valid value. {}: {}",
                     value.getClass().getName(),
-                    Objects.requireNonNullElse(wrong.getCause(), wrong).getMessage(),
-                    wrong.getMostSpecificCause().getMessage());
+                    Objects.requireNonNullElse(invalid.getCause(), invalid).getMessage(),
+                    invalid.getMostSpecificCause().getMessage());
         }
     }
 

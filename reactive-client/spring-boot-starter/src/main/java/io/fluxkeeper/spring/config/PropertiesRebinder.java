@@ -72,7 +72,10 @@ public final class PropertiesRebinder implements ApplicationListener<ContextClos
         unusableImports.remove(name);
     }
 
-    /** The number of imports and {@link LiveProperties} objects that keep an older value because the new one is unusable. */
+    /**
+     * Counts the imports and {@link LiveProperties} objects that are stale because their latest configuration is
+     * invalid or unreadable.
+     */
     public long invalidCount() {
         return unusableImports.size()
                 + live.values().stream()

@@ -14,7 +14,10 @@ import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.util.StringUtils;
 
-/** Converts the znodes of an import to properties. Single values override documents. */
+/**
+ * Converts the znodes of an import to properties. A znode holds either one property value or a whole YAML or properties
+ * document. If both set the same property, the single-value znode wins.
+ */
 final class PropertyLayout {
     private static final Logger LOG = LoggerFactory.getLogger(PropertyLayout.class);
     private static final Pattern SINGLE_LINE = Pattern.compile("([^\\r\\n]*+)\\r?\\n");
@@ -24,7 +27,11 @@ final class PropertyLayout {
 
     private PropertyLayout() {}
 
-    /** @throws SetupException if a document is invalid */
+    /**
+     * Returns the properties defined by the znodes at and below {@code top}.
+     *
+     * @throws SetupException if a document is invalid
+     */
     static Map<String, Object> read(ImportedPath imported, ZnodePath top, Map<ZnodePath, String> texts) {
         int nameStart = top.isRoot() ? 1 : top.value().length() + 1;
         Map<String, Object> properties = new LinkedHashMap<>();
@@ -58,15 +65,19 @@ final class PropertyLayout {
         return StringUtils.stripFilenameExtension(name).equals("application") ? Documents.formatOfName(name) : null;
     }
 
-    /** Removes the line end that echo and editors add. Text of several lines, such as a certificate, is unchanged. */
+    /**
+     * Strips the trailing newline, which {@code echo} and editors add, from a one-line value. A multi-line value, such
+     * as a certificate, is returned unchanged.
+     */
     private static String withoutLineEnd(String text) {
         Matcher line = SINGLE_LINE.matcher(text);
         return line.matches() ? line.group(1) : text;
     }
 
     /**
-     * Follows Spring's rules between property sources: names are relaxed, maps are merged, and a list is replaced as a
-     * whole. A numeric map key looks like an index, so a list is recognized by its element 0.
+     * Merges {@code later} into {@code properties}, as Spring would merge two property sources: names are compared with
+     * relaxed binding, maps are merged, and a list is replaced as a whole. A property counts as a list only if it has
+     * an element {@code [0]}, because a numeric map key also looks like a list index.
      */
     private static void override(Map<String, Object> properties, Map<String, Object> later) {
         if (!properties.isEmpty()) {

@@ -62,7 +62,10 @@ final class Subtree {
         return complete && settled ? snapshot() : null;
     }
 
-    /** Omits directories without data, so that a map does not turn into an empty string when it loses its last entry. */
+    /**
+     * Returns a copy of the subtree's data. Omits empty znodes that have or had children, except for the subtree's
+     * root. Otherwise a map property would turn into an empty string when its last entry is deleted.
+     */
     private Map<ZnodePath, String> snapshot() {
         Map<ZnodePath, String> copy = new LinkedHashMap<>(texts);
         directories.stream()

@@ -58,7 +58,11 @@ public final class ZnodePropertySource extends MapPropertySource {
         return versions(client, Mono::error);
     }
 
-    /** @param onUnusable supplies the substitute for a version that is unreadable or invalid */
+    /**
+     * Like {@link #versions(FluxkeeperClient)}, but lets the caller recover from an unusable version.
+     *
+     * @param onUnusable supplies the substitute for a version that is unreadable or invalid
+     */
     Flux<ZnodePropertySource> versions(
             FluxkeeperClient client, Function<Throwable, Mono<ZnodePropertySource>> onUnusable) {
         ZnodePath top = Objects.requireNonNullElse(imported.root, client.root()).resolve(imported.path);
@@ -71,8 +75,9 @@ public final class ZnodePropertySource extends MapPropertySource {
     }
 
     /**
-     * An observation hides an unreadable znode, but a read is refused. If the read succeeds, the znode has appeared
-     * meanwhile and the observation is about to report it.
+     * Reads the znode to find out whether it is really missing. An observation silently omits a znode that the ACL
+     * hides, whereas a read fails. Emits a source without properties if the znode is missing. Emits nothing if the
+     * znode has just been created, because the observation will report it.
      */
     private Mono<ZnodePropertySource> confirmMissing(FluxkeeperClient client, ZnodePath top) {
         return client.raw()

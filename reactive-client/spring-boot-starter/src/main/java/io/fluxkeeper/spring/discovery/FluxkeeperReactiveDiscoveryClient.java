@@ -83,8 +83,8 @@ public final class FluxkeeperReactiveDiscoveryClient implements ReactiveDiscover
     }
 
     /**
-     * Emits whenever a lookup may have a new result. A cached service has a watch of its own, which can lag behind
-     * the watch of all services, so cache updates count too.
+     * Emits whenever a lookup may have a new result: when any registration changes, and again when a service's cache is
+     * updated. The second signal is needed because each cache uses a separate watch, which may see the change later.
      */
     Flux<Object> changes() {
         Flux<TreeEvent> registrations = RetryPolicy.observe(

@@ -37,8 +37,8 @@ public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registra
     }
 
     /**
-     * Returns immediately; the instance appears once the ensemble is reachable. Does nothing if it is already
-     * registered.
+     * Registers the instance in the background, as soon as the ensemble is reachable. Does nothing if the instance is
+     * already registered.
      */
     @Override
     public void register(Registration registration) {
@@ -66,6 +66,8 @@ public final class FluxkeeperServiceRegistry implements ServiceRegistry<Registra
     }
 
     /**
+     * Publishes a new status for a registered instance.
+     *
      * @param status any status other than {@code UP}, such as {@code OUT_OF_SERVICE}, hides the instance from discovery
      */
     @Override

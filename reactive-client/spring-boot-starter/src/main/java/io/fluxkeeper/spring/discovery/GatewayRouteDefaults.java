@@ -10,9 +10,9 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.PriorityOrdered;
 
 /**
- * Keeps the predicates and filters of a gateway's discovered routes across configuration changes. The gateway sets
- * their defaults in a factory method, but Spring Cloud 2026 resets a bean to its constructor's defaults when it rebinds
- * it. Without predicates, the first service would receive every request.
+ * Restores the default predicates and filters of Spring Cloud Gateway's discovered routes after a configuration change.
+ * The gateway sets these defaults in a factory method, and Spring Cloud 2026 loses them when it rebinds the bean.
+ * Without predicates, the first service would receive every request.
  *
  * <p>Runs before the binder, so that configured lists, including empty ones, replace the defaults.
  */

@@ -17,8 +17,9 @@ final class HeartbeatPublisher implements SmartLifecycle {
     private static final Logger LOG = LoggerFactory.getLogger(HeartbeatPublisher.class);
 
     /**
-     * The gateway and the load balancer fill their caches asynchronously, so a lookup from before a change can
-     * overwrite one from after it. The last event is therefore repeated after this delay.
+     * The delay after which the last heartbeat event is published a second time. The gateway and the load balancer fill
+     * their caches asynchronously, so a stale lookup can overwrite a newer one. The second event makes them look the
+     * services up again.
      */
     private static final Duration REPEAT_DELAY = Duration.ofMillis(500);
 
@@ -48,7 +49,7 @@ final class HeartbeatPublisher implements SmartLifecycle {
         try {
             events.publishEvent(new HeartbeatEvent(this, count.incrementAndGet()));
         } catch (RuntimeException failed) {
-            LOG.error("A listener failed to handle a change of the services", failed);
+            LOG.error("A listener failed to handle the HeartbeatEvent for a service change", failed);
         }
     }
 
@@ -62,7 +63,10 @@ final class HeartbeatPublisher implements SmartLifecycle {
         return !publishing.isDisposed();
     }
 
-    /** Stops after the web server, whose last requests may still call other services. */
+    /**
+     * Returns a low lifecycle phase, so that this bean stops after the web server. Requests that are still being served
+     * may need to discover other services.
+     */
     @Override
     public int getPhase() {
         return 0;

@@ -11,12 +11,16 @@ import org.springframework.context.event.EventListener;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
-/** Clears Spring Cloud LoadBalancer's cache after a change. It would otherwise keep a stopped instance for 35 s. */
+/**
+ * Clears Spring Cloud LoadBalancer's cache when a service changes. Otherwise the load balancer would keep using a
+ * stopped instance for up to 35 s.
+ */
 final class LoadBalancerCacheEvictor {
     private final Collection<LoadBalancerCacheManager> managers;
 
     LoadBalancerCacheEvictor(ApplicationContext context) {
-        managers = context.getBeansOfType(LoadBalancerCacheManager.class).values(); // not autowire candidates
+        // The cache managers cannot be injected, because they are not autowire candidates.
+        managers = context.getBeansOfType(LoadBalancerCacheManager.class).values();
     }
 
     @EventListener

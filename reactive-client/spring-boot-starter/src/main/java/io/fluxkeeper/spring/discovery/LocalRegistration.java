@@ -50,7 +50,10 @@ final class LocalRegistration implements Registration {
         });
     }
 
-    /** Returns 0 until the web server is listening, unless a port is configured. */
+    /**
+     * Returns the configured port if there is one. Otherwise returns the web server's port, which is 0 until the server
+     * is listening.
+     */
     @Override
     public int getPort() {
         return Objects.requireNonNullElse(

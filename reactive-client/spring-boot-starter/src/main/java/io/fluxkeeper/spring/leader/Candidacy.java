@@ -66,9 +66,9 @@ final class Candidacy {
     }
 
     /**
-     * Returns the task of the current term, or empty if this instance is not the leader. Also returns empty if the
-     * session's lease has run out. After a long process pause, a scheduled job may run before the timer that ends the
-     * term, when another instance may already be the leader.
+     * Returns the task of the current term; empty if this instance is not the leader or its session lease has run out.
+     * The lease check matters after a long process pause: another instance may already be the leader, although the
+     * timer that ends this term has not fired yet.
      */
     Optional<LeaderTask> currentTask() {
         return Optional.ofNullable(latest)
@@ -77,8 +77,8 @@ final class Candidacy {
     }
 
     /**
-     * Interrupts any running {@link LeaderOnly} methods. Leaves the election once those methods have returned, and
-     * waits for that at most for the timeout.
+     * Interrupts any running {@link LeaderOnly} methods, and leaves the election once they have returned. The result
+     * completes when they have returned or the timeout has passed.
      */
     Mono<Void> withdraw(Duration timeout) {
         joined = false;
@@ -89,7 +89,8 @@ final class Candidacy {
                 .timeout(
                         timeout,
                         Mono.fromRunnable(() -> LOG.warn(
-                                "Interrupted work still runs; keeping leadership of {} until it returns or the session ends",
+                                "A @LeaderOnly method is still running after being interrupted; this instance stays"
+                                        + " the leader of {} until the method returns or the session ends",
                                 path)));
     }
 }

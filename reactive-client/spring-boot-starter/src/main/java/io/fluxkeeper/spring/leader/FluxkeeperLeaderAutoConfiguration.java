@@ -38,7 +38,11 @@ public final class FluxkeeperLeaderAutoConfiguration {
         return new Leadership(client, path, service.shutdownTimeout(), gracePeriod(context.getEnvironment()), context);
     }
 
-    /** With await-termination, Spring's executors wait for their tasks only after {@link Leadership} has stopped. */
+    /**
+     * Returns how long leader-only tasks may keep running at shutdown: the longest await-termination period of Spring's
+     * executors. {@link Leadership} must do this waiting itself, because it is stopped before the executors begin to
+     * wait.
+     */
     private static Duration gracePeriod(Environment environment) {
         Binder binder = Binder.get(environment);
         return Stream.of("scheduling", "execution")

@@ -71,8 +71,9 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
     }
 
     /**
-     * Any advisor may delay a call, repeat it or move it to another thread, so the guard is also the last advisor. It
-     * follows {@code @Async} too, so that it covers a whole transaction on the executor's thread.
+     * Adds the leadership check ({@code guard}) again at the end of the advisor chain, because any advisor may delay a
+     * call, retry it or move it to another thread. Also adds the check right after {@code @Async}, so that it encloses
+     * any transaction started on the executor's thread.
      */
     private static void repeatGuard(Advised proxy, Advisor guard) {
         Advisor[] chain = proxy.getAdvisors();

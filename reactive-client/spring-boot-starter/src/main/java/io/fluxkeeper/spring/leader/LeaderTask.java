@@ -32,7 +32,7 @@ final class LeaderTask {
      */
     private final List<Thread> working = new ArrayList<>();
 
-    private volatile boolean over;
+    private volatile boolean termEnded;
 
     LeaderTask(Term term, WorkScope scope) {
         this.term = term;
@@ -44,7 +44,7 @@ final class LeaderTask {
     }
 
     boolean isOver() {
-        return over;
+        return termEnded;
     }
 
     /**
@@ -70,21 +70,26 @@ final class LeaderTask {
     }
 
     private synchronized @Nullable Disposable enter() {
-        Disposable hold = over ? null : scope.hold();
+        Disposable hold = termEnded ? null : scope.hold();
         if (hold != null) {
             working.add(Thread.currentThread());
         }
         return hold;
     }
 
-    /** Returns whether this thread has left its outermost call after an interrupt. */
+    /**
+     * Records that a call on this thread has returned. Returns true if the caller must clear the interrupt flag: the
+     * term has ended, and this was the thread's outermost {@link LeaderOnly} call.
+     */
     private synchronized boolean leave() {
         working.remove(Thread.currentThread());
         notifyAll();
-        return over && !working.contains(Thread.currentThread());
+        return termEnded && !working.contains(Thread.currentThread());
     }
 
-    /** Waits until no blocking work is running, or until the deadline in terms of {@link System#nanoTime}. */
+    /**
+     * Waits until no blocking work is running or the deadline passes. The deadline is a {@link System#nanoTime} value.
+     */
     synchronized void awaitIdle(long deadline) {
         try {
             while (!working.isEmpty() && deadline - System.nanoTime() > 0) {
@@ -113,10 +118,10 @@ final class LeaderTask {
 
     void end() {
         synchronized (this) {
-            if (over) {
+            if (termEnded) {
                 return;
             }
-            over = true;
+            termEnded = true;
             Set.copyOf(working).forEach(Thread::interrupt);
         }
         ended.tryEmitEmpty();

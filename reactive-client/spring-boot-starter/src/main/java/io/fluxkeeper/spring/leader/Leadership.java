@@ -35,7 +35,7 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
     private final Duration gracePeriod;
     private final ApplicationEventPublisher events;
     private final Scheduler.Worker announcer = Schedulers.boundedElastic().createWorker();
-    private final Map<String, Candidacy> offices = new ConcurrentSkipListMap<>();
+    private final Map<String, Candidacy> candidacies = new ConcurrentSkipListMap<>();
     private final Sinks.Many<String> names = Sinks.many().replay().all();
     private volatile boolean running;
 
@@ -58,9 +58,9 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
 
     /** Joins the named election, as {@link LeaderOnly} does. Does nothing if this instance has already joined it. */
     public synchronized void standFor(String election) {
-        if (!offices.containsKey(election)) {
+        if (!candidacies.containsKey(election)) {
             Candidacy added = new Candidacy(client, pathOf(election), leading -> announce(election, leading));
-            offices.put(election, added);
+            candidacies.put(election, added);
             names.tryEmitNext(election);
             if (running) {
                 added.join();
@@ -78,11 +78,11 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
         try {
             Assert.isTrue(!election.isEmpty() && !election.contains("/"), "the name must be a single path segment");
             return ZnodePath.of(path).child(election);
-        } catch (IllegalArgumentException wrong) {
+        } catch (IllegalArgumentException invalid) {
             throw new SetupException(
-                    "Invalid election name \"" + election + "\" below " + path + ": " + wrong.getMessage(),
+                    "Invalid election name \"" + election + "\" below " + path + ": " + invalid.getMessage(),
                     "Correct the election name or fluxkeeper.leader.path.",
-                    wrong);
+                    invalid);
         }
     }
 
@@ -108,7 +108,7 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
 
     /** The names of the elections in which this instance is currently the leader. */
     public List<String> officesLed() {
-        return offices.keySet().stream().filter(this::isLeader).toList();
+        return candidacies.keySet().stream().filter(this::isLeader).toList();
     }
 
     /** Streams the names of the elections that this instance has joined, and of those it joins later. */
@@ -117,13 +117,13 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
     }
 
     Optional<LeaderTask> leaderTask(String election) {
-        return Optional.ofNullable(offices.get(election)).flatMap(Candidacy::currentTask);
+        return Optional.ofNullable(candidacies.get(election)).flatMap(Candidacy::currentTask);
     }
 
     @Override
     public synchronized void start() {
         running = true;
-        offices.values().forEach(Candidacy::join);
+        candidacies.values().forEach(Candidacy::join);
     }
 
     @Override
@@ -132,8 +132,8 @@ public final class Leadership implements SmartLifecycle, DisposableBean {
             running = false;
         }
         long deadline = System.nanoTime() + gracePeriod.toNanos();
-        offices.values().forEach(election -> election.currentTask().ifPresent(task -> task.awaitIdle(deadline)));
-        Flux.fromIterable(offices.values())
+        candidacies.values().forEach(election -> election.currentTask().ifPresent(task -> task.awaitIdle(deadline)));
+        Flux.fromIterable(candidacies.values())
                 .flatMap(election -> election.withdraw(shutdownTimeout))
                 .blockLast();
     }

@@ -83,10 +83,10 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
     private static Instant heldUntil(String znode, String text) {
         try {
             return Instant.parse(text);
-        } catch (DateTimeParseException wrong) {
+        } catch (DateTimeParseException invalid) {
             throw new IllegalStateException(
                     znode + " is not a ShedLock lock, because it has no timestamp: delete it, or rename the lock",
-                    wrong);
+                    invalid);
         }
     }
 
@@ -106,7 +106,8 @@ public final class FluxkeeperLockProvider implements ExtensibleLockProvider {
 
         @Override
         protected void doUnlock() {
-            // An interrupted job, such as that of a former leader, must still unlock.
+            // Clear the interrupt flag while unlocking, or block() would fail. A job may have been interrupted, for
+            // example because this instance lost leadership.
             boolean interrupted = Thread.interrupted();
             try {
                 replace(znode, version, lockConfiguration.getUnlockTime()).block();

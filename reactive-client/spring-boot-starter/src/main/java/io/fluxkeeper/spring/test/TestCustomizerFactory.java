@@ -9,7 +9,7 @@ import org.springframework.test.context.TestContextAnnotationUtils;
 import org.springframework.util.Assert;
 import org.springframework.util.ClassUtils;
 
-/** Reads the annotations of a test class. */
+/** Creates an {@link EnsembleCustomizer} for a test class annotated with {@link AutoConfigureFluxkeeper}. */
 final class TestCustomizerFactory implements ContextCustomizerFactory {
     @Override
     public @Nullable ContextCustomizer createContextCustomizer(

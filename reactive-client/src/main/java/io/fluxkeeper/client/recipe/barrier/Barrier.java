@@ -60,8 +60,8 @@ public final class Barrier {
     }
 
     /**
-     * Waits until enough parties are present, then creates the {@code open} znode. That znode keeps the barrier open
-     * for a slower party that never sees the full group because other parties have already left.
+     * Waits until enough parties are present, then creates the {@code open} znode. Without that znode, a slow party
+     * could wait forever, because the others may leave before it has seen them all.
      */
     private Mono<Void> open(FluxkeeperClient client, String waiting) {
         return RetryPolicy.acrossSessions(

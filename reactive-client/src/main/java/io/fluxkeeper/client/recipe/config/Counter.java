@@ -5,7 +5,10 @@ import io.fluxkeeper.client.FluxkeeperClient;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** A distributed counter that starts at 0, built on {@link Setting}. It is JSON with any client's codec. */
+/**
+ * A distributed counter that starts at 0, built on {@link Setting}. The value is always stored as JSON, regardless of
+ * the client's codec.
+ */
 public final class Counter {
     private final Setting<Long> number;
 

@@ -17,7 +17,7 @@ public final class LiveValue<T> implements Supplier<T>, AutoCloseable {
     private final Disposable following;
     private volatile T value;
 
-    /** @param values empty where the last value stays in effect */
+    /** @param values the updates; an empty {@code Optional} leaves the current value unchanged */
     LiveValue(T initial, Flux<Optional<T>> values) {
         this.value = initial;
         this.following = values.subscribe(
@@ -33,8 +33,9 @@ public final class LiveValue<T> implements Supplier<T>, AutoCloseable {
     }
 
     /**
-     * Emits this holder once the stored value has been read. If there is none, or it is invalid, {@link #get} still
-     * returns the initial value. Fails if the setting cannot be watched; empty if this holder is closed first.
+     * Emits this object after the setting has been read for the first time. If the stored value is missing or invalid,
+     * {@link #get} still returns the initial value. Fails if the setting cannot be watched. Completes empty if this
+     * object is closed first.
      */
     public Mono<LiveValue<T>> ready() {
         return ready.asMono();

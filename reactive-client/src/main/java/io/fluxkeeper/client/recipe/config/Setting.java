@@ -83,8 +83,9 @@ public final class Setting<T> {
 
     /**
      * Like {@link #values}, but maps a subtree to an object whose fields are the child znodes. A znode with children
-     * becomes a nested object. A leaf's data is parsed as JSON, unless it is not JSON or its field is a
-     * {@code String}. The changes of one transaction are emitted together. The codec must read JSON.
+     * becomes a nested object. A leaf's data is treated as text if it is not valid JSON or its field is a
+     * {@code String}, and as JSON otherwise. The changes of one transaction are emitted together. The codec must read
+     * JSON.
      */
     public Flux<T> treeValues(FluxkeeperClient client) {
         return updates(client, true).mapNotNull(update -> update.orElse(null));
@@ -94,7 +95,10 @@ public final class Setting<T> {
         return new SettingCodec<>(path, new TypedCodec<>(client.codec(), type));
     }
 
-    /** Emits for each consistent state of the stored data: the new value, or empty if the last one stays. */
+    /**
+     * Emits after the initial read and after each transaction that changes the stored data. Each item holds the new
+     * value, or is empty if the value is unchanged, missing or invalid.
+     */
     private Flux<Optional<T>> updates(FluxkeeperClient client, boolean tree) {
         ObserveSpec spec = tree ? ObserveSpec.subtree(path.value()) : ObserveSpec.znode(path.value());
         return Flux.defer(() -> {
@@ -166,7 +170,7 @@ public final class Setting<T> {
     /**
      * Updates the value atomically and emits the result. The function is called again after a concurrent change, so no
      * update is lost. After an {@link io.fluxkeeper.client.OutcomeUnknownException}, the update may have been applied.
-     * JSON fields that the type does not know are kept.
+     * Stored JSON fields that {@code T} does not declare are preserved.
      *
      * @param initial the function's input if there is no value yet
      */

@@ -15,7 +15,7 @@ record SettingCodec<T>(ZnodePath path, TypedCodec<T> codec) {
         return codec.write(value);
     }
 
-    /** Encodes a changed value, and keeps the fields of the stored JSON that the type does not know. */
+    /** Encodes the changed value, preserving any stored JSON fields that {@code T} does not declare. */
     byte[] rewrite(byte @Nullable [] stored, T changed) {
         byte[] plain = write(changed);
         byte[] before = write(read(stored));
@@ -28,7 +28,10 @@ record SettingCodec<T>(ZnodePath path, TypedCodec<T> codec) {
         return plain;
     }
 
-    /** False if a field only seemed unknown, such as an alias, and would override the change. */
+    /**
+     * Whether both encodings decode to the same value. They can differ if a preserved field is really an alias of a
+     * declared field, in which case its old value would override the update.
+     */
     private boolean decodeAlike(byte[] merged, byte[] plain) {
         try {
             return Arrays.equals(write(read(merged)), write(read(plain)));

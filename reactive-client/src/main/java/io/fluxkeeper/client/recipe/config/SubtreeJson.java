@@ -58,7 +58,10 @@ final class SubtreeJson {
         return json == null ? quoted(text) : text;
     }
 
-    /** Names may differ in case and separators, as with a naming strategy. Other fields are left to the codec. */
+    /**
+     * Returns a function from a child znode's name to the type of the matching field. Matching ignores case and
+     * separators, because the codec may use a naming strategy. A name without a match maps to Jackson's unknown type.
+     */
     private static Function<String, JavaType> fieldTypes(JavaType type) {
         if (type.isMapLikeType()) {
             return name -> type.getContentType();

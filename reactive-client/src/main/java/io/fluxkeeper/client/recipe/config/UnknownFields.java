@@ -18,26 +18,31 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries the fields that a program does not know through its update of a JSON value. A field is unknown if decoding
- * and encoding the stored value loses it. That works with any codec, and tells it from a field that the update removed.
+ * Preserves unknown fields when an application updates a stored JSON value. A field counts as unknown if it disappears
+ * when the stored value is decoded and re-encoded. This test works with any codec, and distinguishes unknown fields
+ * from fields that the update removed on purpose.
  */
 final class UnknownFields {
     private static final ObjectMapper EXACT = new ObjectMapper()
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .configure(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES, false);
 
-    /** Limits the search for each array element, which runs on the event loop. */
+    /** The maximum number of array elements that {@link #storedForm} examines, because it runs on the event loop. */
     private static final int SEARCH_MAX = 1_000;
 
     private final boolean dropsAliases;
 
-    /** @param dropsAliases whether to drop a field whose value the encoded form has under another name */
+    /**
+     * @param dropsAliases whether to drop probable aliases: stored fields whose value reappears under another name
+     *     after decoding and re-encoding
+     */
     UnknownFields(boolean dropsAliases) {
         this.dropsAliases = dropsAliases;
     }
 
     /**
-     * Returns {@code after} with the unknown fields; null if there are none, or the data is not JSON.
+     * Adds the unknown fields of {@code stored} to the updated value {@code after}, and returns the result. Returns
+     * null if there is nothing to add or the data is not JSON.
      *
      * @param before the stored value, decoded and encoded again
      */
@@ -77,8 +82,9 @@ final class UnknownFields {
     }
 
     /**
-     * An unchanged element keeps its unknown fields wherever it moves. A changed one keeps those of the element that it
-     * replaces at the same index, provided that the two still agree on a field.
+     * Restores the unknown fields of an array's elements. An unchanged element keeps its unknown fields even if it has
+     * moved. A changed element inherits the unknown fields of the old element at the same index, but only if the two
+     * have at least one equal field.
      */
     private JsonNode mergeElements(JsonNode stored, JsonNode before, JsonNode after) {
         if (before.equals(after)) {
@@ -106,7 +112,10 @@ final class UnknownFields {
         return merged;
     }
 
-    /** Finds the stored element that was decoded to {@code known}. A set may have changed its index. */
+    /**
+     * Finds the element of the stored array that corresponds to the decoded element {@code known}. The element may not
+     * be at {@code index}, because decoding into a {@code Set} can reorder the array.
+     */
     private static JsonNode storedForm(JsonNode stored, int index, JsonNode known) {
         for (int i = 0; i < Math.min(stored.size(), SEARCH_MAX); i++) {
             JsonNode element = stored.get((index + i) % stored.size());

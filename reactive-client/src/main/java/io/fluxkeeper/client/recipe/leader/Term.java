@@ -23,8 +23,8 @@ public final class Term {
 
     /**
      * Ends this term: cancels the work and rejoins at the back of the candidate queue. Completes when another candidate
-     * can become leader. The resignation continues even if the returned {@code Mono} is cancelled, so the leader's work
-     * may call this method although the call cancels that work.
+     * can become leader. The leader's work may itself call this method, because cancelling the returned {@code Mono}
+     * does not stop the resignation.
      */
     public Mono<Void> resign() {
         return Mono.defer(() -> {

@@ -47,7 +47,7 @@ final class Acquisition implements Subscription {
     private final Set<ZnodePath> withCurator = ConcurrentHashMap.newKeySet();
 
     private boolean requested;
-    private boolean over;
+    private boolean ended;
     private @Nullable LockNodes lockNodes;
 
     /** The transient failure that caused the last retry, or null. */
@@ -93,7 +93,10 @@ final class Acquisition implements Subscription {
         follow(entering, () -> {});
     }
 
-    /** A try-lock has no overall timer, so its wait for a session is limited here. */
+    /**
+     * Waits until the client has a session. A try-lock waits for at most the session timeout, because no acquisition
+     * timeout would end its wait.
+     */
     private Mono<SessionEvent.Opened> awaitSession() {
         Mono<SessionEvent.Opened> opened =
                 client.sessionEvents().ofType(SessionEvent.Opened.class).next();
@@ -101,7 +104,10 @@ final class Acquisition implements Subscription {
         return spec.isTryLock() ? opened.timeout(limit, Mono.error(() -> timeoutError(limit))) : opened;
     }
 
-    /** Runs a cancellable step. Finished steps are removed, because they would pile up during an outage. */
+    /**
+     * Runs a step that is cancelled when the acquisition ends. A finished step is removed from {@link #waiting}, so
+     * that retries do not accumulate there during an outage.
+     */
     private void follow(Mono<?> step, Runnable done) {
         Disposable.Swap following = Disposables.swap();
         waiting.add(following);
@@ -113,7 +119,7 @@ final class Acquisition implements Subscription {
      * the termination, so a dummy call obtains that error.
      */
     private void failWithClientError() {
-        client.raw().exists("/").subscribe(there -> {}, this::fail);
+        client.raw().exists("/").subscribe(ignored -> {}, this::fail);
     }
 
     /**
@@ -129,7 +135,7 @@ final class Acquisition implements Subscription {
     private void onNodesCreated(LockNodes taken, LeaseTimer leaseTimer) {
         boolean unwanted;
         synchronized (this) {
-            unwanted = over;
+            unwanted = ended;
             lockNodes = taken;
         }
         if (unwanted) {
@@ -159,14 +165,14 @@ final class Acquisition implements Subscription {
         taken.notifyNextWaiter();
         Lease lease = new Lease(taken, queues, leaseTimer, spec);
         synchronized (this) {
-            if (over) {
+            if (ended) {
                 return; // end() has already deleted the lock nodes
             }
             if (!requested) {
                 ready = lease;
                 return;
             }
-            over = true;
+            ended = true;
         }
         emit(lease);
     }
@@ -183,10 +189,10 @@ final class Acquisition implements Subscription {
         synchronized (this) {
             requested |= Operators.validate(n);
             lease = ready;
-            if (over || lease == null) {
+            if (ended || lease == null) {
                 return;
             }
-            over = true;
+            ended = true;
         }
         emit(lease);
     }
@@ -214,7 +220,7 @@ final class Acquisition implements Subscription {
         }
         LockNodes lost;
         synchronized (this) {
-            if (over) {
+            if (ended) {
                 return;
             }
             lost = lockNodes;
@@ -242,10 +248,10 @@ final class Acquisition implements Subscription {
     private boolean end() {
         LockNodes left;
         synchronized (this) {
-            if (over) {
+            if (ended) {
                 return false;
             }
-            over = true;
+            ended = true;
             left = lockNodes;
         }
         waiting.dispose();
@@ -256,7 +262,7 @@ final class Acquisition implements Subscription {
     }
 
     private synchronized boolean isOver() {
-        return over;
+        return ended;
     }
 
     private static void deleteNodes(LockNodes nodes) {

@@ -16,11 +16,11 @@ import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
 /**
- * The temporary lock directories in which one client has released a lock within {@link #IDLE_MIN}. Each has one timer
- * for its deletion, however often its lock is used. Thread-safe.
+ * Deletes temporary lock directories once they have been unused for {@link #IDLE_MIN}. Each client tracks the
+ * directories in which it has released a lock, with one timer per directory rather than one per release. Thread-safe.
  */
 final class IdleDirectories {
-    /** How long a directory stays after a release, so that a busy lock does not keep recreating it. */
+    /** How long a directory is kept after its lock is released, so that a busy lock need not recreate it each time. */
     private static final Duration IDLE_MIN = Duration.ofSeconds(5);
 
     /** Limits how long a deletion can delay closing the client. */
@@ -39,8 +39,9 @@ final class IdleDirectories {
     }
 
     /**
-     * Deletes the directory after {@link #IDLE_MIN}, or when the client closes, unless it has been used again. If that
-     * fails, the lock's next user tries again.
+     * Records that a lock was released, and schedules the deletion of its directory. The deletion runs after
+     * {@link #IDLE_MIN} or when the client closes, and is skipped if the lock has been used again. If the deletion
+     * fails, the next client to release the lock tries again.
      */
     void released(FluxkeeperClient client, ZnodePath path, Stat stat) {
         Directory directory = new Directory(client.root(), path);
@@ -57,8 +58,8 @@ final class IdleDirectories {
     }
 
     /**
-     * Returns the stat that the last holder used, which saves a read; null if there is none. It may be stale, so it is
-     * returned only once, and a retry reads the directory.
+     * Returns the directory's stat as cached at the last release, which saves a read; null if none is cached. The stat
+     * may be stale, so this call also clears it. A retried acquisition then reads a fresh stat.
      */
     @Nullable Stat pollStat(FluxkeeperClient client, ZnodePath path) {
         Release last = lastReleases.get(new Directory(client.root(), path));
@@ -75,7 +76,10 @@ final class IdleDirectories {
         return LockDirectories.deleteIfUnusedSince(last.client(), directory.path(), last.zxid());
     }
 
-    /** The clock of {@link Mono#delay}, which a simulation replaces. */
+    /**
+     * Returns the time in nanoseconds from the scheduler that {@link Mono#delay} uses, so that a simulation controls
+     * both the clock and the delays.
+     */
     private static long now() {
         return Schedulers.parallel().now(TimeUnit.NANOSECONDS);
     }

@@ -30,7 +30,7 @@ public final class Lease implements AutoCloseable {
     private final Sinks.Empty<Void> gone = Sinks.empty();
 
     private final Disposable presence;
-    private volatile boolean taken = true;
+    private volatile boolean held = true;
 
     /** @param queues the wait queues in which the lock was granted */
     Lease(LockNodes nodes, List<WaitQueue> queues, LeaseTimer leaseTimer, LockSpec spec) {
@@ -44,7 +44,7 @@ public final class Lease implements AutoCloseable {
 
     /** Marks the lock as lost, because a lock node was deleted or the session ended. */
     private void lose() {
-        taken = false;
+        held = false;
         gone.tryEmitEmpty();
     }
 
@@ -56,7 +56,7 @@ public final class Lease implements AutoCloseable {
      * How long the lock is guaranteed to be held without further contact with the service; zero when work must stop.
      */
     public Duration left() {
-        return releasing.get() || !taken ? Duration.ZERO : leaseTimer.left();
+        return releasing.get() || !held ? Duration.ZERO : leaseTimer.left();
     }
 
     /**
@@ -90,7 +90,7 @@ public final class Lease implements AutoCloseable {
                 () -> work.apply(fence), over().then(Mono.error(() -> new LeaseLostException(description, null))));
     }
 
-    /** Releases the lock. Waits for that, except on an event loop, for at most the session timeout. */
+    /** Releases the lock, and waits up to the session timeout for the release. Does not wait on an event loop. */
     @Override
     public void close() {
         Closing.run(release().timeout(nodes.session().sessionTimeout(), Mono.empty()));

@@ -12,11 +12,13 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import reactor.core.publisher.Mono;
 
 /**
- * Creates lock directories, and deletes them once they are unused. They are not containers, because an application may
- * keep data at the path that it locks, and the service would delete a container with its data.
+ * Creates lock directories (the parents of lock nodes), and deletes them once they are unused. They are not container
+ * znodes, because an application may store data at the path that it locks, and the service would delete that data along
+ * with an empty container.
  *
- * <p>A directory is marked as temporary by writing it once in the transaction that creates it. Any later change of its
- * data or ACL removes that mark.
+ * <p>Only temporary directories are deleted. To mark a directory as temporary, one transaction both creates it and sets
+ * its data, so its version is 1 and its mzxid equals its czxid. Any later change to its data or ACL makes the directory
+ * permanent.
  */
 final class LockDirectories {
     private static final int TEMPORARY_VERSION = 1;
@@ -44,7 +46,10 @@ final class LockDirectories {
                 && stat.aversion() == 0;
     }
 
-    /** Also deletes the temporary parents that become empty. Ignores failures. */
+    /**
+     * Deletes the directory if it is temporary and empty, and no child was created or deleted after {@code released}.
+     * Then deletes any temporary ancestors that have become empty. Ignores failures.
+     */
     static Mono<Void> deleteIfUnusedSince(FluxkeeperClient client, ZnodePath directory, Zxid released) {
         return client.at(directory.value())
                 .stat()

@@ -27,7 +27,10 @@ import reactor.core.publisher.Mono;
 
 /** Creates the lock nodes exactly once, and recovers them if the response is lost. */
 final class LockNodeCreator {
-    /** Not bound to the session, so that it can delete the directories after an expiry. */
+    /**
+     * The client that deletes unused lock directories. Unlike {@link #session}, it is not bound to one session, so it
+     * can still write after a session expiry.
+     */
     private final FluxkeeperClient client;
 
     private final FluxkeeperClient session;
@@ -36,7 +39,10 @@ final class LockNodeCreator {
     /** The stat of each lock directory, in spec order. */
     private final List<Stat> directories;
 
-    /** Whether the stats come from an earlier acquisition, and must not be used without a condition. */
+    /**
+     * Whether {@link #directories} holds stats cached by an earlier acquisition. Cached stats may be stale, so the
+     * transaction that creates the lock nodes must then verify each directory's czxid.
+     */
     private final boolean cached;
 
     /** The lock paths at which our nodes need extra znodes for Curator; see {@link CuratorNames}. */
@@ -68,8 +74,8 @@ final class LockNodeCreator {
                 .map(part -> idle.pollStat(client, part.path()))
                 .filter(Objects::nonNull)
                 .toList();
-        // During an outage, a try-lock must fail on the read: a lost create is recovered for as long as the session
-        // lives.
+        // A try-lock always reads the directories, so that the read fails during an outage. A create would not fail: it
+        // is retried for as long as the session lives.
         if (known.size() == spec.parts().size() && !spec.isTryLock()) {
             return Mono.just(new LockNodeCreator(client, session, spec, known, true, withCurator));
         }
@@ -101,8 +107,9 @@ final class LockNodeCreator {
     }
 
     /**
-     * A temporary directory may have been recreated since it was read. Its sequence numbers have then restarted, and a
-     * new node could get an earlier holder's name, which would revive that holder's fence.
+     * Creates the lock nodes, provided that no temporary directory has been recreated since its stat was read. A
+     * recreated directory restarts its sequence numbers, so a new node could get an earlier holder's name. That
+     * holder's fenced writes would then succeed again.
      */
     private Mono<LockNodes> createInSameDirectories(List<Operation> creations) {
         Mono<LockNodes> unchecked = session.raw().multi(creations).map(done -> taken(done.results(), done.zxid()));
@@ -115,11 +122,12 @@ final class LockNodeCreator {
                         .filter(ServerReply.Chosen::held)
                         .map(done -> taken(done.results(), done.zxid()))
                         .switchIfEmpty(restart)
-                        // An ensemble that does not support conditions yet also keeps its lock directories.
+                        // An older ensemble rejects conditional transactions. Deleting a lock directory needs one too,
+                        // so directories are never deleted there and a freshly read stat needs no check.
                         .onErrorResume(BadRequestException.class, unsupported -> cached ? restart : unchecked);
     }
 
-    /** The path and czxid of each temporary directory. */
+    /** Returns one condition per temporary directory, which checks that the directory still has the same czxid. */
     private List<Condition> temporaryDirectories() {
         List<Condition> temporary = new ArrayList<>();
         for (int i = 0; i < directories.size(); i++) {

@@ -44,7 +44,7 @@ record LockNodeData(
             LockNodeData note = JSON.readValue(data, LockNodeData.class);
             String holder = note == null ? null : note.holder();
             return holder == null ? "" : holder;
-        } catch (IOException other) {
+        } catch (IOException notJson) {
             return new String(data, StandardCharsets.UTF_8);
         }
     }

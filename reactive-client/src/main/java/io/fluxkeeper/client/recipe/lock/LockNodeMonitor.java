@@ -22,7 +22,10 @@ import reactor.core.publisher.Mono;
  * another client can then acquire the lock although the holder's session is alive.
  */
 final class LockNodeMonitor {
-    /** A lock that is held only briefly needs no watch. A late watch misses nothing: it starts at {@link #seen}. */
+    /**
+     * The delay before the lock nodes are watched, which avoids a watch for briefly held locks. No deletion is missed,
+     * because the watch replays all changes after {@link #seen}.
+     */
     private static final Duration WATCH_DELAY = Duration.ofMillis(20);
 
     private final FluxkeeperClient session;
@@ -88,6 +91,6 @@ final class LockNodeMonitor {
         return Flux.fromIterable(znodes)
                 .flatMap(znode -> session.raw().exists(znode.value()))
                 .count()
-                .map(there -> there == znodes.size());
+                .map(existing -> existing == znodes.size());
     }
 }

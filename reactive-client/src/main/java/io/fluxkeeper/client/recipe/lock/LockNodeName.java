@@ -61,18 +61,21 @@ record LockNodeName(String name, Kind kind, int number, boolean needsTwins) {
                 : numbered(name, Kind.EXCLUSIVE, name.substring(at + ANY_LOCK.length()), false);
     }
 
-    /** Null if {@code number} is not a sequence number. */
+    /** Creates a lock node name from its parts; null if {@code number} is not a valid sequence number. */
     static @Nullable LockNodeName numbered(String name, Kind kind, String number, boolean needsTwins) {
         try {
             return SEQUENCE_NUMBER.matcher(number).matches()
                     ? new LockNodeName(name, kind, Integer.parseInt(number), needsTwins)
                     : null;
-        } catch (NumberFormatException other) {
+        } catch (NumberFormatException outOfRange) {
             return null;
         }
     }
 
-    /** Whether this library or Curator chose the name. Any other child may be an application's own znode. */
+    /**
+     * Whether the name starts with the lock node prefix of this library or of Curator. A child without either prefix
+     * may be application data rather than a lock node.
+     */
     static boolean hasKnownPrefix(String name) {
         return KNOWN_PREFIX.matcher(name).lookingAt();
     }

@@ -63,7 +63,7 @@ record LockNodes(FluxkeeperClient session, List<LockNode> all, byte[] data, Zxid
                 .then()
                 .onErrorResume(RefusedException.class, oneIsGone -> deleteOneByOne(deletions))
                 .retryWhen(retryUntilAccepted())
-                .onErrorComplete(LockNodes::goesWithItsSession)
+                .onErrorComplete(LockNodes::isDeletionCertain)
                 .doOnSuccess(deleted -> onDeleted.run());
     }
 
@@ -83,7 +83,7 @@ record LockNodes(FluxkeeperClient session, List<LockNode> all, byte[] data, Zxid
         return new Operation.Delete(path, Operation.ANY_VERSION);
     }
 
-    private static boolean goesWithItsSession(Throwable failure) {
+    private static boolean isDeletionCertain(Throwable failure) {
         return failure instanceof SessionExpiredException
                 || failure instanceof ClientClosedException
                 || failure instanceof OutcomeUnknownException;

@@ -20,8 +20,8 @@ import reactor.core.publisher.Mono;
 
 /**
  * The wait queue of a lock, as seen by one lock node. The node watches only its nearest conflicting predecessor. When
- * that predecessor is deleted, the queue is read again, because the predecessor may have given up without holding the
- * lock, and an ACL that hides it is also reported as a deletion. Stale reads are safe, because a node can lose
+ * the watch reports a deletion, the queue is read again, because the lock may still be held: the predecessor may have
+ * been a waiter that gave up, or an ACL change may merely have hidden it. Stale reads are safe, because a node can lose
  * predecessors but never gain any.
  *
  * <p>Semaphore permits are granted in queue order too. A client that obtains its permits updates the data of its last
@@ -116,7 +116,7 @@ final class WaitQueue {
         return obstacle.onErrorMap(NoNodeException.class, gone -> new LockNodeGoneException(path));
     }
 
-    /** Fast path for a lock that was just released: reads only the first child, regardless of the queue's length. */
+    /** Emits whether this node is the first child. This fast path reads only one name, however long the queue is. */
     private Mono<Boolean> isFirstOfAll() {
         return client.raw().children(path, null, 1).map(page -> {
             requireSameDirectory(page);
@@ -136,7 +136,10 @@ final class WaitQueue {
                 .flatMap(this::evaluate);
     }
 
-    /** Drops the children that are only named like lock nodes, such as a persistent {@code block-0000000000}. */
+    /**
+     * Filters out children that are not lock nodes. A persistent znode such as {@code block-0000000000} would otherwise
+     * be mistaken for one because of its name.
+     */
     private Mono<ServerReply.ChildNames> withoutPersistentChildren(ServerReply.ChildNames page) {
         if (page.names().stream().allMatch(LockNodeName::hasKnownPrefix)) {
             return Mono.just(page);
@@ -190,15 +193,15 @@ final class WaitQueue {
      * predecessor, which is updated when it obtains permits or deleted when it gives up.
      */
     private Mono<WatchSpec> permitWatch(String before, Zxid scanZxid) {
-        return client.raw().existence(before, Freshness.local()).map(there -> {
-            Stat stat = there.stat();
+        return client.raw().existence(before, Freshness.local()).map(predecessor -> {
+            Stat stat = predecessor.stat();
             if (stat == null) {
                 return WatchSpec.znode(before)
                         .after(scanZxid); // deleted since the listing, so this watch fires at once
             }
             return stat.version() > 0
                     ? WatchSpec.children(path).only(EventType.DELETED).after(scanZxid)
-                    : WatchSpec.znode(before).after(there.zxid());
+                    : WatchSpec.znode(before).after(predecessor.zxid());
         });
     }
 

@@ -90,8 +90,8 @@ public final class Membership implements AutoCloseable {
     public Mono<Void> update(byte @Nullable [] changed) {
         return Mono.defer(() -> {
             data = changed;
-            // Read this after setting data. If it is null, the znode does not exist yet, and create() will send the
-            // new data.
+            // Read owningSession only after setting data. If owningSession is null, the znode does not exist yet, and
+            // create() will send the new data.
             FluxkeeperClient where = owningSession;
             return where == null ? Mono.empty() : publish(where, changed);
         });
@@ -124,7 +124,10 @@ public final class Membership implements AutoCloseable {
         });
     }
 
-    /** Leaves the group. Waits for that, except on an event loop, for at most the session timeout. */
+    /**
+     * Leaves the group, and waits up to the session timeout until the member is removed. Does not wait on an event
+     * loop.
+     */
     @Override
     public void close() {
         Closing.run(leave().timeout(client.sessionTimeout(), Mono.empty()));
@@ -178,10 +181,10 @@ public final class Membership implements AutoCloseable {
                             });
                 })
                 .doOnNext(created -> joined.tryEmitValue(this))
-                .onErrorResume(NodeExistsException.class, there -> replace(sessionClient, id))
+                .onErrorResume(NodeExistsException.class, existing -> replace(sessionClient, id))
                 .onErrorResume(
                         BadRequestException.class,
-                        wrong -> revertData(wrong) ? create(sessionClient, id) : Mono.error(wrong));
+                        rejection -> revertData(rejection) ? create(sessionClient, id) : Mono.error(rejection));
     }
 
     /**
@@ -190,7 +193,7 @@ public final class Membership implements AutoCloseable {
      *
      * @return whether there is earlier data to fall back to
      */
-    private boolean revertData(BadRequestException wrong) {
+    private boolean revertData(BadRequestException rejection) {
         AcceptedData before = lastAccepted;
         if (before == null || before.data() == data) {
             return false;
@@ -198,7 +201,7 @@ public final class Membership implements AutoCloseable {
         LOG.warn(
                 "group member {} keeps its previous data because the update was rejected: {}",
                 path,
-                wrong.getMessage());
+                rejection.getMessage());
         data = before.data();
         return true;
     }
@@ -211,8 +214,8 @@ public final class Membership implements AutoCloseable {
         return sessionClient
                 .raw()
                 .existence(path.value(), Freshness.local())
-                .flatMap(there -> {
-                    Stat stat = there.stat();
+                .flatMap(existing -> {
+                    Stat stat = existing.stat();
                     if (stat == null) {
                         return Mono.empty();
                     }
@@ -222,7 +225,7 @@ public final class Membership implements AutoCloseable {
                                     .delete(path.value())
                                     .onErrorComplete(NoNodeException.class)
                                     .then()
-                            : awaitDeletion(sessionClient, there.zxid());
+                            : awaitDeletion(sessionClient, existing.zxid());
                 })
                 .then(Mono.defer(() -> create(sessionClient, id)));
     }

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 
 /**
  * Computes each worker's target number of partitions and the next steps towards it. Targets are proportional to weight.
- * Partitions left over after rounding down go first to workers that already hold more than their rounded share, so that
- * rounding never moves a partition.
+ * Each target is rounded down, which may leave spare partitions. Workers that already hold more than their target get
+ * the spares first, so that rounding never moves a partition.
  */
 final class Balance {
     private final int partitions;

@@ -48,7 +48,7 @@ final class PartitionWorkerRunner {
      */
     private final Map<Integer, Holding> holdings = new ConcurrentHashMap<>();
 
-    /** The partitions of {@link #holdings}. */
+    /** The keys of {@link #holdings}, as a bit set. */
     private final BitSet inUse = new BitSet();
 
     private @Nullable Registration registration;
@@ -61,7 +61,7 @@ final class PartitionWorkerRunner {
     private boolean leaseValid;
 
     private boolean draining;
-    private boolean over;
+    private boolean finished;
 
     PartitionWorkerRunner(
             FluxkeeperClient client,
@@ -94,7 +94,7 @@ final class PartitionWorkerRunner {
 
     private void onSessionEvent(SessionEvent event) {
         leaveSession();
-        if (over) {
+        if (finished) {
             return;
         }
         if (event instanceof SessionEvent.Lost end) {
@@ -136,7 +136,10 @@ final class PartitionWorkerRunner {
         next.start();
     }
 
-    /** Ignores session expiry and client closure, which are handled through the session events. */
+    /**
+     * Fails the worker's stream, unless the session expired or the client was closed. Those two cases are handled
+     * through the session events.
+     */
     private void registrationFailed(Throwable failure) {
         if (!(failure instanceof SessionExpiredException || failure instanceof ClientClosedException)) {
             finish(failure);
@@ -163,26 +166,26 @@ final class PartitionWorkerRunner {
         reconcile();
     }
 
-    /** Emits the partitions lost and gained since the last comparison. */
+    /** Compares the assigned partitions with those held, and emits an event for each partition lost or gained. */
     private void reconcile() {
-        Registration mine = registration;
-        if (over) {
+        Registration active = registration;
+        if (finished) {
             return;
         }
-        if (mine != null && mine.isGone()) {
-            mine.stop();
-            register(mine.session());
-            mine = null;
+        if (active != null && active.isGone()) {
+            active.stop();
+            register(active.session());
+            active = null;
         }
-        BitSet assigned = mine == null || !leaseValid ? NONE : mine.assigned();
+        BitSet assigned = active == null || !leaseValid ? NONE : active.assigned();
         for (Holding holding : List.copyOf(holdings.values())) {
             if (!assigned.get(holding.partition())) {
-                lose(holding, mine == null || !leaseValid);
+                lose(holding, active == null || !leaseValid);
             }
         }
-        for (int next = assigned.nextSetBit(0); next >= 0 && mine != null; next = assigned.nextSetBit(next + 1)) {
+        for (int next = assigned.nextSetBit(0); next >= 0 && active != null; next = assigned.nextSetBit(next + 1)) {
             if (!inUse.get(next)) {
-                gain(next, mine);
+                gain(next, active);
             }
         }
         publishState();
@@ -200,7 +203,7 @@ final class PartitionWorkerRunner {
         }
     }
 
-    private void gain(int partition, Registration mine) {
+    private void gain(int partition, Registration active) {
         LeaseTimer leaseTimer = Objects.requireNonNull(currentLeaseTimer, "a registration has a lease");
         // After a process pause, the lease may have run out although its timer has not fired yet.
         if (leaseTimer.left().isZero()) {
@@ -209,7 +212,7 @@ final class PartitionWorkerRunner {
             return;
         }
         String description = "partition " + partition + " of " + directory.parent();
-        Fence fence = Fence.of(mine.session(), description, mine.since(), List.of(mine.path()));
+        Fence fence = Fence.of(active.session(), description, active.since(), List.of(active.path()));
         Holding holding = new Holding(
                 partition,
                 fence,
@@ -223,9 +226,9 @@ final class PartitionWorkerRunner {
     private void released(Holding holding) {
         if (holding.isLost() && holdings.get(holding.partition()) == holding) {
             forget(holding);
-            Registration mine = registration;
-            if (!over && leaseValid && mine != null && mine.assigned().get(holding.partition())) {
-                gain(holding.partition(), mine);
+            Registration active = registration;
+            if (!finished && leaseValid && active != null && active.assigned().get(holding.partition())) {
+                gain(holding.partition(), active);
             }
             publishState();
         }
@@ -238,12 +241,12 @@ final class PartitionWorkerRunner {
     }
 
     private void publishState() {
-        Registration mine = registration;
-        if (mine == null || over) {
+        Registration active = registration;
+        if (active == null || finished) {
             return;
         }
-        mine.publish((BitSet) inUse.clone(), draining ? 0 : worker.weight());
-        if (draining && holdings.isEmpty() && mine.isDrained()) {
+        active.publish((BitSet) inUse.clone(), draining ? 0 : worker.weight());
+        if (draining && holdings.isEmpty() && active.isDrained()) {
             finish(null);
         }
     }
@@ -254,7 +257,7 @@ final class PartitionWorkerRunner {
     }
 
     private void finish(@Nullable Throwable failure) {
-        if (over) {
+        if (finished) {
             return;
         }
         leave();
@@ -272,10 +275,10 @@ final class PartitionWorkerRunner {
     }
 
     private void leave() {
-        if (over) {
+        if (finished) {
             return;
         }
-        over = true;
+        finished = true;
         following.dispose();
         clock.dispose();
         laterGain.dispose();

@@ -45,8 +45,8 @@ public final class Partitions {
     private static final int PARTITIONS_MAX = 100_000;
 
     /**
-     * At most this number times the partition count of gained partitions may wait for their work to start. Beyond that,
-     * the stream returned by {@link #work} fails.
+     * Sizes the buffer of gained partitions that wait for their work to start, as a multiple of the partition count. If
+     * the buffer overflows, the stream returned by {@link #work} fails.
      */
     private static final int WAITING_ROUNDS_MAX = 10;
 
@@ -189,20 +189,20 @@ public final class Partitions {
                 .then()
                 .onErrorResume(
                         NodeExistsException.class,
-                        there -> client.raw().get(workers.value()).flatMap(read -> checkCount(read.data())));
+                        alreadyExists -> client.raw().get(workers.value()).flatMap(read -> checkCount(read.data())));
     }
 
     private Mono<Void> checkCount(byte @Nullable [] data) {
-        int there = 0;
+        int storedCount = 0;
         try {
             JsonNode json = JSON.readTree(data == null ? new byte[0] : data);
-            there = json.path("partitions").asInt();
+            storedCount = json.path("partitions").asInt();
         } catch (IOException notJson) {
             // Reported below as a count mismatch.
         }
-        return there == count
+        return storedCount == count
                 ? Mono.empty()
-                : Mono.error(new IllegalArgumentException(path + " has " + there + " partitions, not " + count
+                : Mono.error(new IllegalArgumentException(path + " has " + storedCount + " partitions, not " + count
                         + "; all workers must use the same partition count"));
     }
 

@@ -46,9 +46,10 @@ final class Registration {
 
     private final Disposable.Composite following = Disposables.composite();
 
-    /** The znode's content; null until it is known. {@code version} and {@code since} hold its version and mzxid. */
+    /** The content of the worker's znode; null until it has been read, and once it is gone. */
     private @Nullable WorkerAssignment entry;
 
+    /** The znode version that {@link #entry} corresponds to; -1 if unknown. */
     private int version = -1;
 
     /**
@@ -57,6 +58,7 @@ final class Registration {
      */
     private boolean shown;
 
+    /** The zxid at which {@link #entry} was written. */
     private Zxid since = Zxid.ZERO;
 
     /** Partitions with work still running, which must not be reported as released. */
@@ -223,6 +225,6 @@ final class Registration {
                 .then()
                 .onErrorComplete(NoNodeException.class)
                 .retryWhen(RetryPolicy.of("removing the worker " + path))
-                .subscribe(null, goesWithItsSession -> {});
+                .subscribe(null, ignored -> {});
     }
 }

@@ -23,7 +23,11 @@ public final class Worker {
         this.drain = drain;
     }
 
-    /** @param name a display name of up to 1,000 characters, which need not be unique */
+    /**
+     * Creates a worker with the default options.
+     *
+     * @param name a display name of up to 1,000 characters, which need not be unique
+     */
     public static Worker named(String name) {
         if (name.length() > NAME_CHARACTERS_MAX) {
             throw new IllegalArgumentException(
@@ -33,7 +37,7 @@ public final class Worker {
     }
 
     /**
-     * A worker of weight 2 gets twice as many partitions as one of weight 1, which is the default.
+     * Sets the worker's weight; 1 by default. A worker of weight 2 gets twice as many partitions as one of weight 1.
      *
      * @param weight 1 to 1,000
      */

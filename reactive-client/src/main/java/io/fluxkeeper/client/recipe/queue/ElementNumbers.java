@@ -8,14 +8,20 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import reactor.core.publisher.Mono;
 
 /**
- * Numbers elements so that their names sort in order of arrival. A directory's 32-bit counter overflows after 2^31
- * elements, so well before that, the queue switches for good to numbers made from the zxid. Until then it uses the
- * counter, to stay in order with producers of earlier releases.
+ * Numbers queue elements so that their names sort in order of arrival. A queue starts with the directory's 32-bit
+ * sequence counter, which producers running older releases also use. Before that counter overflows at 2^31, the queue
+ * switches permanently to long sequence numbers derived from the zxid.
  */
 final class ElementNumbers {
-    /** A directory's {@code cversion} counts both creates and deletes. */
+    /**
+     * The queue switches to long sequence numbers once the directory's {@code cversion} exceeds this value. The
+     * {@code cversion} counts deletes as well as creates, so it gets there before the sequence counter overflows.
+     */
     private static final int CHILD_CHANGES_MAX = Integer.MAX_VALUE - (1 << 20);
-    /** Sorts after every digit, and thus after the elements that the counter numbered. */
+    /**
+     * The prefix of a long sequence number. It sorts after all digits, so elements with long numbers follow those with
+     * 32-bit numbers.
+     */
     private static final String LONG_NUMBER = "z";
 
     private ElementNumbers() {}
@@ -36,12 +42,18 @@ final class ElementNumbers {
                 .map(spec -> spec.mode(CreateMode.PERSISTENT_SEQUENTIAL));
     }
 
-    /** Switches a queue whose counter has already overflowed, which only a new element's negative number reveals. */
+    /**
+     * Switches the queue to long sequence numbers if the new element got a negative number. A negative number is the
+     * only sign that the 32-bit counter has already overflowed.
+     */
     static Mono<Void> check(FluxkeeperClient client, String prefix, ZnodePath created) {
         return created.value().startsWith(prefix + "-") ? recordSwitch(client, prefix) : Mono.empty();
     }
 
-    /** Uses the directory's data, since cversion wraps around too. The next put repeats a failed write. */
+    /**
+     * Records the switch to long sequence numbers in the directory's data. The {@code cversion} alone cannot show the
+     * switch, because it eventually wraps around. A failure is ignored, because the next put tries again.
+     */
     private static Mono<Void> recordSwitch(FluxkeeperClient client, String prefix) {
         return directory(client, prefix)
                 .set("long sequence numbers")

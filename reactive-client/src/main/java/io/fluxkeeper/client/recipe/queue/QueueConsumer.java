@@ -47,7 +47,7 @@ final class QueueConsumer {
     /** The elements that this consumer has claimed or is trying to claim. */
     private final Map<String, Owner> claimed = new ConcurrentHashMap<>();
 
-    /** The session of a claim, and the work under it. */
+    /** The session that owns a claim, and the scope that tracks the work on the claimed element. */
     private record Owner(FluxkeeperClient session, WorkScope scope) {}
 
     QueueConsumer(
@@ -84,15 +84,15 @@ final class QueueConsumer {
     }
 
     private <R> Flux<R> runWhileClaimed(Claim claim, Supplier<? extends Publisher<? extends R>> work) {
-        Mono<Void> over = LeaseTimer.of(claim.session(), claim.id(), null).awaitExpiry();
+        Mono<Void> leaseExpiry = LeaseTimer.of(claim.session(), claim.id(), null).awaitExpiry();
         return claim.scope()
-                .<R>run(work, over.then(Mono.error(() -> new SessionExpiredException(claim.id()))))
+                .<R>run(work, leaseExpiry.then(Mono.error(() -> new SessionExpiredException(claim.id()))))
                 .collectList()
                 .delayUntil(results -> claim.done().doOnSuccess(removed -> claimed.remove(claim.name())))
                 .flatMapIterable(results -> results)
                 .onErrorComplete(SessionExpiredException.class)
                 .onErrorResume(failure ->
-                        this.<R>failed(claim, failure).takeUntilOther(over).concatWith(Mono.error(failure)));
+                        this.<R>failed(claim, failure).takeUntilOther(leaseExpiry).concatWith(Mono.error(failure)));
     }
 
     /**
@@ -169,7 +169,7 @@ final class QueueConsumer {
                 .onErrorComplete(NoNodeException.class);
     }
 
-    /** Empty if the element is already claimed or gone. */
+    /** Tries to claim the element; empty if it is already claimed or no longer exists. */
     private Mono<Claim> claim(FluxkeeperClient session, SessionId id, String name) {
         WorkScope scope = new WorkScope("the element " + layout.ready().child(name), LeaseTimer.of(session, id, null));
         if (claimed.putIfAbsent(name, new Owner(session, scope)) != null) {
@@ -211,7 +211,7 @@ final class QueueConsumer {
                     .then()
                     .onErrorComplete(NoNodeException.class)
                     .retryWhen(RetryPolicy.of("releasing the claim on queue element " + name))
-                    .subscribe(null, goneWithItsSession -> {});
+                    .subscribe(null, ignored -> {});
         }
     }
 

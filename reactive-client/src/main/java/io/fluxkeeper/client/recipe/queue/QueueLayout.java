@@ -14,7 +14,7 @@ record QueueLayout(ZnodePath path) {
     private static final int DUE_DIGITS = 13;
     private static final int PRIORITY_DIGITS = 3;
 
-    /** Precedes the failure count in a name. Absent from elements that have never failed. */
+    /** The marker before the failure count in an element's name. An element that has never failed has no marker. */
     private static final String FAILURES = "-failed-";
 
     private static final Pattern FAILED_NAME = Pattern.compile(".*" + FAILURES + "(\\d{1,9})");

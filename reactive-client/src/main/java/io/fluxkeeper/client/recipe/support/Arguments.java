@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import org.reactivestreams.Publisher;
 import reactor.core.publisher.Mono;
 
-/** Reports invalid arguments as the client's own calls do. */
+/** Lets recipes report invalid arguments as error signals, in the same way as the client's methods. */
 public final class Arguments {
     private Arguments() {}
 
@@ -14,9 +14,9 @@ public final class Arguments {
     public static <T> Publisher<T> checked(Supplier<? extends Publisher<T>> call) {
         try {
             return call.get();
-        } catch (IllegalArgumentException wrong) {
+        } catch (IllegalArgumentException invalid) {
             return Mono.error(
-                    new BadRequestException(ErrorCode.BAD_ARGUMENTS, String.valueOf(wrong.getMessage()), wrong));
+                    new BadRequestException(ErrorCode.BAD_ARGUMENTS, String.valueOf(invalid.getMessage()), invalid));
         }
     }
 }

@@ -20,7 +20,11 @@ public final class Directories {
                 client, path, missing -> client.at(missing.value()).create(null).map(Znode::stat));
     }
 
-    /** @param creation creates one znode */
+    /**
+     * Like {@link #ensure(FluxkeeperClient, ZnodePath)}, but creates each missing znode with the given function.
+     *
+     * @param creation creates one znode
+     */
     public static Mono<Stat> ensure(FluxkeeperClient client, ZnodePath path, Function<ZnodePath, Mono<Stat>> creation) {
         return client.at(path.value()).stat().switchIfEmpty(Mono.defer(() -> create(client, path, creation)));
     }
@@ -30,7 +34,7 @@ public final class Directories {
         return creation.apply(path)
                 .onErrorResume(
                         failure -> failure instanceof NodeExistsException || failure instanceof OutcomeUnknownException,
-                        perhaps -> ensure(client, path, creation))
+                        mayExist -> ensure(client, path, creation))
                 .onErrorResume(NoNodeException.class, orphan -> {
                     ZnodePath parent = path.parent();
                     return parent == null

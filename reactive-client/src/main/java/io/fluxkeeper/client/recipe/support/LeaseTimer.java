@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * Tracks how long it is safe to act on a session's locks: the session lease minus a safety margin in
- * which work can stop. The lease is measured by the local clock from when the last acknowledged heartbeat was sent. The
- * timers run outside the client's event loop, so they fire even if work blocks that loop.
+ * Tracks how long it is safe to act on a session's locks: the session lease minus a safety margin that gives work time
+ * to stop. The lease is measured on the local clock, from the send time of the last acknowledged heartbeat. The timers
+ * run outside the client's event loop, so they fire even if work blocks that loop.
  *
  * @param client the client, bound to the session
  */
@@ -67,7 +67,10 @@ public record LeaseTimer(FluxkeeperClient client, SessionId session, Duration ma
                 .then();
     }
 
-    /** Sleeps for the remaining time and checks again, because each acknowledged heartbeat extends the lease. */
+    /**
+     * Completes when {@link #left} reaches zero. Checks again after each wait, because a heartbeat may have extended
+     * the lease in the meantime.
+     */
     private Mono<Void> runsOut() {
         return Mono.defer(() -> Mono.delay(left()))
                 .repeat(() -> !left().isZero())
