@@ -186,8 +186,8 @@ public record ClientLimits(
     }
 
     /**
-     * An upper bound on the memory of this many pending requests: the shared budget, plus one oversized request, plus
-     * {@link RequestBudget#ALLOWANCE_BYTES} for each request.
+     * Returns an upper bound on the memory that the given number of pending requests can use. The bound is the shared
+     * budget, plus one oversized request, plus {@link RequestBudget#ALLOWANCE_BYTES} for each request.
      */
     public long unansweredBytesMaxOf(int requests) {
         return unansweredBytesMax + requestBytesMax + (long) requests * RequestBudget.ALLOWANCE_BYTES;

@@ -36,7 +36,9 @@ public final class FairExecutor {
 
     private final long bytesMax;
 
-    /** Uses a lock-free queue instead of the default one, because event loops submit to it and must not block. */
+    /**
+     * The executor's single thread. Its queue is lock-free, because event loops submit tasks to it and must not block.
+     */
     private final ThreadPoolExecutor thread;
 
     // Guarded by this object's lock, which is never held while a task runs.

@@ -13,20 +13,18 @@ public interface FrontConnection {
 
     Channel channel();
 
-    /**
-     * The client's protocol: {@code fluxkeeper} or {@code zookeeper}. This and the next three methods are thread-safe.
-     */
+    /** Returns the client's protocol: {@code fluxkeeper} or {@code zookeeper}. Thread-safe. */
     String protocol();
 
-    /** When the connection was opened, in epoch milliseconds. */
+    /** When the connection was opened, in epoch milliseconds. Thread-safe. */
     long sinceMillis();
 
-    /** The number of requests that the client has sent. */
+    /** The number of requests that the client has sent. Thread-safe. */
     default long requests() {
         return 0;
     }
 
-    /** All identities that the client has authenticated as. */
+    /** All identities that the client has authenticated as. Thread-safe. */
     default List<Identity> identityList() {
         return identities().known();
     }

@@ -34,7 +34,7 @@ public final class Identities {
     private final Set<Identity> authenticated = new LinkedHashSet<>();
     private final List<Credential> credentials = new ArrayList<>();
 
-    /** Written on the event loop, read by any thread. */
+    /** An immutable copy of the identities. Written on the event loop, read by any thread. */
     private volatile List<Identity> known;
 
     /**
@@ -61,7 +61,7 @@ public final class Identities {
      */
     public boolean authenticate(String scheme, byte[] proof) {
         boolean valid = switch (scheme) {
-            case IP -> true; // added by the constructor
+            case IP -> true; // the constructor has already added the ip identity
             case DIGEST -> authenticateDigest(new String(proof, StandardCharsets.UTF_8));
             case "super" -> operators.isToken(proof) && addWithinLimit(Identity.SUPER);
             default -> false;
@@ -117,7 +117,8 @@ public final class Identities {
 
     private boolean addWithRights(Identity identity) {
         if (identity.scheme().length() + identity.id().length() > Operation.ACL_CHARACTERS_MAX) {
-            return false; // too long to match any ACL, and it would be sent with every write
+            // The identity is too long to match any ACL, and keeping it would enlarge every write.
+            return false;
         }
         return addWithinLimit(identity) && (!operators.include(identity) || addWithinLimit(Identity.SUPER));
     }
@@ -126,7 +127,10 @@ public final class Identities {
         return authenticated.contains(identity) || authenticated.size() < MAX && authenticated.add(identity);
     }
 
-    /** ZooKeeper's digest. It must be SHA-1, because clients compute it too. */
+    /**
+     * Hashes a credential as ZooKeeper's {@code digest} scheme does. The hash must be SHA-1, because clients compute it
+     * too.
+     */
     private static String digest(String userAndPassword) {
         try {
             byte[] hash = MessageDigest.getInstance("SHA-1").digest(userAndPassword.getBytes(StandardCharsets.UTF_8));

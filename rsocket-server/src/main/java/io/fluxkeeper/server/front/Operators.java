@@ -57,7 +57,7 @@ public final class Operators {
         Files.writeString(
                 temporary, HexFormat.of().formatHex(random) + "\n", StandardOpenOption.CREATE, StandardOpenOption.SYNC);
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-        if (posix) { // other systems cannot open a directory
+        if (posix) { // only POSIX systems can open a directory to fsync it
             try (FileChannel directory = FileChannel.open(file.toAbsolutePath().resolveSibling(""))) {
                 directory.force(true);
             }

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Collects one batch's output for the connections of one event loop, in order. Waking a loop costs a system call, so
- * the output is submitted once per batch. Messages are encoded on the event loop.
+ * Collects, in order, the output that one batch of the replica produces for the connections of one event loop. Waking
+ * an event loop costs a system call, so the output is submitted once per batch. Messages are encoded on the event loop.
  */
 public final class Outbox {
     private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
@@ -18,7 +18,7 @@ public final class Outbox {
     private final EventLoop loop;
     private final Consumer<Outbox> filled;
 
-    /** Confined to the replica thread. */
+    /** The output of the current batch. Confined to the replica thread. */
     private List<Runnable> pending = new ArrayList<>();
 
     /** Flushes to run at the end of the batch. Confined to the event loop. */
@@ -71,7 +71,7 @@ public final class Outbox {
     private static void run(Runnable output) {
         try {
             output.run();
-        } catch (RuntimeException defect) { // must not prevent the responses to other clients
+        } catch (RuntimeException defect) { // one failed response must not block the responses to other clients
             LOG.error("could not send a response", defect);
         }
     }

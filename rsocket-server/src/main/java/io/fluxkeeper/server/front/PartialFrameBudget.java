@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 public final class PartialFrameBudget {
     private final long max;
     private final AtomicLong bytes = new AtomicLong();
-    private final AtomicLong lastBegun = new AtomicLong();
+    private final AtomicLong lastFrameNumber = new AtomicLong();
 
     /** The connections with incomplete frames, oldest first. */
     private final ConcurrentSkipListMap<Long, FrameAccount> unfinished = new ConcurrentSkipListMap<>();
@@ -40,12 +40,18 @@ public final class PartialFrameBudget {
         }
     }
 
-    /** One connection's share. Confined to its event loop unless noted otherwise. */
+    /**
+     * Tracks the memory of one connection's incomplete frame. Confined to the connection's event loop unless noted
+     * otherwise.
+     */
     public final class FrameAccount {
         private final Channel channel;
         private final Consumer<String> close;
 
-        /** Written on the event loop, and read by other loops that need to free memory. */
+        /**
+         * The bytes buffered for the incomplete frame. Written on the event loop, and read by other loops that need to
+         * free memory.
+         */
         private volatile long held;
 
         /** The sequence number of the incomplete frame, or 0 if there is none. */
@@ -75,7 +81,7 @@ public final class PartialFrameBudget {
             if (now == 0) {
                 finished();
             } else if (frame == 0) {
-                frame = lastBegun.incrementAndGet();
+                frame = lastFrameNumber.incrementAndGet();
                 unfinished.put(frame, this);
             }
             if (now > before) {
@@ -109,7 +115,8 @@ public final class PartialFrameBudget {
                 return;
             }
             long leaving = held;
-            bytes.addAndGet(-leaving); // count it as freed now, to avoid evicting other connections meanwhile
+            // Count the memory as freed now, so that no other connection is evicted while this task is queued.
+            bytes.addAndGet(-leaving);
             channel.eventLoop().execute(() -> {
                 evict(frameNumber);
                 bytes.addAndGet(leaving);

@@ -31,7 +31,7 @@ final class PasswordChecks {
     /** A random key that is mixed into the cache's fingerprints, so that they are not plain hashes of passwords. */
     private final byte[] key = new byte[KEY_BYTES];
 
-    /** Whether the password was correct, by fingerprint of the attempt. */
+    /** Maps the fingerprint of each login attempt to whether its password was correct. */
     private final Map<ByteBuffer, Boolean> cache = new ConcurrentHashMap<>();
 
     private final FairExecutor executor =

@@ -17,7 +17,7 @@ public final class ReplicaInputQueue {
     /** The delay before a held input is offered again. The replica handles thousands of inputs in that time. */
     private static final long RETRY_MILLIS = 2;
 
-    /** A held input, which may still change until the mailbox accepts it. */
+    /** An input that waits for room in the mailbox. Its value may change until the mailbox accepts it. */
     public interface Waiting {
         /** The input's current value. */
         ReplicaInput input();
@@ -43,7 +43,7 @@ public final class ReplicaInputQueue {
         this.whenDrained = whenDrained;
     }
 
-    /** Whether any input is held. Offers are rejected while this is true. */
+    /** Whether any input is waiting for room in the mailbox. While one is, {@link #offer} returns false. */
     public boolean isHeld() {
         return !held.isEmpty();
     }
@@ -75,7 +75,7 @@ public final class ReplicaInputQueue {
         }
     }
 
-    /** Like {@link #send}, for an input that the mailbox has just rejected. */
+    /** Keeps an input that the mailbox has just rejected, and retries until the mailbox accepts it. */
     public void hold(Waiting waiting) {
         held.add(waiting);
         if (held.size() == 1) {

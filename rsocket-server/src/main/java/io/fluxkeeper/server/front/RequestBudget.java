@@ -18,15 +18,16 @@ import java.util.function.LongSupplier;
  * <p>Each connection has a small private allowance, which {@link Admission} counts as part of the connection's memory.
  * A client that sends one small request at a time stays within its allowance, so it is never rejected and never touches
  * shared state. A connection that needs more borrows from the shared budget according to {@link FairShare}. A
- * connection that already holds a lot may borrow more only if at least as much stays free as it would then hold.
+ * connection that has already borrowed a lot may borrow more only if its new total does not exceed the memory that
+ * remains free.
  */
 public final class RequestBudget {
-    /** Enough for one request of 1 KiB. */
+    /** The memory that each connection may use without borrowing. It is enough for one request of 1 KiB. */
     public static final int ALLOWANCE_BYTES = 1_536;
 
     /**
-     * When requests are being rejected for lack of memory, a connection that holds much of the budget may be closed
-     * once its client has not read its responses for this long.
+     * How long a client may go without reading responses before its connection counts as stalled. A stalled connection
+     * is closed only if it holds much of the budget while requests are being rejected for lack of memory.
      */
     static final Duration STALL = Duration.ofSeconds(20);
 
@@ -112,10 +113,10 @@ public final class RequestBudget {
         private long held;
 
         /**
-         * The part of {@link #held} that belongs to requests that the replica executes even after the connection
-         * closes.
+         * The part of {@link #held} that stays charged when the connection closes, because the replica still executes
+         * those requests.
          */
-        private long outliving;
+        private long heldAfterClose;
 
         /** The bytes borrowed from the budget. Also read by {@link RequestBudget#closeStalledBorrower}. */
         private volatile long credit;
@@ -146,7 +147,7 @@ public final class RequestBudget {
                 return false;
             }
             held += size;
-            outliving += outlives ? size : 0;
+            heldAfterClose += outlives ? size : 0;
             return true;
         }
 
@@ -184,11 +185,11 @@ public final class RequestBudget {
         /** Releases the cost of a request that has been answered or did not reach the replica. */
         public void release(long cost, boolean outlives) {
             if (closed && !outlives) {
-                return; // released by close()
+                return; // close() has already accounted for this request
             }
             long size = capped(cost);
             held -= size;
-            outliving -= outlives ? size : 0;
+            heldAfterClose -= outlives ? size : 0;
             long needed = Math.max(0, held - ALLOWANCE_BYTES);
             long spare = credit - needed;
             if (spare > 0 && (needed == 0 || spare > 2 * CHUNK_BYTES)) {
@@ -211,7 +212,7 @@ public final class RequestBudget {
         public Runnable close() {
             closed = true;
             open.remove(this);
-            held = outliving;
+            held = heldAfterClose;
             long dropped = credit - Math.max(0, held - ALLOWANCE_BYTES);
             setCredit(credit - dropped);
             return () -> borrowed.addAndGet(-dropped);

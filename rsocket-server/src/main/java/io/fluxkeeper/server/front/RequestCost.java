@@ -39,7 +39,7 @@ public final class RequestCost {
     }
 
     /**
-     * The memory that decoding adds to {@link #base}.
+     * Returns the memory of a request's decoded lists, which is charged in addition to {@link #base}.
      *
      * @param request null if it could not be decoded
      */
@@ -63,7 +63,7 @@ public final class RequestCost {
     }
 
     /**
-     * The memory that decoding a ZooKeeper request adds to {@link #base}.
+     * Returns the memory of a ZooKeeper request's decoded lists, which is charged in addition to {@link #base}.
      *
      * @param entries the number of operations in a multi. They take memory even if the multi is rejected, because the
      *     response must list every operation
@@ -72,7 +72,8 @@ public final class RequestCost {
         long bytes = (long) entries * ENTRY_BYTES;
         if (request instanceof FifoRequest.Write write) {
             for (int i = 0; i < write.operations().size(); i++) {
-                bytes += ofAcl(write.operations().get(i).newAcl(), 0); // 0: auth entries are already expanded
+                // No identity bytes are added, because the ACL's auth entries have already been expanded.
+                bytes += ofAcl(write.operations().get(i).newAcl(), 0);
             }
         } else if (request instanceof FifoRequest.Restore restore) {
             ZooKeeperWatches.RestoredWatches paths = restore.watched();

@@ -63,7 +63,7 @@ public final class RequestTimers {
     private Timer timer(String route, String outcome) {
         return meters.requestTimer(
                 "fluxkeeper.client.requests",
-                "Time from a request's arrival to its response, or until a watch is rejected or ends",
+                "Time from a request's arrival to its response. A watch is timed until it ends or is rejected",
                 "route",
                 route,
                 "outcome",

@@ -50,10 +50,10 @@ final class RevocationWatcher implements FrontStream {
     private final AtomicBoolean watching = new AtomicBoolean();
     private volatile long number;
 
-    /** Connections that must be checked too, but are not registered with the {@link FrontPort}. */
+    /** Additional connections to check for revoked credentials. The {@link FrontPort} does not list them. */
     private final Set<FrontConnection> registered = ConcurrentHashMap.newKeySet();
 
-    /** Written on the replica's thread, read by event loops. */
+    /** The cached accounts, by user name. Written on the replica's thread, read by event loops. */
     private final Map<String, CachedAccount> byName = new ConcurrentHashMap<>();
 
     /** {@link #byName} reflects every account change up to at least this zxid. Null while the accounts are loading. */

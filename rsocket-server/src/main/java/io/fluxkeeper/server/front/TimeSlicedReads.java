@@ -79,7 +79,10 @@ public final class TimeSlicedReads extends AdaptiveRecvByteBufAllocator {
             return hasTimeLeft() && adaptive.continueReading(maybeMoreData);
         }
 
-        /** Netty calls this after the pipeline has handled the last read. */
+        /**
+         * Sizes the next read, and returns whether the time slice has time left. Called after the pipeline has handled
+         * the previous read.
+         */
         private boolean hasTimeLeft() {
             long now = nanoTime.getAsLong();
             long affordable = lastBytesRead() * SLICE_NANOS / Math.max(1, now - readStartNanos);

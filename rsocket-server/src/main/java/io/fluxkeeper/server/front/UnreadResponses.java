@@ -31,16 +31,19 @@ public final class UnreadResponses {
      */
     private static final int STEP_BYTES = 4 << 10;
 
-    /** Netty does not report write progress on a socket, so a connection with a backlog is sampled. */
+    /**
+     * How often a connection's backlog is sampled. Sampling is needed because Netty does not report write progress on a
+     * socket.
+     */
     static final long SAMPLE_MILLIS = 100;
 
-    /** The object overhead and the smallest pooled buffer of a queued frame. */
+    /** The memory that a queued frame needs besides its content: its objects, and the smallest pooled buffer. */
     private static final int FRAME_OVERHEAD_BYTES = 512;
 
     /**
-     * A connection switches to {@link BacklogBuffers} when its socket is full and its backlog exceeds the bytes in
-     * Netty's outbound buffer by this much. That is the overhead of a few dozen frames, so a few large responses stay
-     * pooled.
+     * The backlog overhead above which a connection with a full socket switches to unpooled buffers ({@link
+     * BacklogBuffers}). The overhead is the backlog's memory minus the bytes in Netty's outbound buffer. It takes a few
+     * dozen frames to reach this limit, so a backlog of a few large responses stays pooled.
      */
     private static final int POOLED_BYTES_MAX = 16 << 10;
 
@@ -57,7 +60,7 @@ public final class UnreadResponses {
         this.max = max;
     }
 
-    /** Uses a quarter of direct memory, which is where responses are queued. */
+    /** Creates an instance whose limit is a quarter of direct memory, where responses are queued. */
     static UnreadResponses ofThisJvm() {
         long memory = Math.min(
                 PlatformDependent.maxDirectMemory(), MemoryBudgets.ofThisJvm().heap());
@@ -100,7 +103,10 @@ public final class UnreadResponses {
         private final LongSupplier backlog;
         private final ByteBufAllocator pool;
 
-        /** Changed under this object's lock, because another event loop may evict the connection. */
+        /**
+         * The bytes that this connection currently counts against the limit. Changed under this object's lock, because
+         * another event loop may evict the connection.
+         */
         private volatile long charged;
 
         private boolean ended;
@@ -108,11 +114,11 @@ public final class UnreadResponses {
         private boolean sampling;
 
         /**
-         * The identity hash of the first queued frame at the last sample. The next field holds how much of that frame
-         * had been sent. A change in either shows that the client is reading.
+         * The identity hash of the first queued frame at the last sample. A change shows that the client is reading.
          */
         private int headIdentity;
 
+        /** The bytes of the first queued frame that had been sent at the last sample. */
         private long headProgress;
 
         Meter(Channel channel, LongSupplier backlog) {
@@ -202,7 +208,10 @@ public final class UnreadResponses {
             ended = true;
         }
 
-        /** May run on any event loop. No reason is sent, because it would queue behind the unread output. */
+        /**
+         * Closes the connection; may run on any event loop. The client is sent no reason, because that message would
+         * queue behind the unread output.
+         */
         private void evict() {
             log.log("Closing the connection of " + channel.remoteAddress() + ": the client has not read " + charged
                     + " bytes, and all unread responses exceed " + max + " bytes");

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * methods.
  */
 public interface BlobTasks extends Executor {
-    /** Null if this peer has no intact copy. */
+    /** Reads a blob for another peer. Returns null if this peer has no intact copy. */
     byte @Nullable [] readForPeer(BlobRef name) throws IOException;
 
     BlobWriter writer();

@@ -26,7 +26,10 @@ public final class BlobThread implements BlobTasks, WorkerThread.Work {
     private final Timer reads;
     private final WorkerThread thread;
 
-    /** Needs no limit, because each link has at most one flow-controlled fetch in each direction. */
+    /**
+     * The queued tasks. The queue needs no limit, because each link has at most one flow-controlled blob fetch in each
+     * direction.
+     */
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
     public BlobThread(BlobFiles values, Mailbox mailbox, PeerMeters meters, PeerFailure failure) {
@@ -57,18 +60,21 @@ public final class BlobThread implements BlobTasks, WorkerThread.Work {
         thread.start();
     }
 
-    /** Called on the replica's thread; never blocks. */
+    /** Queues a blob read. Called on the replica's thread; never blocks. */
     void read(ReplicaEffect.ReadBlob read) {
         reader.add(read);
         thread.wake();
     }
 
-    /** Called on the replica's thread; never blocks. */
+    /**
+     * Records that the in-memory log no longer refers to the blobs of the entries up to this zxid. Called on the
+     * replica's thread; never blocks.
+     */
     void entriesForgotten(Zxid upTo) {
         values.holds().logTrimmed(upTo);
     }
 
-    /** Called on the replica's thread; never blocks. */
+    /** Marks damaged blobs as lost, and logs an error. Called on the replica's thread; never blocks. */
     void declareLost(ReplicaEffect.DeclareBlobsLost lost) {
         execute(() -> {
             lost.names().forEach(values.damage()::markLostIfDamaged);

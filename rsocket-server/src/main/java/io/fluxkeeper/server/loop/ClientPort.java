@@ -6,8 +6,8 @@ import io.fluxkeeper.core.watch.EventBatch;
 import java.util.List;
 
 /**
- * The replica's output to clients of all protocols, except responses, which go through their reply handles. Called on
- * the replica thread; must not block or throw.
+ * Carries the replica's output to clients of all protocols. Responses do not pass through here: each is delivered
+ * through its request's reply handle. Called on the replica thread; must not block or throw.
  */
 public interface ClientPort {
     void emit(long connection, long subscription, List<WatchItem> items);

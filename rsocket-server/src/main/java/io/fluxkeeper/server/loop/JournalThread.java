@@ -42,7 +42,10 @@ public final class JournalThread implements WorkerThread.Work {
      */
     private static final long NEAR_FLOOR_BYTES = 1L << 30;
 
-    /** Near the minimum, free space is checked this many times as often while the journal is being written. */
+    /**
+     * While the journal is being written and free space is near {@code journal.freeBytesMin}, the interval between
+     * space checks is divided by this number.
+     */
     private static final int NEAR_FLOOR_CHECKS = 20;
 
     private final Journal journal;
@@ -54,7 +57,7 @@ public final class JournalThread implements WorkerThread.Work {
     private final WorkerThread thread;
     private final StallHistory longAppends = new StallHistory();
 
-    /** Filled by the replica thread and drained by this thread. */
+    /** The batches that are waiting to be appended. Filled by the replica thread and drained by this thread. */
     private final ConcurrentLinkedQueue<JournalBatch> queue = new ConcurrentLinkedQueue<>();
 
     private final AtomicInteger waiting = new AtomicInteger();
@@ -66,7 +69,7 @@ public final class JournalThread implements WorkerThread.Work {
     private volatile Zxid committed;
     /** The ensemble id once it is durable on this peer, or else 0. Written by this thread, read by any. */
     private volatile long ensembleId;
-    /** Written by this thread and read for metrics; -1 before the first check. */
+    /** The free disk space, or -1 before the first check. Written by this thread and read for metrics. */
     private final AtomicLong freeBytes;
     /** Whether to discard queued batches on stop, as a crash would. Written by the thread that kills the peer. */
     private volatile boolean killed;
@@ -76,7 +79,7 @@ public final class JournalThread implements WorkerThread.Work {
 
     private boolean failed;
 
-    /** Written by this thread, read by any. */
+    /** The result of the last check of free space. Written by this thread, read by any. */
     private volatile DiskSpaceLevel diskSpace = DiskSpaceLevel.PLENTY;
 
     private boolean idleDue = true;

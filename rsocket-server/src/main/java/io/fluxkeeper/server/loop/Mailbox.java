@@ -23,8 +23,8 @@ public interface Mailbox {
      * Queues the messages of one frame from a peer's log lane, in order. The frame is never rejected, because the
      * link's flow control already limits how many frames the peer can send.
      *
-     * @param handled called on the replica thread once the frame's last message has been handled and that batch has
-     *     ended, so that the link can request the next frame
+     * @param handled lets the link request the next frame. Called on the replica thread, at the end of the batch that
+     *     handles the frame's last message
      */
     void log(Iterable<? extends ReplicaInput> inputs, Runnable handled);
 

@@ -21,7 +21,7 @@ public final class PauseMonitor implements WorkerThread.Work {
 
     private static final long LONG_SLEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(330);
 
-    /** A smaller wake-up delay is ordinary scheduling latency. */
+    /** The smallest wake-up delay that counts as a pause. Shorter delays are ordinary scheduling latency. */
     private static final long LATE_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(20);
 
     private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(1);

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 public final class PeerMeters implements AutoCloseable {
     private final MeterRegistry registry;
     private final Tags tags;
-    /** This field and the next two are guarded by this object's lock. */
+    /** The registered meters. This object's lock guards this list, {@link #counterSources} and {@link #closed}. */
     private final List<Meter> meters = new ArrayList<>();
     /** Keeps the suppliers of function counters alive, because the registry references them only weakly. */
     private final List<Supplier<Number>> counterSources = new ArrayList<>();
@@ -67,7 +67,10 @@ public final class PeerMeters implements AutoCloseable {
                 .register(registry));
     }
 
-    /** Creates a timer without percentiles. They would cost too much memory with a timer per route and outcome. */
+    /**
+     * Creates a timer without percentiles. There is one timer per route and outcome, so percentiles would cost too much
+     * memory.
+     */
     public Timer requestTimer(String name, String description, String... moreTags) {
         return track(Timer.builder(name)
                 .description(description)

@@ -10,7 +10,7 @@ import java.util.concurrent.Executor;
  * wake-up would be most of the tick's cost on an idle peer.
  */
 public interface ReplicaExecutor extends Executor {
-    /** Must be called before the first task. */
+    /** Starts the executor. Must be called before the first task. */
     void start();
 
     /**

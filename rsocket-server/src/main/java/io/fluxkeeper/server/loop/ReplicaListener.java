@@ -37,7 +37,7 @@ public interface ReplicaListener {
      */
     void quotaReached(String path, String what);
 
-    /** This peer rejects requests because a budget of the replicated state is full. */
+    /** Reports that this peer is rejecting requests because part of the replicated state has reached its size limit. */
     void limitReached(String message);
 
     /** This peer, as the leader, has expired a session. */

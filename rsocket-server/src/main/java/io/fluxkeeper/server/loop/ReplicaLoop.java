@@ -32,7 +32,7 @@ public final class ReplicaLoop {
      * that no iteration is submitted before {@link #start}.
      */
     private final AtomicBoolean scheduled = new AtomicBoolean(true);
-    /** Written once, before the first iteration is submitted. */
+    /** Performs the effects of each batch. Written once, before the first iteration is submitted. */
     private Consumer<List<ReplicaEffect>> effectExecutor = List::clear;
     /** Set when the peer stops or an iteration fails. No iteration starts afterwards. */
     private volatile boolean stopped;
@@ -42,9 +42,8 @@ public final class ReplicaLoop {
     private final StallHistory slowIterations = new StallHistory();
 
     /**
-     * The start of the next interval to record in {@link #slowIterations}: the time when the iteration was scheduled,
-     * or when the previous interval ended. Written by the replica thread, and by the thread that schedules an
-     * iteration.
+     * The time from which the next stall is measured for {@link #slowIterations}. A thread that wakes the loop sets it
+     * to the current time, and so does the replica thread after each measurement.
      */
     private long dueNanos;
     /** The wall clock time of the current batch. Confined to the replica thread. */
@@ -138,7 +137,8 @@ public final class ReplicaLoop {
         nowMillis = clockMillis.getAsLong();
         int inputs = mailbox.drain(this::handle);
         replica.endOfBatch(effects);
-        recordStall(); // before the responses, so that the slow request log sees this stall
+        // Record the stall before the responses are sent, so that the slow request log can report it.
+        recordStall();
         effectExecutor.accept(effects);
         effects.clear();
         mailbox.releaseFrames();

@@ -44,13 +44,13 @@ public final class ReplicaMailbox implements Mailbox {
     private final QueueLane live;
     private final LogLane log = new LogLane();
     private final ClientLane clients;
-    /** For inputs that belong to no connection. */
+    /** The source of client inputs that belong to no connection. */
     private final ClientSource unattached = new ClientSource();
 
     private final Lane[] lanes;
     /**
-     * Set by the timer, and cleared when the replica handles the tick. Because this is a flag and not a count, a
-     * replica that was paused for several ticks handles only one.
+     * Whether a tick is waiting to be handled. Set by the timer, and cleared when the replica handles the tick. Because
+     * this is a flag and not a count, a replica that was paused for several ticks handles only one.
      */
     private final AtomicBoolean tickPending = new AtomicBoolean();
 
@@ -361,7 +361,7 @@ public final class ReplicaMailbox implements Mailbox {
         private final ConcurrentLinkedQueue<LogFrame> queue = new ConcurrentLinkedQueue<>();
         /** The frame being served, or null between frames. Confined to the replica thread. */
         private @Nullable LogFrame current;
-        /** The callbacks of the frames handled in this batch. Bounded by the links' credit. */
+        /** The callbacks of the frames handled in this batch. The links' flow control limits their number. */
         private final List<Runnable> handled = new ArrayList<>();
 
         void put(LogFrame frame) {

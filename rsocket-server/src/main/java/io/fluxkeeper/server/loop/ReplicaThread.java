@@ -11,7 +11,7 @@ public final class ReplicaThread implements ReplicaExecutor {
     private final AtomicReference<@Nullable Runnable> next = new AtomicReference<>();
 
     private final WorkerThread thread;
-    /** Written by the threads that start and stop the peer; null while there are no ticks. */
+    /** The tick schedule, or null while ticks are off. Written by the threads that start and stop the peer. */
     private volatile @Nullable Ticks ticks;
 
     public ReplicaThread(PeerFailure failure) {

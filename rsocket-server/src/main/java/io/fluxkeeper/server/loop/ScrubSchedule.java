@@ -66,7 +66,7 @@ public final class ScrubSchedule {
                         .count());
     }
 
-    /** Thread-safe. */
+    /** Whether the scrubber has found damage in the state file. Thread-safe. */
     public boolean isStateDamaged() {
         return scrubber.isStateDamaged();
     }
@@ -74,7 +74,8 @@ public final class ScrubSchedule {
     public void start() {
         if (!settings.interval().isZero()) {
             fileCheckAtNanos = System.nanoTime() + FILE_CHECK_NANOS;
-            stepAtNanos = System.nanoTime() + settings.interval().toNanos(); // startup has just read everything
+            // The first pass can wait, because startup has just read all files.
+            stepAtNanos = System.nanoTime() + settings.interval().toNanos();
             scheduleNextRun();
         }
     }

@@ -8,7 +8,10 @@ import org.slf4j.LoggerFactory;
 final class SecurityWarning {
     private static final Logger LOG = LoggerFactory.getLogger(SecurityWarning.class);
 
-    /** Never reset; otherwise a client could flood the log by repeatedly setting and removing an ACL. */
+    /**
+     * Whether the warning has been logged. The flag is never reset, because a client could then flood the log by
+     * repeatedly setting and removing an ACL.
+     */
     private boolean logged;
 
     void check(Replica replica) {

@@ -11,14 +11,14 @@ import org.jspecify.annotations.Nullable;
  * input and output, but a long replica iteration delays that loop's connections.
  */
 public final class SharedThread implements ReplicaExecutor {
-    /** How long consecutive iterations may keep the event loop from its sockets and timers. */
+    /** How long the replica may run without letting the event loop poll its sockets and run its timers. */
     static final long YIELD_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final ScheduledExecutorService thread;
 
     private volatile long lastYieldNanos = System.nanoTime();
 
-    /** Written by the threads that start and stop the peer; null while there are no ticks. */
+    /** The tick schedule, or null while ticks are off. Written by the threads that start and stop the peer. */
     private volatile @Nullable Ticks ticks;
 
     /**
@@ -36,8 +36,9 @@ public final class SharedThread implements ReplicaExecutor {
     }
 
     /**
-     * Netty runs queued tasks for a second or more before it polls its sockets, so a replica with a backlog would miss
-     * its pings. A scheduled task waits for the next poll, even with no delay.
+     * Queues an iteration, and periodically lets the event loop poll its sockets first. Netty otherwise runs queued
+     * tasks for a second or more without polling, so a busy replica would miss pings. To yield, this method schedules
+     * the iteration with zero delay, because a scheduled task waits for the next poll.
      */
     @Override
     public void execute(Runnable iteration) {

@@ -17,7 +17,7 @@ public final class StallHistory {
     /** A ring buffer of (start, end) pairs. */
     private final AtomicLongArray times = new AtomicLongArray(2 * CAPACITY);
 
-    /** Used only by the adding thread. */
+    /** The next index to write in the ring buffer. Used only by the thread that adds stalls. */
     private int next;
 
     /** Records the interval if it is long enough to count as a stall. */

@@ -150,7 +150,10 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
                 ReplicaInput.ChangesRead.of(inUse.read(StateTable.CHANGES, request.fromKey(), request.bytesMax()))));
     }
 
-    /** Loads the current state for the replica. A stop does not wait for the rest of a large tree. */
+    /**
+     * Loads the current state for the replica. Stopping the peer cancels the load, so that a large tree does not delay
+     * shutdown.
+     */
     public void loadState() {
         execute((inUse, ignored) -> {
             StateMachine.Loader loader = StateMachine.loader();
@@ -163,7 +166,7 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
                 });
                 mailbox.internal(new ReplicaInput.StateLoaded(loader.finish(inUse.meta())));
             } catch (CancellationException stopped) {
-                LOG.info("stopped loading the snapshot; the next start loads it");
+                LOG.info("stopped loading the snapshot because the peer is stopping; the next start loads it");
             }
         });
     }
@@ -234,7 +237,9 @@ public final class StoreThread implements StoreTasks, WorkerThread.Work {
         boolean overflows = store.uncommittedBytes() + pendingDelta.bytes() > settings.commitBytes()
                 || stagedZnodes + pendingDelta.znodes() > pendingDelta.delta().rowsMax();
         if (uncommitted && overflows) {
-            commit(); // a commit holds its pages in the heap, and goes through a single buffer of limited size
+            // Commit early to keep commits small: each holds its pages in the heap, and is written through a single
+            // buffer of limited size.
+            commit();
         }
         store.stage(pendingDelta.delta());
         stagedZnodes += pendingDelta.znodes();

@@ -20,7 +20,7 @@ public final class WorkerThread {
     private final Thread thread;
     private final Work work;
     private final PeerFailure failure;
-    /** Written by this thread (running, parked) and by the threads that wake it (woken). */
+    /** One of RUNNING, PARKED and WOKEN. The worker sets RUNNING and PARKED; a thread that wakes it sets WOKEN. */
     private final AtomicInteger state = new AtomicInteger(RUNNING);
 
     private final CompletableFuture<Void> ended = new CompletableFuture<>();

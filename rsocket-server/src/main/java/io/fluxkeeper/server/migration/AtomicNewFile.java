@@ -29,14 +29,14 @@ public final class AtomicNewFile {
         }
     }
 
-    public static void write(Path file, ContentWriter filling) throws IOException, InterruptedException {
+    public static void write(Path file, ContentWriter writer) throws IOException, InterruptedException {
         Path directory = file.toAbsolutePath().resolveSibling("");
         if (!Files.isDirectory(directory)) {
             throw new NoSuchFileException(directory.toString());
         }
         Path unfinished = Files.createTempFile(directory, file.getFileName() + ".", ".unfinished");
         try {
-            filling.fill(unfinished);
+            writer.fill(unfinished);
             try (FileChannel written = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
                 written.force(true);
             }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/** Tells the operator what an export omits, and which settings ZooKeeper needs for the rest. */
+/** Tells the operator what an export omits, and which settings ZooKeeper needs for the exported data. */
 final class ExportReport {
     private static final int SHOWN_MAX = 20;
     private static final Set<String> ZOOKEEPER_SCHEMES = Set.of("world", "digest", "ip", "sasl", "x509");

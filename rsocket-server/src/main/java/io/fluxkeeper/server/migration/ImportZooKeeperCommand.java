@@ -63,7 +63,8 @@ public final class ImportZooKeeperCommand extends Tool {
 
     @Option(
             names = "--accept-loss",
-            description = "Import even if transactions may be missing, as with only a snapshot.")
+            description = "Import even if transactions may be missing, for example if there is a snapshot but no"
+                    + " log.")
     private boolean acceptLoss;
 
     @Override
@@ -113,7 +114,7 @@ public final class ImportZooKeeperCommand extends Tool {
     private static void printSizing(ZooKeeperConversion conversion, TerminalOutput console) {
         long tree = conversion.heapBytes();
         long request = Math.min(conversion.largest.bytes(), FifoRequest.BYTES_MAX);
-        // The factor is one higher, because a JVM can use a little less than its -Xmx.
+        // Add 1 to the factor, because the usable heap can be a little smaller than -Xmx.
         long heap = Math.max(ReplicaConfig.Bounds.heapFor(tree), request * (MemoryBudgets.HEAP_PER_REQUEST_BYTE + 1));
         console.println("the tree takes " + mebibytes(tree) + " MiB of the heap: each peer needs -Xmx" + mebibytes(heap)
                 + "m, and more for the tree to grow");

@@ -37,7 +37,7 @@ final class JuteFileReader {
         readLong();
     }
 
-    /** The number of unread bytes, for a reader of an array. */
+    /** Returns the number of unread bytes. The result is exact only if this reader was created from a byte array. */
     int remaining() throws IOException {
         return in.available();
     }
@@ -99,7 +99,7 @@ final class JuteFileReader {
         return paths.stream().allMatch(path -> path.startsWith("/")) ? paths : List.of();
     }
 
-    /** Reads an ACL; null if it is open or empty. */
+    /** Reads an ACL. Returns null if the ACL is empty or grants all permissions to everyone. */
     @Nullable List<Acl> readAcl() throws IOException {
         List<Acl> acl = new ArrayList<>();
         for (int left = readCount(); left > 0; left--) {

@@ -2,12 +2,12 @@ package io.fluxkeeper.server.migration;
 
 import java.nio.charset.StandardCharsets;
 
-/** Finds the request size limit at which ZooKeeper clients can read and rewrite every znode. */
+/** Finds the smallest request size limit that lets ZooKeeper clients read and rewrite every znode. */
 final class LargestWrite {
     /** The default of both {@code jute.maxbuffer} and {@code zookeeper.requestBytesMax}. */
     private static final int DEFAULT_BYTES = 0xfffff;
 
-    /** Covers the header, lengths and stat of a request or reply. */
+    /** An allowance for the header, length fields and stat in a request or reply. */
     private static final int OVERHEAD_BYTES = 128;
 
     private String path = "/";

@@ -14,15 +14,18 @@ final class LogReplay {
     private final ZooKeeperTree tree;
     private final long snapshot;
 
-    /** The snapshot's newest data change. A log of the same ensemble has the same time for that zxid. */
+    /**
+     * The zxid of the newest data change in the snapshot. If a log has a different timestamp for this zxid, the log is
+     * from another ensemble.
+     */
     private final long changeZxid;
 
     private final long changeMillis;
 
-    /** The highest zxid in the logs, even if the snapshot covers it. */
+    /** The highest zxid seen in the logs, including transactions that the snapshot already contains. */
     private long logged;
 
-    /** The first sign that transactions are missing or foreign. */
+    /** Describes the first sign that transactions are missing or come from another ensemble; null if there is none. */
     private @Nullable String problem;
 
     LogReplay(ZooKeeperTree snapshot) {
@@ -59,7 +62,7 @@ final class LogReplay {
                 apply(entry.body());
             }
             return true;
-        } catch (EOFException cut) {
+        } catch (EOFException truncated) {
             return false;
         }
     }
@@ -99,13 +102,13 @@ final class LogReplay {
     }
 
     private void checkFollows(long zxid) {
-        if (zxid > tree.last + 1 && (int) zxid != 1) { // counter 1 starts a new epoch, so it is no gap
+        if (zxid > tree.last + 1 && (int) zxid != 1) { // a jump to counter 1 is a new epoch, not a gap
             reportMissing(tree.last, zxid - 1);
         }
     }
 
     /**
-     * Returns the reason why the tree may lack writes, or null.
+     * Runs the final checks. Returns the reason why the tree may lack writes, or null if it appears complete.
      *
      * @param newestSnapshot the zxid of the newest snapshot, even if it is damaged
      */

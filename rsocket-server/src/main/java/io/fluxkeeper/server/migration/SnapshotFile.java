@@ -28,7 +28,7 @@ final class SnapshotFile {
     private static final long DATABASE_ID = -1;
     private static final long OPEN_ACL = -1;
 
-    /** Ends the list of znodes, in which the root has an empty path. */
+    /** The path that marks the end of the list of znodes. The root znode is stored with an empty path instead. */
     private static final String END = "/";
 
     private SnapshotFile() {}
@@ -85,7 +85,7 @@ final class SnapshotFile {
             out.writeInt(MAGIC);
             out.writeInt(JuteFileReader.FORMAT);
             out.writeLong(DATABASE_ID);
-            out.writeInt(0); // sessions
+            out.writeInt(0); // the number of sessions
             out.writeInt(acls.size());
             for (List<Acl> acl : acls) {
                 long id = aclIds.size() + 1L;

@@ -15,7 +15,9 @@ final class TreeDigest {
     private static final int VERSION = 2;
     private static final String EXCLUDED = "/zookeeper/";
 
-    /** ZooKeeper hashes paths in its JVM's default charset, which its files do not name. */
+    /**
+     * The charsets to try. ZooKeeper hashes paths in its JVM's default charset, and does not record which one that was.
+     */
     private static final List<Charset> CHARSETS = List.of(
             StandardCharsets.UTF_8, StandardCharsets.US_ASCII, StandardCharsets.ISO_8859_1, Charset.defaultCharset());
 

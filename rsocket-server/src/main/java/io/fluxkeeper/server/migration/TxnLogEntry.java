@@ -16,7 +16,7 @@ final class TxnLogEntry {
     /** The header consists of a checksum and a length. */
     private static final int HEAD_BYTES = Long.BYTES + Integer.BYTES;
 
-    /** The size of session, cxid, zxid, time and type, which every entry has. */
+    /** The total size of the fields that every entry has: session, cxid, zxid, time and type. */
     private static final int BODY_BYTES_MIN = 32;
 
     private final long sum;

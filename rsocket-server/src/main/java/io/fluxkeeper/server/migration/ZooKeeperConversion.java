@@ -56,7 +56,7 @@ final class ZooKeeperConversion {
 
     private final Map<String, Integer> children = new HashMap<>();
 
-    /** The references of the values that peers keep on disk, by path. */
+    /** The blob reference of each value that peers will keep on disk, by znode path. */
     private final Map<String, BlobRef> blobRefs = new HashMap<>();
 
     private final TreeMap<BlobRef, byte[]> blobs = new TreeMap<>();
@@ -66,7 +66,7 @@ final class ZooKeeperConversion {
 
     ZooKeeperConversion(ZooKeeperTree tree) {
         last = tree.last;
-        new TreeMap<>(tree.znodes).forEach(this::convert); // parents first
+        new TreeMap<>(tree.znodes).forEach(this::convert); // sorting puts each parent before its children
     }
 
     private void convert(String path, ZooKeeperZnode znode) {
@@ -99,7 +99,10 @@ final class ZooKeeperConversion {
         }
     }
 
-    /** Peers find a blob by zxid and offset, so the values of one multi get consecutive ranges. */
+    /**
+     * Adds a value as a blob, and returns its reference. A blob is identified by zxid and offset. The values written by
+     * one multi share a zxid, so each starts at the offset where the previous one ends.
+     */
     private BlobRef addBlob(long zxid, byte[] data) {
         BlobRef previous = blobs.lowerKey(new BlobRef(zxid + 1, 0, 0, 0));
         int offset = previous != null && previous.zxid() == zxid ? previous.at() + previous.length() : 0;

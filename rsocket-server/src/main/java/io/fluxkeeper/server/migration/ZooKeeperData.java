@@ -72,7 +72,7 @@ final class ZooKeeperData {
         int end = number.indexOf('.');
         try {
             return Long.parseUnsignedLong(end < 0 ? number : number.substring(0, end), 16);
-        } catch (NumberFormatException another) {
+        } catch (NumberFormatException notAZxid) {
             return -1;
         }
     }
@@ -94,7 +94,7 @@ final class ZooKeeperData {
                 && newestZxid(files(dataDir, LOG), LOG) >= newestZxid(logs, LOG)) {
             possibleLoss(dataDir + " has transaction logs too, and those in " + logDir + " are no newer");
         }
-        // ZooKeeper 3.4 writes its first snapshot only after snapCount transactions.
+        // There may be no snapshot: ZooKeeper 3.4 writes its first one only after snapCount transactions.
         ZooKeeperTree tree = snapshot == null ? new ZooKeeperTree() : snapshot;
         replay(tree);
         if (snapshot == null && tree.loggedDigest == null && epochOf(zxidOf(logs.get(0), LOG)) > 1) {
@@ -142,7 +142,10 @@ final class ZooKeeperData {
         }
     }
 
-    /** Only warns, because stopping the servers one by one can start an epoch without transactions. */
+    /**
+     * Warns if the server reached a later epoch than the imported data. This is not an error, because stopping the
+     * servers one by one can start an epoch that has no transactions.
+     */
     private void checkEpoch(long imported) throws IOException {
         Path file = dataDir.resolve(CURRENT_EPOCH);
         String epoch = Files.isRegularFile(file)
@@ -150,14 +153,15 @@ final class ZooKeeperData {
                 : "";
         if (epoch.matches("\\d{1,10}") && Long.parseLong(epoch) > imported) {
             notes.accept("warning: the server reached epoch " + epoch + ", but the logs end in epoch " + imported
-                    + "; if it took writes since then, logs are missing");
+                    + "; if it accepted writes after that epoch, logs are missing");
         }
     }
 
     private void possibleLoss(String reason) throws IOException {
         if (!acceptLoss) {
-            throw new IOException(reason + ": pass the dataLogDir from zoo.cfg as --logs if it has one, copy the logs"
-                    + " after the snapshots, or use another server's files; --accept-loss imports what is there");
+            throw new IOException(reason + ": pass the dataLogDir from zoo.cfg as --logs if one is set, copy the"
+                    + " files again (snapshots first, then logs), or use another server's files; --accept-loss"
+                    + " imports the incomplete data");
         }
         notes.accept("warning: " + reason);
     }

@@ -48,7 +48,10 @@ public final class ZooKeeperExport {
     private final Set<List<Acl>> acls = new LinkedHashSet<>();
     private final ExportReport report = new ExportReport();
 
-    /** Clients reject a server that is behind them, and may have seen zxids after the backup's. */
+    /**
+     * The zxid from which ZooKeeper continues. It is in a later epoch than the backup, because clients may have seen
+     * newer zxids, and cannot connect to a server that is behind them.
+     */
     private final long zxid;
 
     /** Verifies the whole backup, and collects its ACLs. */
@@ -90,7 +93,10 @@ public final class ZooKeeperExport {
                 || version >= SemanticsVersion.MEMBERS && (path + "/").startsWith(MemberList.PATH + "/");
     }
 
-    /** An open {@code /zookeeper/config} would let every client reconfigure ZooKeeper. */
+    /**
+     * Returns the ACL to export, or null for the open ACL. {@code /zookeeper/config} defaults to read-only instead,
+     * because an open ACL would let every client reconfigure ZooKeeper.
+     */
     private static @Nullable List<Acl> aclOf(ZnodePath path, Znode znode) {
         List<Acl> acl = znode.acl();
         if (acl == null || acl.isEmpty()) {
@@ -108,7 +114,7 @@ public final class ZooKeeperExport {
         return report.lines(state, zxid);
     }
 
-    /** Fails if ZooKeeper would find other data beside the export. */
+    /** Fails if the path is not usable as a dataDir, or already holds ZooKeeper data. */
     public static void requireUnused(Path dataDir) throws IOException {
         Path directory = dataDir.resolve(ZooKeeperData.INNER);
         if (dataDir.endsWith(ZooKeeperData.INNER) || Files.isRegularFile(dataDir)) {
@@ -143,7 +149,7 @@ public final class ZooKeeperExport {
 
     private void writeSnapshot(SnapshotFile.Writer snapshot, Values values) throws IOException {
         backup.read(chunk -> forEachZnode(chunk, (path, znode) -> {
-            // Curator would follow the peers' addresses in /zookeeper/config.
+            // Export /zookeeper/config empty. Otherwise Curator would connect to the Fluxkeeper peers listed there.
             byte[] data = isConfig(path) ? new byte[0] : values.dataOf(path, znode);
             snapshot.write(path.value(), ZooKeeperZnode.exported(znode, data, aclOf(path, znode)));
         }));

@@ -67,7 +67,7 @@ final class ZooKeeperTree {
         return logged().max(Comparator.comparingLong(znode -> znode.mzxid)).orElseThrow();
     }
 
-    /** Omits {@code /zookeeper/config}, which each server sets without a transaction. */
+    /** Returns all znodes except {@code /zookeeper/config}, which each server updates without logging a transaction. */
     private Stream<ZooKeeperZnode> logged() {
         ZooKeeperZnode config = znodes.get(WriteAuthorizer.CONFIG);
         return znodes.values().stream().filter(znode -> znode != config);
@@ -80,7 +80,7 @@ final class ZooKeeperTree {
         switch (type) {
             case ERROR -> failed = true;
             case MULTI -> failed = !multi(zxid, timeMillis, session, record);
-            case CREATE_SESSION -> record.readInt(); // the timeout
+            case CREATE_SESSION -> record.readInt(); // skip the session timeout
             case CLOSE_SESSION -> close(session, zxid, record);
             default -> operation(zxid, timeMillis, session, type, record);
         }
@@ -106,7 +106,10 @@ final class ZooKeeperTree {
         }
     }
 
-    /** Applies a multi. Returns false for a failed one, which has an error in place of the failed operation. */
+    /**
+     * Applies a multi, or returns false if the multi had failed. ZooKeeper logs a failed multi with an error record in
+     * place of the failed operation.
+     */
     private boolean multi(long zxid, long timeMillis, long session, JuteFileReader record) throws IOException {
         int count = record.readCount();
         int[] types = new int[count];

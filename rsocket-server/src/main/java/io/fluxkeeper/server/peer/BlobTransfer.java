@@ -46,8 +46,8 @@ final class BlobTransfer {
     private final Mailbox mailbox;
 
     /**
-     * Wraps a plain executor, so that cancellation does not interrupt the blob thread. An interrupt would close the
-     * file channel.
+     * Runs work on the blob thread. The scheduler wraps a plain executor, so that cancellation does not interrupt the
+     * thread. An interrupt would close the file channel.
      */
     private final Scheduler valueThread;
 
@@ -180,8 +180,8 @@ final class BlobTransfer {
                             received,
                             wanted.from());
                 }
-            } catch (IOException cannot) {
-                LOG.error("Could not store repaired values; check this peer's disk: {}", cannot.getMessage());
+            } catch (IOException storeFailure) {
+                LOG.error("Could not store repaired values; check this peer's disk: {}", storeFailure.getMessage());
             }
             mailbox.internal(new ReplicaInput.FetchEnded());
         }

@@ -17,9 +17,9 @@ final class ChunkParts {
     static final int PART_BYTES_MAX = 128 << 10;
 
     /**
-     * The maximum size of a reassembled chunk, which also limits the size of a row. The limit leaves room for the row
-     * of a transaction that by itself fills a change log of the default size. The receiver rejects a chunk as soon as
-     * the next part would exceed the limit.
+     * The maximum size of a reassembled chunk, which also limits the size of a row. A transaction is stored as one row,
+     * which can be as large as the whole change log, so the limit exceeds the change log's default size. The receiver
+     * rejects a chunk as soon as the next part would exceed the limit.
      */
     static final int CHUNK_BYTES_MAX = 128 << 20;
 
@@ -34,7 +34,7 @@ final class ChunkParts {
             bytes = ChunkCodec.write(chunk);
         }
 
-        /** Must not be called after the last part. */
+        /** Returns the next part. Must not be called after the last part. */
         TransferFrame.Part next() {
             int size = Math.min(PART_BYTES_MAX, bytes.size() - sent);
             byte[] part = new BinaryReader(bytes.array(), sent, size).readRaw(size);

@@ -20,13 +20,13 @@ import java.util.function.LongSupplier;
  * <p>Synchronized, because links run on different event loops.
  */
 public final class ForeignPeers {
-    /** Guarded by this object. */
+    /** The quorum of the current peers. Guarded by this object's lock. */
     private Quorum quorum;
 
     private final PeerId self;
     private final LongSupplier ensembleId;
     private final Consumer<String> whenOutvoted;
-    /** For each peer that has no link and has reported an ensemble id other than ours, the id that it last reported. */
+    /** The last foreign ensemble id that each peer reported. A peer's entry is removed when its link comes up. */
     private final SortedMap<PeerId, Long> ensembles = new TreeMap<>();
 
     private boolean outvoted;

@@ -32,8 +32,9 @@ final class LaneStream implements CoreSubscriber<Payload> {
     static final int LOG_PREFETCH = 4;
 
     /**
-     * After this many handled frames, the receiver grants credit even if it has nothing else to send. That costs a
-     * system call and a wake-up of the other peer, which a single write's proposal and commit must not trigger.
+     * After this many handled frames, the receiver grants credit even if it has nothing else to send. A separate credit
+     * frame costs a system call and wakes the other peer. The threshold is therefore above the two frames of a single
+     * write: its proposal and its commit.
      */
     static final int LOG_CREDIT_DUE = LOG_PREFETCH - 1;
 
@@ -50,7 +51,10 @@ final class LaneStream implements CoreSubscriber<Payload> {
      */
     static final int FRAME_BYTES = (1 << 20) - 64;
 
-    /** A correct peer never requests more than a hello plus LIVE_PREFETCH frames. Higher demand closes the link. */
+    /**
+     * The link is closed if the other peer requests more frames than this. A correct peer never requests more than
+     * LIVE_PREFETCH frames plus the hello frame.
+     */
     private static final int DEMAND_MAX = 4 * LIVE_PREFETCH;
 
     private static final int HELLO_MAGIC = 0x464b4c41;
@@ -83,7 +87,7 @@ final class LaneStream implements CoreSubscriber<Payload> {
         return outgoing;
     }
 
-    /** Null until the dialler's hello has arrived. */
+    /** Returns this stream's lane. On the accepting side, returns null until the dialler's hello frame has arrived. */
     @Nullable Lane lane() {
         return lane;
     }
@@ -119,9 +123,9 @@ final class LaneStream implements CoreSubscriber<Payload> {
     }
 
     /**
-     * Whether more than {@code bytesMax} bytes are queued. The parts of {@link LongMessages} do not count, up to the
-     * size of two maximal messages. They are exempt because replication may send a single message that is larger than
-     * its whole window, and such a message must not close the link.
+     * Whether more than {@code bytesMax} bytes are queued, not counting multi-frame messages ({@link LongMessages}).
+     * Replication may send a single message that is larger than its whole flow-control window, and that message must
+     * not close the link. The exemption is limited to twice the maximum message size.
      */
     boolean holdsMoreThan(long bytesMax) {
         if (outgoing.queuedBytes <= bytesMax) {

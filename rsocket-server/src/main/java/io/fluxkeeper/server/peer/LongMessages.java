@@ -16,7 +16,7 @@ final class LongMessages {
     /** The largest configurable request size, plus the overhead of a log entry. */
     static final int BYTES_MAX = 80 << 20;
 
-    /** No ordinary message starts with these bytes. */
+    /** The first four bytes of every part. No ordinary message starts with them. */
     private static final int MARK = 0xff46_4b50;
 
     private byte @Nullable [] whole;

@@ -35,7 +35,10 @@ import reactor.netty.resources.LoopResources;
 final class PeerDialer {
     private static final Logger log = LoggerFactory.getLogger(PeerDialer.class);
 
-    /** Bounds the log when the reasons of failed attempts alternate. */
+    /**
+     * Limits warnings about failed attempts. Every change of reason is logged, so alternating reasons could flood the
+     * log.
+     */
     private static final int WARNINGS_PER_MINUTE = 20;
 
     private final PeerLinksConfig config;
@@ -187,7 +190,8 @@ final class PeerDialer {
             attempts = 0;
             backoffMillis = 0;
         } else {
-            loop.execute(() -> logFailure(ended, reason)); // after a TLS alert has been reported
+            // Log in a later task, because Netty reports a TLS alert only after it has closed the connection.
+            loop.execute(() -> logFailure(ended, reason));
         }
         long remoteEnsembleId = PeerHandshake.ensembleIdInRejection(reason);
         if (remoteEnsembleId != 0) {

@@ -43,7 +43,10 @@ final class PeerLink implements LiveConnection.Listener {
 
     static final int TRANSPORT_FRAME_MAX = PAYLOAD_BYTES_MAX + 1024;
 
-    /** This many encoded bytes are sent without waiting for the next message, because merging would copy them again. */
+    /**
+     * Once this many bytes are encoded, they are sent at once. Merging them with the next message would copy them
+     * again.
+     */
     private static final int SEND_AT_ONCE_BYTES = 256 << 10;
 
     /** The services that all links of this process share. */
@@ -70,11 +73,11 @@ final class PeerLink implements LiveConnection.Listener {
     private final AtomicInteger inboxFrames = new AtomicInteger();
     private final AtomicInteger handledLogFrames = new AtomicInteger();
     private final AtomicInteger wakeups = new AtomicInteger();
-    /** 0 until the link is up. Written under the slot's lock. */
+    /** The link's number, or 0 until the link is up. Written under the {@link PeerSlot}'s lock. */
     private volatile long number;
     /** The other peer's versions, known by the time both lanes are open. Also read under the slot's lock. */
     private volatile PeerVersions remoteVersions = PeerVersions.FIRST;
-    /** Also read by the replica thread, so that it can drop frames for a closed link. */
+    /** Whether the link is closed. Also read by the replica thread, so that it can drop frames for a closed link. */
     private volatile boolean closed;
 
     // Confined to the event loop.
@@ -402,13 +405,13 @@ final class PeerLink implements LiveConnection.Listener {
 
             @Override
             public Flux<Payload> requestStream(Payload payload) {
-                boolean ofValues = BlobTransfer.isRequest(payload);
-                boolean ofRepair = RepairTransfer.isRequest(payload);
+                boolean isBlobRequest = BlobTransfer.isRequest(payload);
+                boolean isRepairRequest = RepairTransfer.isRequest(payload);
                 BinaryReader request = copyAndRelease(payload);
-                if (ofRepair) {
+                if (isRepairRequest) {
                     return shared.repair.respond(request);
                 }
-                return ofValues ? shared.values.send(request) : shared.snapshotSender.fetch(number, request);
+                return isBlobRequest ? shared.values.send(request) : shared.snapshotSender.fetch(number, request);
             }
 
             @Override
@@ -419,7 +422,10 @@ final class PeerLink implements LiveConnection.Listener {
         };
     }
 
-    /** Null until the connection is established. Call on the event loop. */
+    /**
+     * Returns the RSocket for requests to the other peer, or null until the connection is established. Call on the
+     * event loop.
+     */
     @Nullable RSocket requester() {
         return rsocket;
     }
@@ -465,7 +471,10 @@ final class PeerLink implements LiveConnection.Listener {
         return new BinaryReader(frame, 0, size);
     }
 
-    /** In TLS 1.3, the alert that rejects a dialler's certificate arrives after the dialler has finished its handshake. */
+    /**
+     * Records the reason if the other peer rejected the TLS handshake. In TLS 1.3, the alert that rejects a dialler's
+     * certificate arrives after the dialler has finished its handshake, so it is reported as an invalid frame.
+     */
     @Override
     public void onInvalidFrame(DecoderException why) {
         if (HandshakeFailures.reason(why) != null) {
@@ -483,7 +492,7 @@ final class PeerLink implements LiveConnection.Listener {
         if (refusal != null) {
             return "TLS handshake failed: " + refusal;
         }
-        // RSocket's message for a closed connection.
+        // "Disposed" is RSocket's message for a closed connection.
         if (error instanceof ClosedChannelException || "Disposed".equals(error.getMessage())) {
             return "connection closed";
         }

@@ -48,7 +48,7 @@ public final class PeerLinks implements PeerPort {
     private final VersionCheck versions;
     private final SnapshotReceiver.Shared receiverServices;
     private final HostResolver names;
-    /** Set once by {@link #start} and read by {@link #stop}, possibly on another thread. */
+    /** The listening server. Set once by {@link #start} and read by {@link #stop}, possibly on another thread. */
     private volatile @Nullable DisposableServer server;
 
     /**

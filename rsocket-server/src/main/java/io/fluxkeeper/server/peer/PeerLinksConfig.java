@@ -110,8 +110,8 @@ public record PeerLinksConfig(
      * Queue limits.
      *
      * @param logQueueBytesMax encoded bytes that may wait for credit in the log lane before the link is closed
-     * @param liveQueueBytesMax the same limit for the live lane; client requests in flight may need more, see
-     *     {@link #withRequests}
+     * @param liveQueueBytesMax encoded bytes that may wait for credit in the live lane before the link is closed;
+     *     {@link #withRequests} adds room for forwarded client requests
      * @param unencodedFramesMax frames from the replica that may wait for encoding before the link is closed
      * @param connectionsMax the limit on open accepted connections; further ones are closed immediately
      */

@@ -171,7 +171,7 @@ final class PeerListener {
         PeerLink current = slot.current();
         long ours = foreign.ensembleId();
         if (handshake.isForeign(ours)) {
-            if (current == null) { // otherwise the real peer is linked and this caller is a duplicate
+            if (current == null) { // if a link is up, the real peer is connected, and this caller only shares its id
                 foreign.recordForeign(slot.peer(), handshake.ensembleId());
                 slot.reportForeignEnsemble(handshake.ensembleId());
             }
@@ -186,9 +186,9 @@ final class PeerListener {
     }
 
     /**
-     * Notifies the replica when an unconfigured caller from another ensemble dials this peer as one of its members.
-     * Such a claim can make a peer that has data stop serving. To prevent forged claims, a peer that has data and uses
-     * TLS marks the report as a claim only if the caller's certificate matches the caller's address.
+     * Notifies the replica when an unknown peer from another ensemble claims this peer as a member by dialling it. A
+     * claim can make this peer stop serving, so it must be hard to forge. If this peer has data and uses TLS, the
+     * report therefore counts as a claim only when the caller's certificate matches the caller's address.
      *
      * @return whether the caller was reported to the replica
      */

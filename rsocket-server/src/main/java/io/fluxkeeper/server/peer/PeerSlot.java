@@ -24,7 +24,7 @@ final class PeerSlot {
     private final LinkMetrics metrics;
     private final Runnable whenUp;
     private final LongConsumer whenDown;
-    /** Read by the replica thread for each frame. */
+    /** The link that is up, or null. Read by the replica thread for each frame. */
     private volatile @Nullable PeerLink current;
 
     private @Nullable PeerLink successor;

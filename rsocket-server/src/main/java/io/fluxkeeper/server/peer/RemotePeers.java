@@ -38,7 +38,7 @@ final class RemotePeers {
     private final Map<PeerId, InetSocketAddress> addresses;
     private final ConcurrentSkipListMap<PeerId, RemotePeer> remotePeers = new ConcurrentSkipListMap<>();
 
-    /** Guarded by this object, as are the diallers. */
+    /** Whether dialling has started. This object's lock guards this flag and the diallers. */
     private boolean started;
 
     private boolean stopped;

@@ -10,15 +10,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/** Ends a snapshot transfer that makes no progress, however long the whole transfer takes. Thread-safe. */
+/**
+ * Ends a snapshot transfer that has stopped making progress. The total duration of a transfer is not limited.
+ * Thread-safe.
+ */
 final class TransferTimeout {
-    /** Consensus has the same timeout, and is told of progress up to this many times within it. */
+    /**
+     * The number of progress checks per timeout period. Each check that finds progress notifies the consensus
+     * algorithm, which applies the same timeout.
+     */
     private static final int CHECKS = 10;
 
     private final AtomicBoolean progressed = new AtomicBoolean();
     private final Future<?> checks;
 
-    /** Confined to the timer. */
+    /** The number of consecutive checks that found no progress. Confined to the timer's thread. */
     private int idleChecks;
 
     /** @param onTimeout receives the reason, on the timer's thread */

@@ -31,8 +31,9 @@ public final class AuditFile {
         System.setProperty(FILE, target.in(data).toString());
         try {
             DiskFiles unused = new DiskFiles(data); // create the directory now; Logback would make it world-readable
-        } catch (IOException cannot) {
-            System.clearProperty(AUDIT); // not reported here: starting the peer fails for the same reason
+        } catch (IOException ignored) {
+            // The error is not reported here, because starting the peer will fail with the same error.
+            System.clearProperty(AUDIT);
         }
     }
 }

@@ -32,8 +32,8 @@ public final class DataOverride {
             return;
         }
         String advice =
-                "To use " + inFile + ", remove --data from the command; with systemd, from ExecStart, and add the"
-                        + " directory to ReadWritePaths. To use " + config.data() + ", remove data: from the file";
+                "To use " + inFile + ", remove --data from the command (with systemd, remove it from ExecStart and"
+                        + " add the directory to ReadWritePaths). To use " + config.data() + ", remove data: from the file";
         if (!hasData(config.data())) {
             throw new ConfigException("data: --data points to " + config.data()
                     + ", which has no data, but the configuration file points to " + inFile + ", which does. "

@@ -153,7 +153,7 @@ public final class Flags {
         }
     }
 
-    /** The version of the jar; there is none when running from class files. */
+    /** Returns the version of the jar, or a placeholder when running from class files. */
     public static String version() {
         String version = Flags.class.getPackage().getImplementationVersion();
         return version == null ? "(built from source)" : version;

@@ -17,7 +17,7 @@ public final class HeapExhausted {
                     .getBytes(StandardCharsets.UTF_8);
     private static final FileOutputStream STANDARD_ERROR = new FileOutputStream(FileDescriptor.err);
 
-    /** Bounds the search, because a cause chain can be circular. */
+    /** The maximum number of causes to examine. A limit is needed because a cause chain can be circular. */
     private static final int CAUSES_MAX = 20;
 
     private HeapExhausted() {}

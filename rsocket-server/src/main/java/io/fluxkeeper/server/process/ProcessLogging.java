@@ -39,7 +39,9 @@ public final class ProcessLogging {
         }
     }
 
-    /** A separate class, because Logback is an optional dependency. */
+    /**
+     * Holds all references to Logback's classes, so that they are loaded only if this optional dependency is present.
+     */
     private static final class Logback {
         private Logback() {}
 

@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells systemd what a starting peer is waiting for, and then that it is ready, so that {@code systemctl restart}
- * returns only when the next peer may be restarted. Runs {@code systemd-notify}, because the JDK has no Unix datagram
- * sockets and Netty's are not available on every machine.
+ * Reports a peer's startup progress and readiness to systemd. As a result, {@code systemctl restart} returns only when
+ * it is safe to restart the next peer. This class runs {@code systemd-notify}, because the JDK has no Unix datagram
+ * sockets, and Netty does not provide them on every machine.
  */
 public final class SystemdNotifier {
     private static final Logger LOG = LoggerFactory.getLogger(SystemdNotifier.class);
@@ -25,7 +25,7 @@ public final class SystemdNotifier {
 
     private SystemdNotifier() {}
 
-    /** Returns at once. Does nothing unless a service manager expects notifications. */
+    /** Starts reporting on a background thread. Does nothing unless a service manager expects notifications. */
     public static void start(Supplier<PeerStatus> peer) {
         if (System.getenv("NOTIFY_SOCKET") != null) {
             Thread thread = new Thread(() -> reportUntilReady(peer), "fluxkeeper-systemd");
@@ -53,7 +53,10 @@ public final class SystemdNotifier {
         }
     }
 
-    /** A learner does not count towards the majority yet. */
+    /**
+     * Whether the peer is serving and is not a learner. A learner is not ready, because it does not count towards a
+     * quorum yet.
+     */
     private static boolean isReady(PeerStatus status) {
         return status.serving() && status.membership() != Membership.LEARNER;
     }

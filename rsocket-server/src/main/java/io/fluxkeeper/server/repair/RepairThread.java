@@ -40,16 +40,17 @@ public final class RepairThread implements WorkerThread.Work {
 
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
     /**
-     * The number of checks without a leader to wait before repairing. If an election finishes in that time, the leader
-     * sends a snapshot, which is a simpler way to repair this peer.
+     * The number of checks that must find no leader before a repair starts. If an election finishes in that time, the
+     * leader sends a snapshot, which is a simpler way to repair this peer.
      */
     private static final int LEADERLESS_CHECKS = 2;
     /**
      * With {@code --accept-loss}, the number of checks to wait for absent peers before a repair that loses data. Those
-     * peers may have intact copies. The wait ends well before the same flag makes this peer force a new ensemble.
+     * peers may have intact copies. The wait ends well before {@code --accept-loss} makes this peer force a new
+     * ensemble.
      */
     private static final int ABSENT_PEER_CHECKS = 10;
-    /** Look for deleted files once in this many checks. */
+    /** The number of periodic checks between two searches for deleted files. */
     private static final int FILE_CHECKS = 5;
     /**
      * The maximum number of checks to skip between two repair attempts. The pause doubles after each failed attempt,

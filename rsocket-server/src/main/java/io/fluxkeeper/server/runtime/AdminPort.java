@@ -49,7 +49,10 @@ import reactor.core.scheduler.Schedulers;
 import reactor.netty.DisposableServer;
 import reactor.netty.resources.LoopResources;
 
-/** The admin HTTP port. Serves probes from the start, and the other endpoints once the peer's data is open. */
+/**
+ * The admin HTTP port. It answers health probes as soon as it is bound, and serves the other endpoints once the data
+ * directory is open.
+ */
 final class AdminPort {
     private final ServerConfig config;
     private final PortTls tls;

@@ -4,9 +4,12 @@ import io.fluxkeeper.core.memory.MemoryBudgets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Tells the operator at startup that the memory is too small, before clients notice. */
+/** Warns the operator at startup if the heap or the tree's size limit is too small. */
 final class MemoryWarnings {
-    /** Some collectors report less than {@code -Xmx}, because they leave out a survivor space. */
+    /**
+     * The reported heap size below which the peer warns. It is a little under the minimum heap, because some garbage
+     * collectors subtract a survivor space from {@code -Xmx}.
+     */
     private static final long REPORTED_HEAP_MIN = MemoryBudgets.HEAP_MIN / 8 * 7;
 
     private MemoryWarnings() {}
@@ -16,7 +19,8 @@ final class MemoryWarnings {
         List<String> warnings = new ArrayList<>();
         long heap = MemoryBudgets.ofThisJvm().heap();
         if (heap < REPORTED_HEAP_MIN) {
-            warnings.add("clients can exhaust a heap of " + (heap >> 20) + " MiB: give the peer at least -Xmx"
+            warnings.add("the heap (" + (heap >> 20) + " MiB) is too small and may run out under client load; give"
+                    + " the peer at least -Xmx"
                     + (MemoryBudgets.HEAP_MIN >> 20) + "m");
         }
         if (treeBytesMax > 0 && treeBytes > treeBytesMax) {

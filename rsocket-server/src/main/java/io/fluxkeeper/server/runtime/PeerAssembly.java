@@ -124,7 +124,7 @@ public final class PeerAssembly implements PeerComponents {
 
     /** Whether the recovered state had a member list at startup; set when the replica is opened. */
     private boolean hasMemberList;
-    /** Set when the replica is opened. */
+    /** The data directory, as used for repairs; set when the replica is opened. */
     private volatile @Nullable RepairDirectory directory;
 
     private final boolean delaysBootstrap;
@@ -199,8 +199,9 @@ public final class PeerAssembly implements PeerComponents {
                 () -> {
                     loops.disposeLater(Duration.ZERO, Duration.ofSeconds(1)).subscribe();
                     lock.close();
-                    replica.unloadTree(); // a restart in this process loads the next tree while this peer is still
-                    // reachable
+                    // Free the tree now: a restart in this process loads a new tree before the old peer can be
+                    // garbage-collected.
+                    replica.unloadTree();
                 });
     }
 
@@ -211,8 +212,8 @@ public final class PeerAssembly implements PeerComponents {
     }
 
     /**
-     * Refuses to start a member of a larger ensemble that has no peer port, because it would wait for the other members
-     * for ever.
+     * Fails the start if this peer has no peer port although its data directory lists other voters. The peer could
+     * never reach them, and would wait for ever.
      */
     private static void requirePeerPort(ServerConfig config, PeerRecovery.Recovered recovered) throws IOException {
         if (!hasPeerPort(config)
@@ -235,7 +236,10 @@ public final class PeerAssembly implements PeerComponents {
                         .isReachableFromOtherMachines(config.peers());
     }
 
-    /** A single peer opens a peer port only if one is configured. */
+    /**
+     * Whether this peer listens for other peers. In a single-peer ensemble, it does so only if a peer port is
+     * configured.
+     */
     private static boolean hasPeerPort(ServerConfig config) {
         return config.peers().port() != 0 || !config.isAlone();
     }
@@ -295,7 +299,10 @@ public final class PeerAssembly implements PeerComponents {
         return config.data() + (config.journalDirectory() == null ? "" : ", or the journal directory,");
     }
 
-    /** Creating a directory fails with "already exists" if a file is in its place. */
+    /**
+     * Describes why the directory cannot be used. An "already exists" error means that the path is a file, not a
+     * directory.
+     */
     private static String reason(FileSystemException refused) {
         return refused instanceof FileAlreadyExistsException ? "it is not a directory" : FileErrors.reason(refused);
     }
@@ -384,7 +391,10 @@ public final class PeerAssembly implements PeerComponents {
                 : new ReplicaThread(failure);
     }
 
-    /** Uses half the cores, leaving the rest for the replica, journal, store and JIT compiler threads. */
+    /**
+     * Returns the number of event loops, which is half the cores. The other cores are left for the replica, journal,
+     * store and JIT compiler threads.
+     */
     private static int eventLoops() {
         return Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     }
@@ -517,7 +527,8 @@ public final class PeerAssembly implements PeerComponents {
         if (member != null && (!alone || config.zooKeeperAdvertised().address() != null)) {
             listener.advertise(config.zooKeeperAdvertised().or(Listening.at(member.host(), server.address())), server);
         } else if (hasMemberList) {
-            listener.advertise(null, server); // a copied data directory still lists the original peers; unlist them
+            // A copied data directory still lists the original peers in /zookeeper/config, so remove their entries.
+            listener.advertise(null, server);
         }
         return new ZooKeeperPort(listener, bound);
     }

@@ -98,8 +98,8 @@ public final class PeerSupervisor {
             }
         } catch (StartException refused) {
             finish(refused);
-        } catch (Exception | Error cannot) {
-            finish(new PeerFailedException("the repair", cannot));
+        } catch (Exception | Error restartFailure) {
+            finish(new PeerFailedException("the repair", restartFailure));
         }
     }
 

@@ -69,7 +69,7 @@ public final class RunningPeer implements ReplicaListener {
     private final PeerMeters meters;
     private final HealthState healthState;
     private final @Nullable ObservationRegistry observations;
-    /** Written by the starting thread before the replica runs. */
+    /** The observers of client requests. Written by the starting thread before the replica runs. */
     private volatile RequestObservers requestObservers = RequestObservers.NONE;
     /** Null if the admin port is disabled. */
     private final @Nullable PrometheusExporter metrics;
@@ -90,12 +90,12 @@ public final class RunningPeer implements ReplicaListener {
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
     /** Written by the replica thread, read by any thread. */
     private volatile PeerStatus status;
-    /** Written by the starting thread before {@link #start} returns; null until then. */
+    /** The bound addresses, or null until {@link #start} has bound them. Written by the starting thread. */
     private volatile @Nullable Addresses addresses;
-    /** Written by the starting thread; null until the loop runs. */
+    /** The replica's mailbox, or null until the replica loop runs. Written by the starting thread. */
     private volatile @Nullable ReplicaMailbox mailbox;
 
-    /** Incremented by the replica thread, read by any thread. */
+    /** Counts the synchronisations with a leader, by mode. Incremented by the replica thread, read by any thread. */
     private final Map<Effect.SyncMode, LongAdder> synchronisations = new EnumMap<>(Effect.SyncMode.class);
 
     private final LongAdder differences = new LongAdder();
@@ -127,19 +127,22 @@ public final class RunningPeer implements ReplicaListener {
         }
     }
 
-    /** Blocks until the peer listens; call it on a plain thread. On failure, closes everything it has opened. */
+    /**
+     * Starts the peer, and blocks until it listens, so it must not run on an event loop. On failure, closes everything
+     * that it has opened.
+     */
     void start() throws Exception {
         try {
             open();
-        } catch (Exception | Error cannot) {
+        } catch (Exception | Error startFailure) {
             ending.set(true);
             try {
                 closeAll(true).get(10, TimeUnit.SECONDS);
             } catch (ExecutionException | TimeoutException notClosed) {
-                cannot.addSuppressed(notClosed);
+                startFailure.addSuppressed(notClosed);
             }
             terminated.complete(null);
-            throw cannot;
+            throw startFailure;
         }
     }
 
@@ -530,7 +533,7 @@ public final class RunningPeer implements ReplicaListener {
         return status;
     }
 
-    /** Available only after {@link #start}. */
+    /** Returns the bound addresses. Available only after {@link #start}. */
     public Addresses addresses() {
         Addresses bound = addresses;
         if (bound == null) {

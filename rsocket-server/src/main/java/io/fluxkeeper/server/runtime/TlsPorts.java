@@ -67,7 +67,10 @@ final class TlsPorts {
         }
     }
 
-    /** Ports that share files get the same checks, so that all of them accept or reject a replacement. */
+    /**
+     * Loads the TLS files, and sets the checks for their certificate. Ports that share files get the same checks, so
+     * that they all agree on whether to accept a replacement certificate.
+     */
     private static ReloadingTlsContexts load(ServerConfig config, TlsSettings settings, TlsFiles files) {
         List<CertificateCheck> checks = new ArrayList<>(PortTls.CHECKS);
         if (settings.peers() != TlsUse.OFF && files.equals(settings.peerFiles())) {
@@ -82,7 +85,10 @@ final class TlsPorts {
         return new ReloadingTlsContexts(files, checks);
     }
 
-    /** The peer starts anyway, because it picks up a corrected file without a restart. */
+    /**
+     * Logs a problem with this peer's certificate, if there is one. The peer starts anyway, because it reloads a
+     * corrected file without a restart.
+     */
     private static void warn(String who, @Nullable String problem, TlsFiles files) {
         if (problem != null) {
             LOG.warn("{} may reject this peer: {} ({})", who, problem, files.describe());

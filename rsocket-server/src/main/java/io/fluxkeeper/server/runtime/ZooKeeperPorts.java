@@ -59,7 +59,10 @@ final class ZooKeeperPorts {
         }
     }
 
-    /** The port that is reported and advertised: the secure port only if there is no other. */
+    /**
+     * Returns the port to report and advertise. That is the regular client port if it is enabled, and otherwise the
+     * secure port.
+     */
     Bound primary() {
         return bound.get(0);
     }

@@ -18,7 +18,7 @@ final class CertificateExpiry {
     /**
      * Registers the gauges of one set of files.
      *
-     * @param prefix distinguishes the tag values of a second set
+     * @param prefix prepended to the tag values, to tell the peer port's files from the client ports' files
      */
     static void register(ReloadingTlsContexts tls, PeerMeters meters, String prefix) {
         meters.gauge(

@@ -48,7 +48,10 @@ public final class HostnameMatcher {
         }
     }
 
-    /** A wildcard matches exactly one label, and only the first. */
+    /**
+     * Whether a DNS name from a certificate matches the host. A wildcard is allowed only as the first label, and
+     * matches exactly one label.
+     */
     private static boolean covers(String pattern, String host) {
         String name = host.toLowerCase(Locale.ROOT);
         String certified = pattern.toLowerCase(Locale.ROOT);

@@ -29,7 +29,7 @@ public final class PeerTls implements AutoCloseable {
     }
 
     /**
-     * Checks the files for changes every few seconds.
+     * Creates the TLS setup for peer links, which checks its files for changes every few seconds.
      *
      * @param files must include the CAs of all peers' certificates
      * @param plainAllowed whether links without TLS are allowed too, while an ensemble migrates to TLS
@@ -53,7 +53,10 @@ public final class PeerTls implements AutoCloseable {
         }
     }
 
-    /** Why other peers would reject this peer's certificate, which a TLS alert does not say; null if they would not. */
+    /**
+     * Returns why other peers would reject this peer's certificate, or null if no problem is known. The TLS alert from
+     * a rejecting peer does not give the reason.
+     */
     public @Nullable String ownProblem() {
         return dialled == null ? null : dialled.current().problem();
     }

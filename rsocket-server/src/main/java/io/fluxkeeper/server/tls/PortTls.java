@@ -52,7 +52,10 @@ public final class PortTls implements AutoCloseable {
     public static final List<CertificateCheck> CHECKS =
             List.of(CertificateCheck.CURRENT, CertificateCheck.ISSUERS_CURRENT, CertificateCheck.SERVER_AUTH);
 
-    /** Set on a connection that did not use TLS although the port requires it; holds that port's log. */
+    /**
+     * Marks a connection that did not use TLS although its port requires TLS. The value is the port's log for rejected
+     * connections.
+     */
     private static final AttributeKey<ThrottledLog> TLS_MISSING = AttributeKey.valueOf(PortTls.class, "misses");
 
     private final @Nullable ReloadedTls tls;
@@ -66,7 +69,7 @@ public final class PortTls implements AutoCloseable {
     }
 
     /**
-     * Checks the files for changes every few seconds.
+     * Creates the TLS setup for a port, which checks its files for changes every few seconds.
      *
      * @param plainAllowed whether clients may also connect without TLS
      * @param certificatesRequired whether TLS clients must present a certificate
@@ -80,15 +83,16 @@ public final class PortTls implements AutoCloseable {
     /**
      * Builds the TLS with which this peer connects to client ports; null if TLS is off.
      *
-     * @param own whether the port is this one. It is then verified by its exact certificate, which need not name the
-     *     listen address or come from the clients' CA
+     * @param own whether this peer connects to its own port. If so, it trusts only its own certificate, which need not
+     *     name the listen address or come from the clients' CA
      */
     public @Nullable ClientTls dialling(boolean own) {
         if (tls == null) {
             return null;
         }
         Supplier<SslContext> context = tls.source().register(material -> {
-            // An unsuitable certificate would fail the handshake even where none is required.
+            // Present the certificate only if it allows client authentication. An unsuitable one would fail the
+            // handshake even on a port that requires no certificate.
             boolean presents = CertificateCheck.CLIENT_AUTH.problem(material) == null;
             return new TlsMaterial(
                             presents ? material.key() : null,
@@ -123,7 +127,7 @@ public final class PortTls implements AutoCloseable {
     }
 
     /**
-     * Prepares a new connection on a port that shares the certificates but has its own rules.
+     * Prepares a new connection on another port, which uses this port's certificates with different TLS settings.
      *
      * @param configure sets the protocols and cipher suites
      */
@@ -186,7 +190,10 @@ public final class PortTls implements AutoCloseable {
         }
     }
 
-    /** Keeps a refused handshake, which is already logged, from Reactor Netty, whose warning has no rate limit. */
+    /**
+     * Closes the connection after a rejected handshake, without passing the exception on. The failure has already been
+     * logged, and Reactor Netty would log it again without a rate limit.
+     */
     private static final class RefusalFilter extends ChannelInboundHandlerAdapter {
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {

@@ -46,7 +46,10 @@ final class ReloadedTls implements AutoCloseable {
         return current;
     }
 
-    /** Runs on event loops, so it takes no lock, as shutting down an executor would. */
+    /**
+     * Stops the reload thread. This method runs on event loops and must not take a lock, which is why the class uses a
+     * plain thread instead of an executor.
+     */
     @Override
     public void close() {
         closed = true;

@@ -27,8 +27,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * The command line's connection options, applied to a peer's admin port. An option takes precedence over
- * {@code --context}, and that over a variable. The default context is ignored, as whenever an option names the peer, so that its credentials are not sent to another ensemble.
+ * The command-line options for connecting to a peer's admin port. An explicit option overrides {@code --context}, which
+ * overrides environment variables. The default context is ignored, as in every command that is given a peer's address,
+ * so that its credentials are not sent to another ensemble.
  */
 final class AdminPortOptions {
     private static final int CONNECT_MILLIS_MAX = 10_000;
@@ -43,7 +44,7 @@ final class AdminPortOptions {
     @Option(
             names = {"-c", "--connect"},
             paramLabel = "PEERS",
-            description = "Ignored, so that all commands can share their options: a backup needs --admin.")
+            description = "Ignored; use --admin. Accepted only so that all commands can share their options.")
     @SuppressWarnings("UnusedVariable")
     private @Nullable String clientPorts;
 
@@ -96,7 +97,7 @@ final class AdminPortOptions {
     @Option(
             names = "--timeout",
             paramLabel = "TIME",
-            description = "How long the peer may be silent. Default: ${DEFAULT-VALUE}")
+            description = "How long to wait if the peer sends no data. Default: ${DEFAULT-VALUE}")
     private String timeout = "60s";
 
     @Spec(Spec.Target.MIXEE)
@@ -153,7 +154,7 @@ final class AdminPortOptions {
         }
         https.setHostnameVerifier((host, session) -> isValidFor(session, name));
         https.connect();
-        // The JDK skips the verifier if the certificate is valid for the address.
+        // Check the name again: the JDK skips the hostname verifier if the certificate matches the URL's host.
         if (!HostnameMatcher.matches((X509Certificate) https.getServerCertificates()[0], name)) {
             throw new IOException("the certificate of " + address + " is not valid for " + name + " (--server-name)");
         }
@@ -203,7 +204,10 @@ final class AdminPortOptions {
         return credential.startsWith(Context.USER) ? credential.substring(Context.USER.length()) : null;
     }
 
-    /** An empty name counts as no file. */
+    /**
+     * Returns the file named by the option, the context or the environment, in that order. Returns null if the name is
+     * missing or empty.
+     */
     private @Nullable Path file(String option, @Nullable Path given) {
         Path file = Objects.requireNonNullElse(given == null ? context.file(option) : given, Path.of(variable(option)));
         return file.toString().isEmpty() ? null : file;

@@ -19,8 +19,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the blobs of selected znodes from a backup to a temporary file, where they can be looked up by znode. A backup
- * cannot be read that way: it stores the blobs after all znodes, and not in the order of the znodes.
+ * Copies the blobs of selected znodes from a backup to a temporary file, where they can be looked up by znode. The
+ * backup itself does not allow such lookups: it stores the blobs after all znodes, and not in the order of the znodes.
  */
 final class BackupBlobs implements Closeable {
     private final Set<BlobRef> wanted = new HashSet<>();

@@ -30,7 +30,8 @@ final class ExportZooKeeperCommand extends Tool {
     @Option(
             names = "--out",
             paramLabel = "DIR",
-            description = "ZooKeeper's dataDir, whose version-2 must be empty or absent. Default: ${DEFAULT-VALUE}.")
+            description = "ZooKeeper's dataDir. Its version-2 subdirectory must be empty or absent. Default:"
+                    + " ${DEFAULT-VALUE}.")
     private Path out = Path.of("zookeeper-data");
 
     @Option(names = "--dry-run", description = "Only print the report.")
@@ -38,7 +39,8 @@ final class ExportZooKeeperCommand extends Tool {
 
     @Option(
             names = "--accept-loss",
-            description = "Export znodes whose data was lost before the backup with empty data, instead of failing.")
+            description = "If a znode's data was lost before the backup, export the znode with empty data instead"
+                    + " of failing.")
     private boolean acceptLoss;
 
     @Override
@@ -60,7 +62,8 @@ final class ExportZooKeeperCommand extends Tool {
             Path written = export.writeTo(
                     out, (path, znode) -> blobs.isLost(znode) ? replaceLost(path, console) : blobs.dataOf(path, znode));
             console.println("wrote and verified " + written + "; on every ZooKeeper server, move version-2 out of"
-                    + " dataDir and dataLogDir, copy this one into dataDir, and make ZooKeeper's user its owner");
+                    + " dataDir and dataLogDir, copy the exported version-2 into dataDir, and make ZooKeeper's user"
+                    + " its owner");
         }
     }
 

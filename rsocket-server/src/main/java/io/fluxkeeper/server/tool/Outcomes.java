@@ -46,7 +46,7 @@ final class Outcomes {
         this.oldest = oldest;
     }
 
-    /** For a journal that goes back to the first transaction. */
+    /** Creates the lookup for a journal that starts with the ensemble's first transaction. */
     static Outcomes fromTheBeginning() {
         return new Outcomes(new StateMachine(), Map.of(), Zxid.ZERO);
     }
@@ -74,7 +74,10 @@ final class Outcomes {
         return new Outcomes(state, logged, beforeBlocks.isEmpty() ? state.applied() : beforeBlocks.get(0));
     }
 
-    /** Must be called for every journal entry, in order. Returns null if the outcome cannot be determined. */
+    /**
+     * Returns the outcome of a journal entry, or null if it cannot be determined. Must be called for every entry, in
+     * order.
+     */
     @Nullable Outcome of(Zxid zxid, byte[] payload) {
         if (!zxid.isAfter(stored)) {
             return zxid.isAfter(oldest) ? new Outcome(logged.getOrDefault(zxid, List.of()), null) : null;

@@ -50,7 +50,7 @@ public final class RestoreCommand extends Tool {
     }
 
     /**
-     * Blocks until the restored data is durable.
+     * Restores the backup, and blocks until the restored data is durable.
      *
      * @return the message for the operator
      * @throws StartException if the restore fails
@@ -70,11 +70,12 @@ public final class RestoreCommand extends Tool {
                     + (config.isAlone()
                             ? ""
                             : ", and the others with empty data directories or restored from the same backup")
-                    + ". For the other algorithm, empty the directory and restore with that --consensus";
+                    + ". To use the other consensus algorithm, empty the directory and restore again with a"
+                    + " different --consensus";
         } catch (DataDirectoryException refused) {
             throw new StartException(String.valueOf(refused.getMessage()), refused);
-        } catch (IOException cannot) {
-            throw new StartException(file + " cannot be restored: " + Tools.describe(cannot), cannot);
+        } catch (IOException failure) {
+            throw new StartException(file + " cannot be restored: " + Tools.describe(failure), failure);
         }
     }
 }

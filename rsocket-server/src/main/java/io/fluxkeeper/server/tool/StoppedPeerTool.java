@@ -46,7 +46,7 @@ abstract class StoppedPeerTool extends Tool {
                     + " If the journal is elsewhere, pass --journal");
         }
         try (Closeable lock =
-                Files.exists(data.path(LOCK)) ? data.tryLock(LOCK) : () -> {}) { // a running peer has a lock file
+                Files.exists(data.path(LOCK)) ? data.tryLock(LOCK) : () -> {}) { // no lock file means no running peer
             if (lock == null) {
                 throw new IOException("a peer is running on " + directory + ": stop it, or copy the directory");
             }

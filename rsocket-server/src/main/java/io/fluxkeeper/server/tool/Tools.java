@@ -63,11 +63,11 @@ public final class Tools {
     }
 
     public void run(String name, String... args) throws FailedException {
-        Supplier<Tool> made = ALL.get(name);
-        if (made == null) {
+        Supplier<Tool> factory = ALL.get(name);
+        if (factory == null) {
             throw new IllegalArgumentException("unknown command " + name);
         }
-        Tool tool = made.get();
+        Tool tool = factory.get();
         CommandLine commandLine = new CommandLine(tool);
         try {
             commandLine.parseArgs(args);
@@ -86,8 +86,8 @@ public final class Tools {
             throw new FailedException(unusable.commandLineMessage(), Main.CANNOT_START);
         } catch (BackupCommand.NotReachedException unreachable) {
             throw new FailedException(String.valueOf(unreachable.getMessage()), Main.NOT_REACHED);
-        } catch (IOException | IllegalArgumentException | StartException cannot) {
-            throw new FailedException(describe(cannot), Main.CANNOT_START);
+        } catch (IOException | IllegalArgumentException | StartException commandFailure) {
+            throw new FailedException(describe(commandFailure), Main.CANNOT_START);
         } catch (InterruptedException ended) {
             Thread.currentThread().interrupt();
             throw new FailedException("interrupted", Main.CANNOT_START);

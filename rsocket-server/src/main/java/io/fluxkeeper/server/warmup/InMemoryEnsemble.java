@@ -43,7 +43,7 @@ final class InMemoryEnsemble {
     private static final int PEERS = 3;
     private static final int TICK_MILLIS = 50;
     private static final long INCARNATION = 1;
-    /** The number of every link. One number is enough, because links are never reopened. */
+    /** The link number that all links share. One number is enough, because links are never reopened. */
     private static final long LINK = 1;
     /**
      * The maximum number of rounds to run before all peers must be idle. In one round, each peer processes one batch of

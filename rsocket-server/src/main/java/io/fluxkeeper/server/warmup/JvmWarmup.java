@@ -24,7 +24,10 @@ import java.util.function.Function;
  * code while the ensemble waits for a new leader. Runs entirely in memory, and keeps nothing.
  */
 public final class JvmWarmup {
-    /** The writes in each of four rounds. The JVM's first-tier compiler takes a method after 256 calls. */
+    /**
+     * The number of writes in each of the four rounds. The total exceeds the 256 calls after which the JVM first
+     * compiles a method.
+     */
     private static final int WRITES = 70;
 
     private static final int TICKS_MAX = 1_000;

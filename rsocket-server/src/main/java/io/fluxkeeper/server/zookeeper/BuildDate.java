@@ -36,7 +36,7 @@ final class BuildDate {
         }
     }
 
-    /** Jar entries have no time zone; the build writes UTC. */
+    /** Returns the timestamp of the jar entry. Entries carry no time zone, but the build writes them in UTC. */
     private static LocalDateTime ofEntry(JarURLConnection jar) throws IOException {
         try (var opened = jar.getJarFile()) {
             return opened.getEntry(jar.getEntryName()).getTimeLocal();

@@ -58,8 +58,8 @@ final class ConfigZnode implements Disposable {
     private final long number;
 
     /**
-     * The number of attempts so far. It is negated once this peer is registered, so that it matches no attempt's
-     * number, and late replies and retry timers are ignored.
+     * The number of registration attempts so far. The value is negated after a success, so that late replies and retry
+     * timers no longer match it and are ignored.
      */
     private int attempts;
 
@@ -149,7 +149,7 @@ final class ConfigZnode implements Disposable {
             }
         } else if (reply instanceof ServerReply.DataSet) {
             onRegistered();
-        } // Any other reply is retried by the timer.
+        } // After any other reply, the timer starts a new attempt.
     }
 
     private void onRegistered() {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The type of znode that a create request asks for. The opcode and the flags both name a type. ZooKeeper's Java client
- * keeps them consistent, but other clients need not, so conflicts are resolved as ZooKeeper's server does.
+ * keeps them consistent, but other clients may not. Conflicts are resolved in the same way as on a ZooKeeper server.
  *
  * @param ttl in milliseconds; null for none
  */
@@ -27,7 +27,8 @@ record CreateType(CreateMode mode, @Nullable Long ttl) {
     private static final int CONTAINER_FLAGS = 4;
 
     /**
-     * Resolves a single create, where only the opcode makes a container.
+     * Determines the type for a create outside a multi. Only the opcode can request a container here; the container
+     * flag alone creates a persistent znode.
      *
      * @throws RejectedOperationException if the combination is invalid
      */
@@ -41,11 +42,15 @@ record CreateType(CreateMode mode, @Nullable Long ttl) {
         if (opcode != OpCode.CREATE_CONTAINER) {
             return new CreateType(mode, withTtl ? ttl : null);
         }
-        // There are no sequential containers. The name matters more than the deletion, which has no guaranteed time.
+        // A znode cannot be both sequential and a container. Prefer sequential: clients rely on the generated name,
+        // whereas a container is not guaranteed to be deleted at any particular time.
         return new CreateType(mode.isSequential() ? CreateMode.PERSISTENT_SEQUENTIAL : CreateMode.CONTAINER, null);
     }
 
-    /** Resolves a create in a multi, where the flags can also make a container, and decide whether a TTL applies. */
+    /**
+     * Determines the type for a create inside a multi. Here either the opcode or the flags can request a container, and
+     * the flags decide whether the TTL applies.
+     */
     static CreateType inMulti(int opcode, int flags, long ttl) {
         if (flags == CONTAINER_FLAGS) {
             return of(OpCode.CREATE_CONTAINER, flags, ttl);

@@ -8,13 +8,16 @@ import java.util.Arrays;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** The bytes in the data directory and in the journal's. As in ZooKeeper, they are equal if both are one directory. */
+/**
+ * The sizes of the data directory and the journal directory, in bytes. As in ZooKeeper, the sizes are equal if the
+ * directories are the same.
+ */
 record DirectorySizes(long data, long journal) {
 
-    /** Bounds the disk work that unauthenticated clients can cause. */
+    /** How long a measurement is reused. Caching limits the disk work that unauthenticated clients can cause. */
     private static final Duration CACHE_TIME = Duration.ofSeconds(1);
 
-    /** Measures on subscription, off the event loops. */
+    /** Returns a Mono that measures both directories when subscribed to, on a thread that may block. */
     static Mono<DirectorySizes> of(Path data, Path journal) {
         return Mono.fromSupplier(() -> {
                     long dataBytes = bytesIn(data.toFile());
@@ -24,7 +27,10 @@ record DirectorySizes(long data, long journal) {
                 .cache(CACHE_TIME);
     }
 
-    /** Uses {@link File}, for which a file that the peer deletes meanwhile has length 0. */
+    /**
+     * Returns the total size of a file or directory. Uses {@link File}, which reports length 0 instead of throwing if
+     * the peer deletes a file during the scan.
+     */
     private static long bytesIn(File file) {
         File[] children = file.listFiles(child -> !Files.isSymbolicLink(child.toPath()));
         return children == null

@@ -161,13 +161,14 @@ final class EventQueue implements UnsentEvents.Backlog {
         return bytesInFlight < CHUNK_BYTES;
     }
 
-    /** Writes the next response or chunk, and returns how many bytes of this turn it used. */
+    /** Writes the next response or chunk, and returns the number of bytes to count against {@link #TURN_BYTES}. */
     private int writeHead() {
         if (entries.element() instanceof Events events) {
             return writeChunk(events);
         } else if (entries.element() instanceof Streamed streamed) {
             writeStep(streamed);
-            return TURN_BYTES; // the scan takes time even if it writes nothing
+            // Yield after each step of a streamed response, because a step takes time even if it writes nothing.
+            return TURN_BYTES;
         }
         Response response = (Response) entries.remove();
         int bytes = response.frame.readableBytes();

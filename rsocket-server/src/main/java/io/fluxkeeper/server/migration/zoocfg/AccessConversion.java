@@ -31,9 +31,10 @@ record AccessConversion(SourceSettings source, ConvertedConfig target) {
     private List<String> requiredSchemes() {
         List<String> schemes = source.list("enforce.auth.schemes");
         boolean enforced = source.flag("enforce.auth.enabled");
-        if (source.flag("sessionRequireClientSASLAuth")) { // it overrides the other two keys
+        if (source.flag("sessionRequireClientSASLAuth")) { // this key overrides both enforce.auth keys
             schemes = List.of("sasl");
-        } else if (!enforced || schemes.contains("ip")) { // every client has an ip identity
+        } else if (!enforced || schemes.contains("ip")) {
+            // Requiring ip restricts nobody, because every client has an ip identity.
             return List.of();
         }
         if (!schemes.isEmpty() && Set.of("sasl", "x509").containsAll(schemes)) {
@@ -41,7 +42,8 @@ record AccessConversion(SourceSettings source, ConvertedConfig target) {
         } else {
             target.refuse(
                     "enforce.auth.schemes",
-                    "list only sasl and x509; digest cannot be required, since any client can make one up");
+                    "list only sasl and x509; digest cannot be required, since any client can invent a digest"
+                            + " identity");
         }
         return schemes;
     }
@@ -84,7 +86,7 @@ record AccessConversion(SourceSettings source, ConvertedConfig target) {
             } else if (id != null) {
                 target.note(
                         name,
-                        "left out of access.super, where it would be admitted without "
+                        "left out of access.super, because this super user could then connect without "
                                 + String.join(" or ", required));
             }
         });

@@ -13,9 +13,9 @@ import java.util.regex.Matcher;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the keys, comments and refusals of a conversion, and writes the YAML file. */
+/** Collects the keys, comments and errors that a conversion produces, and formats the YAML file. */
 final class ConvertedConfig {
-    /** The text after each key's colon. */
+    /** Each key's value, as the YAML text that follows the colon. */
     private final Map<ConfigKey<?>, String> values = new HashMap<>();
 
     private final List<String> notes = new ArrayList<>();
@@ -30,13 +30,14 @@ final class ConvertedConfig {
         }
     }
 
-    /** Sets a literal value, or refuses it if a peer would. */
+    /** Sets a key to a literal value. Records an error if a peer would reject the value. */
     void set(ConfigKey<?> key, Object value) {
         String text = value.toString();
         if (!accepts(key, text)) {
             refuse(key.name(), "\"" + text + "\" is not allowed; use " + key.allowed());
         }
-        // A peer expands ${NAME} and, at the start of a path segment, $NAME. Only a default value escapes the latter.
+        // Escape text that a peer would expand as a variable. ${NAME} is escaped by doubling the $. $NAME at the start
+        // of a path segment has no escape syntax, so its $ is written as the default value of a variable.
         String escaped = text.replace("${", "$${")
                 .replaceAll("(?<=^|/)\\$(?=[A-Za-z_])", Matcher.quoteReplacement("${DOLLAR_SIGN:$}"));
         boolean plain = text.matches("[\\w/][\\w./,-]*") && !text.equalsIgnoreCase("null");
@@ -48,7 +49,10 @@ final class ConvertedConfig {
         values.put(key, yaml.startsWith("\n") ? yaml : " " + yaml);
     }
 
-    /** Sets a required file. If it is unknown, a conventional path stands in, so that no peer starts without it. */
+    /**
+     * Sets the path of a required file. If the path is unknown, a placeholder is set instead, so that the peer cannot
+     * start without the file.
+     */
     void setFile(ConfigKey<Path> key, @Nullable String path, String source, String standIn) {
         set(key, path == null ? "/etc/fluxkeeper/" + standIn : path);
         if (path == null) {
@@ -58,10 +62,10 @@ final class ConvertedConfig {
         }
     }
 
-    /** Formats a client command for a note, with the TLS options that the keys set so far make necessary. */
+    /** Formats a client command to suggest in a comment. Adds TLS options if the keys set so far require TLS. */
     String command(String arguments) {
         String certificate = isRequired(ConfigKey.TLS_CLIENT_CERTIFICATES) ? " --cert FILE" : "";
-        // The native port listens on loopback, which a certificate rarely names.
+        // --server-name is needed because the native port listens on loopback, which certificates rarely list.
         String tls = isRequired(ConfigKey.TLS_CLIENTS) ? " --ca FILE" + certificate + " --server-name NAME" : "";
         return "`fluxkeeper " + arguments + tls + "`";
     }

@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the members, and finds the one whose configuration this is. */
+/** Converts the {@code server.N} lines, and determines which server this configuration file belongs to. */
 final class EnsembleConversion {
     private final SourceSettings source;
     private final ConvertedConfig target;
@@ -41,7 +41,8 @@ final class EnsembleConversion {
 
     private static @Nullable Integer findId(SourceSettings source, List<ServerLine> servers) throws IOException {
         for (ServerLine server : servers) {
-            if (servers.size() == 1 || ServerLine.isWildcard(server.quorum())) { // only a server's own line can say so
+            if (servers.size() == 1 || ServerLine.isWildcard(server.quorum())) {
+                // A wildcard address identifies this server, because it is valid only in the server's own line.
                 return server.id();
             }
         }
@@ -52,14 +53,17 @@ final class EnsembleConversion {
         return id.matches("\\d{1,9}") ? Integer.valueOf(id) : null;
     }
 
-    /** The client address in this server's line, or null. */
+    /** Returns the client address in this server's {@code server.N} line, or null if there is none. */
     @Nullable HostPort clientAddress() {
-        return ofOwn(server -> Optional.ofNullable(server.clients()), Optional.<HostPort>empty())
+        return ownProperty(server -> Optional.ofNullable(server.clients()), Optional.<HostPort>empty())
                 .orElse(null);
     }
 
-    /** Returns a property of this server. The id need not be known if all servers agree. */
-    private <T> T ofOwn(Function<ServerLine, T> property, T standalone) {
+    /**
+     * Returns a property of this server's {@code server.N} line. If the server's id is unknown, the property must be
+     * the same in all lines.
+     */
+    private <T> T ownProperty(Function<ServerLine, T> property, T standalone) {
         List<T> values = (own == null ? servers : List.of(own))
                 .stream().map(property).distinct().toList();
         if (values.size() > 1) {
@@ -69,7 +73,10 @@ final class EnsembleConversion {
         return values.isEmpty() ? standalone : values.get(0);
     }
 
-    /** Like ZooKeeper, ignores a single server's line unless standalone mode is disabled. */
+    /**
+     * Whether the server needs a peer port. As in ZooKeeper, a single {@code server.N} line is ignored unless
+     * standalone mode is disabled.
+     */
     boolean hasPeerPort() {
         return servers.size()
                 > (source.choice("standaloneEnabled", "true", "false").equals("true") ? 1 : 0);
@@ -78,8 +85,9 @@ final class EnsembleConversion {
     void convert() {
         target.note(
                 "client",
-                "the native port is new, so it listens only on this machine. To use the command line and"
-                        + " the console across peers, protect it like the ZooKeeper ports and set its public address");
+                "ZooKeeper had no equivalent of Fluxkeeper's native port, so this port listens only on this"
+                        + " machine. To use the command line and the console across peers, protect it like the"
+                        + " ZooKeeper ports and set its public address");
         if (!hasPeerPort()) {
             return;
         }
@@ -93,17 +101,18 @@ final class EnsembleConversion {
                         .map(server -> "\n  " + server.id() + ": \"" + member(server) + "\"")
                         .collect(Collectors.joining()));
         if (!servers.stream().allMatch(server -> ServerLine.isLoopback(server.quorum()))) {
-            target.set(ConfigKey.CLIENT, new HostPort(ServerConfig.DEFAULT_CLIENTS.host(), ofOwn(this::nativePort, 0)));
+            target.set(ConfigKey.CLIENT, new HostPort(ServerConfig.DEFAULT_CLIENTS.host(), ownProperty(this::nativePort, 0)));
         }
         if (source.flag("quorumListenOnAllIPs") || (own != null && ServerLine.isWildcard(own.quorum()))) {
             target.set(
                     ConfigKey.PEER,
-                    ServerLine.address(null, ofOwn(server -> server.quorum().port(), 0)));
+                    ServerLine.address(null, ownProperty(server -> server.quorum().port(), 0)));
         }
         for (ServerLine server : servers) {
             if (ServerLine.isWildcard(server.quorum())) {
                 target.note(
-                        "server." + server.id(), "set FLUXKEEPER_HOST to the name by which the other peers reach it");
+                        "server." + server.id(), "set FLUXKEEPER_HOST to the name by which the other peers reach"
+                                + " this server");
             }
             if (server.observer()) {
                 target.note(
@@ -120,7 +129,7 @@ final class EnsembleConversion {
                 + nativePort(server);
     }
 
-    /** Servers that share a host get consecutive ports. */
+    /** Returns the server's port for native clients. Servers that share a host get consecutive ports. */
     private int nativePort(ServerLine server) {
         return ServerConfig.DEFAULT_CLIENTS.port()
                 + (int) servers.stream()

@@ -43,7 +43,8 @@ record PortConversion(SourceSettings source, ConvertedConfig target) {
             target.set(ConfigKey.ZOOKEEPER_SECURE_PORT, secure.port());
             target.set(ConfigKey.ZOOKEEPER_SECURE_ADDRESS, secure.host());
         }
-        // Curator switches to advertised addresses. It must not be sent to one that it did not use before.
+        // Curator switches to any address that is advertised. Turn advertising off if it could send Curator to an
+        // address that it did not use before.
         if (secure != null || ofServerLine == null || !ServerLine.isWildcard(ofServerLine)) {
             target.set(ConfigKey.ZOOKEEPER_ADVERTISED, "off");
         }
@@ -60,7 +61,8 @@ record PortConversion(SourceSettings source, ConvertedConfig target) {
 
     private void words() {
         String key = "4lw.commands.whitelist";
-        Set<String> words = new LinkedHashSet<>(List.of("srvr")); // ZooKeeper always enables it
+        // ZooKeeper always enables srvr
+        Set<String> words = new LinkedHashSet<>(List.of("srvr"));
         if (source.flag("readonlymode.enabled")) {
             words.add("isro");
             target.note("readonlymode.enabled", "not supported; a peer without a quorum disconnects ZooKeeper clients");
@@ -94,7 +96,7 @@ record PortConversion(SourceSettings source, ConvertedConfig target) {
         }
     }
 
-    /** One port replaces both the AdminServer and the Prometheus endpoint. */
+    /** Configures the admin port, which replaces both ZooKeeper's AdminServer and its Prometheus endpoint. */
     private void admin() {
         boolean mentioned = !source.names("admin\\..*").isEmpty();
         boolean enabled = source.choice("admin.enableServer", "true", "false").equals("true");
@@ -114,7 +116,8 @@ record PortConversion(SourceSettings source, ConvertedConfig target) {
             target.note("admin", "off; set it to HOST:PORT for /commands, /metrics and the console");
             return;
         }
-        if (!certified.isEmpty()) { // even on loopback, local users without a certificate could read the metrics
+        if (!certified.isEmpty()) {
+            // Leave the port off: even on loopback, local users without a certificate could read the metrics.
             target.note(
                     String.join(", ", certified),
                     "admin is off, because its probes and /metrics never require a client certificate;"
@@ -127,6 +130,7 @@ record PortConversion(SourceSettings source, ConvertedConfig target) {
                     "admin.forceHttps", "probes and /metrics never require TLS, so admin listens only on this machine");
         }
         target.set(ConfigKey.ADMIN, address);
-        target.note("admin", "port " + address.port() + " serves Prometheus at /metrics, and operators at /commands");
+        target.note("admin", "port " + address.port() + " serves Prometheus metrics at /metrics, and operator"
+                + " commands at /commands");
     }
 }

@@ -3,13 +3,16 @@ package io.fluxkeeper.server.migration.zoocfg;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Explains or refuses the keys that have no conversion. The first matching rule applies. */
+/**
+ * Handles the keys that were not converted. Each key either gets an explanatory comment or fails the conversion,
+ * according to the first rule that matches it.
+ */
 final class RemainingKeys {
     private static final List<KeyRule> RULES = List.of(
             new KeyRule(
                     "group.* weight.* oraclePath",
                     "",
-                    "only majority quorums are supported; remove the key, and make servers without weight"
+                    "only majority quorums are supported; remove the key, and turn zero-weight servers into"
                             + " observers"),
             new KeyRule(
                     "DigestAuthenticationProvider.enabled",
@@ -141,7 +144,8 @@ final class RemainingKeys {
      * A rule for some keys.
      *
      * @param keys names separated by spaces, with {@code *} as a wildcard
-     * @param harmless a regular expression for the values that are not refused; null if the text is only a comment
+     * @param harmless a regular expression for the acceptable values; any other value fails the conversion. If null,
+     *     every value is accepted, and the text is written as a comment
      */
     private record KeyRule(String keys, @Nullable String harmless, String text) {
         boolean matches(String name) {

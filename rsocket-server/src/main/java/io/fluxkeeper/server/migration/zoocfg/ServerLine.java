@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@code server.N} line. Of a server with several addresses, only the first is kept.
+ * A parsed {@code server.N} line. If the line lists several addresses, only the first is kept.
  *
  * @param clients the bind address after the semicolon; null if there is none
  */
@@ -38,7 +38,7 @@ record ServerLine(
                 clients == null ? null : address(line.group("address"), Integer.parseInt(clients)));
     }
 
-    /** A missing host means all addresses, as everywhere in ZooKeeper. */
+    /** Builds an address. As in ZooKeeper, a missing host means all local addresses. */
     static HostPort address(@Nullable String host, int port) {
         return new HostPort(host == null ? ALL_ADDRESSES : host.replaceFirst("^\\[(.*)]$", "$1"), port);
     }

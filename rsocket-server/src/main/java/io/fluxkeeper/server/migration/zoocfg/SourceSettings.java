@@ -31,17 +31,20 @@ final class SourceSettings {
 
     private static final long FILE_BYTES_MAX = 1 << 20;
 
-    /** The scripts that {@code zkServer.sh} sources from the configuration directory, in its order. */
+    /** The scripts that {@code zkServer.sh} sources from the configuration directory, in the order it reads them. */
     private static final List<String> SCRIPTS = List.of("zookeeper-env.sh", "java.env");
 
     private static final Pattern FLAG =
             Pattern.compile("(?<![\\w-])-D([\\w.-]+)=(?:\\\\?([\"'])(.*?)\\\\?\\2|([^\\s\"']*))");
 
-    /** The system properties that affect ZooKeeper although they lack its prefix. */
+    /** The system properties that affect ZooKeeper although they do not start with {@code zookeeper.}. */
     private static final Pattern UNPREFIXED = Pattern.compile(
             "jute\\.maxbuffer|readonlymode\\.enabled|znode\\..*|java\\.security\\..*|jdk\\.tls\\..*|com\\.sun\\.net\\.ssl\\..*");
 
-    /** ZooKeeper ignores these keys as system properties, so they must not open a port here. */
+    /**
+     * The keys that ZooKeeper reads only from the file. The conversion also ignores them as system properties, so that
+     * it opens no port that ZooKeeper kept closed.
+     */
     private static final Pattern FILE_ONLY =
             Pattern.compile("(secureC|c)lientPort(Address)?|server\\.\\d+|portUnification"
                     + "|quorumListenOnAllIPs|metricsProvider\\..*|maxClientCnxns|tickTime|m..SessionTimeout");
@@ -98,7 +101,8 @@ final class SourceSettings {
         Properties properties = new Properties();
         properties.load(new StringReader(read(file)));
         for (String name : properties.stringPropertyNames()) {
-            // A key with a stray character, such as a no-break space, could be a restriction that would be lost.
+            // Reject stray characters, such as a no-break space. The key would not be recognized, and an access
+            // restriction could be lost.
             if (!name.trim().matches("\\p{Graph}*")) {
                 throw new IOException(file + ": the key \"" + name + "\" has an invisible or non-ASCII character");
             }
@@ -153,7 +157,7 @@ final class SourceSettings {
         return Objects.requireNonNullElse(text(name), absent);
     }
 
-    /** Returns one of the choices, of which the first is the default. */
+    /** Returns the key's value, which must be one of the choices. The first choice is the default. */
     String choice(String name, String... choices) {
         String value = text(name, choices[0]);
         return Stream.of(choices)
@@ -166,7 +170,9 @@ final class SourceSettings {
         return choice(name, "false", "true").equals("true");
     }
 
-    /** Returns {@code absent} also for -1, which selects the default in ZooKeeper. */
+    /**
+     * Returns the key's number, or {@code absent} if the key is missing or -1. In ZooKeeper, -1 selects the default.
+     */
     int number(String name, int absent) {
         String value = text(name, "-1");
         try {

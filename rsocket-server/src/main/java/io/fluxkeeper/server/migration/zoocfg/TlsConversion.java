@@ -25,8 +25,8 @@ record TlsConversion(SourceSettings source, ConvertedConfig target) {
         if (onlyOld) {
             target.set(ConfigKey.ZOOKEEPER_TLS_PROTOCOLS, "TLSv1.2");
         }
-        supportedOf("ssl.enabledProtocols", ConfigKey.ZOOKEEPER_TLS_PROTOCOLS);
-        supportedOf("ssl.ciphersuites", ConfigKey.ZOOKEEPER_CIPHER_SUITES);
+        convertSupportedItems("ssl.enabledProtocols", ConfigKey.ZOOKEEPER_TLS_PROTOCOLS);
+        convertSupportedItems("ssl.ciphersuites", ConfigKey.ZOOKEEPER_CIPHER_SUITES);
         refuseCustomChecks("ssl.");
         if (source.flag("ssl.clientHostnameVerification")) {
             target.refuse(
@@ -58,7 +58,8 @@ record TlsConversion(SourceSettings source, ConvertedConfig target) {
         refuseCustomChecks("ssl.quorum.");
         target.note(
                 "tls.peers",
-                "each peer's certificate must have its host in ensemble as a subject alternative name"
+                "each peer's certificate must list that peer's host (from the ensemble key) as a subject"
+                        + " alternative name"
                         + (sasl
                                 ? ". It replaces the SASL credential: anyone who can get such a certificate can join"
                                 : ""));
@@ -83,8 +84,8 @@ record TlsConversion(SourceSettings source, ConvertedConfig target) {
         }
     }
 
-    /** Converts a list without its unsupported items. */
-    private void supportedOf(String name, ConfigKey<List<String>> key) {
+    /** Converts a list setting, and replaces each unsupported item with an explanatory comment. */
+    private void convertSupportedItems(String name, ConfigKey<List<String>> key) {
         List<String> all = source.list(name);
         List<String> supported =
                 all.stream().filter(item -> ConvertedConfig.accepts(key, item)).toList();
@@ -102,7 +103,8 @@ record TlsConversion(SourceSettings source, ConvertedConfig target) {
         for (String name : List.of(prefix + "crl", prefix + "ocsp", "com.sun.net.ssl.checkRevocation")) {
             if (source.flag(name)) {
                 target.refuse(
-                        name, "revoked certificates would be accepted; change to a CA without any, and remove the key");
+                        name, "revocation is not checked, so revoked certificates would be accepted; change to a CA"
+                                + " that has revoked no certificates, and remove the key");
             }
         }
         if (source.text(prefix + "context.supplier.class") != null) {

@@ -20,8 +20,8 @@ public final class ZooCfg {
             names = "-D",
             paramLabel = "NAME=VALUE",
             mapFallbackValue = "",
-            description = "With a zoo.cfg: a system property of the ZooKeeper server."
-                    + " Those in java.env and zookeeper-env.sh beside the file are read too.")
+            description = "With a zoo.cfg: a system property of the ZooKeeper server. Properties are also read from"
+                    + " java.env and zookeeper-env.sh in the same directory.")
     private Map<String, String> systemProperties = new LinkedHashMap<>();
 
     @Option(
@@ -61,7 +61,7 @@ public final class ZooCfg {
             target.note("dataLogDir", "to keep the journal on its own disk, set journal.directory");
         }
         TlsConversion tls = new TlsConversion(source, target);
-        tls.convertClients(); // first, because the suggested commands depend on it
+        tls.convertClients(); // must run first: the commands suggested in later notes need the TLS settings
         EnsembleConversion ensemble = new EnsembleConversion(source, target, id);
         ensemble.convert();
         new PortConversion(source, target).convert(ensemble.clientAddress());
@@ -75,7 +75,10 @@ public final class ZooCfg {
         return target.lines();
     }
 
-    /** Session timeouts are ensemble settings, so they cannot go into a peer's configuration file. */
+    /**
+     * Adds a comment with the command that sets the session timeouts. They are ensemble settings, so they cannot go
+     * into a peer's configuration file.
+     */
     private static void sessions(SourceSettings source, ConvertedConfig target) {
         int tick = source.number("tickTime", TICK_DEFAULT);
         if (tick == 0 || tick > Integer.MAX_VALUE / SESSION_TICKS_MAX) {
