@@ -29,7 +29,10 @@ public record PeerId(@JsonValue int value) implements Comparable<PeerId> {
         return Integer.toString(value);
     }
 
-    /** Written out, because the generated method is slow until it is fully compiled, and every write calls it. */
+    /**
+     * Implemented explicitly for speed: every write calls this method, and a record's generated {@code equals} is slow
+     * until the JIT has fully compiled it.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof PeerId that && value == that.value;

@@ -2,7 +2,7 @@ package io.fluxkeeper.core;
 
 /**
  * Versions of the rules for executing transactions, and of the log and storage formats. The active version is part of
- * the replicated state and is raised only by a transaction. Until then, a newer release writes only what an older one
+ * the replicated state and is raised only by a transaction. Until the version is raised, a newer release writes only what an older one
  * can read ({@code core/docs/internals/formats.md}).
  */
 public final class SemanticsVersion {
@@ -16,7 +16,7 @@ public final class SemanticsVersion {
     public static final int CONTAINERS = 3;
 
     /**
-     * From this version on, transaction timestamps jump back to the leader's clock if they have run far ahead of that
+     * From this version on, if transaction timestamps have run far ahead of the leader's clock, they are reset to that
      * clock. In earlier versions, timestamps never decrease.
      */
     public static final int TIME_FOLLOWS_CLOCK = 4;
@@ -67,8 +67,8 @@ public final class SemanticsVersion {
     public static final int REPLY_EVICTION = 6;
 
     /**
-     * Peers can repair each other's damaged data by sending blobs, state rows and log entries. This requires only a
-     * release that supports this version; the ensemble does not have to activate the version.
+     * Adds repair, in which peers send blobs, state rows and log entries to a peer with damaged data. Repair works as
+     * soon as the peers' releases support this version, even if the ensemble has not activated the version.
      */
     public static final int REPAIR = 6;
 
@@ -91,12 +91,12 @@ public final class SemanticsVersion {
     public static final int ADDRESS_ANNOUNCEMENTS = 6;
 
     /**
-     * From this version on, an expected version may be below -1. A znode imported from ZooKeeper has such a version if
-     * its counter overflowed there.
+     * From this version on, the znode version that a request expects may be below -1. A znode imported from ZooKeeper
+     * has a negative version if its version counter overflowed in ZooKeeper.
      */
     public static final int NEGATIVE_VERSIONS = 6;
 
-    /** The name of the setting that holds the active version. It can only be raised. */
+    /** The name of the setting that holds the active version. The version can only be raised. */
     public static final String SETTING = "semanticsVersion";
 
     private SemanticsVersion() {}

@@ -22,7 +22,7 @@ public record Zxid(@JsonValue long value) implements Comparable<Zxid> {
     /** The highest possible epoch. */
     public static final long EPOCH_MAX = (1L << 23) - 1;
 
-    /** Before the first transaction of the first epoch. */
+    /** The zxid that comes before every transaction. */
     public static final Zxid ZERO = new Zxid(0);
 
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
@@ -84,13 +84,16 @@ public record Zxid(@JsonValue long value) implements Comparable<Zxid> {
         return Long.compare(value, other.value);
     }
 
-    /** {@code epoch:counter}, as in {@code 4:17}. */
+    /** Formats the zxid as {@code epoch:counter}, for example {@code 4:17}. */
     @Override
     public String toString() {
         return epoch() + ":" + counter();
     }
 
-    /** Written out, because the generated method is slow until it is fully compiled, and every write calls it. */
+    /**
+     * Implemented explicitly for speed: every write calls this method, and a record's generated {@code equals} is slow
+     * until the JIT has fully compiled it.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof Zxid that && value == that.value;

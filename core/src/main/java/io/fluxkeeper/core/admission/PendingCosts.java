@@ -2,7 +2,7 @@ package io.fluxkeeper.core.admission;
 
 import io.fluxkeeper.core.admission.Verdict.Cost;
 
-/** The sum of the costs of this peer's writes that are admitted and not yet answered. */
+/** The total cost of the pending writes, which this peer has admitted but not yet answered. */
 final class PendingCosts {
     long treeBytes;
     long excessBytes;
@@ -10,8 +10,8 @@ final class PendingCosts {
     long replyBytes;
 
     /**
-     * The highest heap cost per ephemeral child ({@link Cost#perEphemeralChild}) among admitted writes. The value does
-     * not drop when one write is answered; it is reset to 0 once no pending write has such a cost.
+     * The highest {@link Cost#perEphemeralChild} among admitted writes. This maximum is not recomputed when a write is
+     * answered. It is reset to 0 only when no pending write has a nonzero value.
      */
     long perEphemeralChild;
 

@@ -18,8 +18,9 @@ final class SessionBudget {
     static final int SESSION_BYTES = 1_536;
 
     /**
-     * The last 1/16 of the session slots is closed to any client address that already holds half of all slots. A limit
-     * per connection is not enough: sessions outlive their connections, so a client could reconnect and open more.
+     * Reserves the last 1/16 of the session slots: a client address that already holds half of all slots cannot use
+     * them. A limit per connection is not enough, because sessions outlive their connections, so a client could
+     * reconnect and open more.
      */
     private static final int ADDRESS_RESERVE_DIVISOR = 16;
 
@@ -29,7 +30,10 @@ final class SessionBudget {
     private final Map<Long, Integer> openingByConnection = new HashMap<>();
     private int opening;
 
-    /** The client address of each live session that was opened at this peer since it started. */
+    /**
+     * Maps each live session to its client's address. Covers only the sessions opened or attached at this peer since
+     * the peer started.
+     */
     private final Map<SessionId, String> addresses = new HashMap<>();
 
     private final Map<String, Integer> countByAddress = new HashMap<>();

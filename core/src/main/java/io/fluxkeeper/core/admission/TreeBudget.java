@@ -24,14 +24,14 @@ final class TreeBudget {
     }
 
     /**
-     * This peer's pending writes may always add this many bytes if the tree has room for them, even if the peer's share
-     * of the free space is smaller.
+     * A lower bound for this peer's share of the tree's free space. Pending writes of up to this total size are
+     * admitted whenever the tree has room for them.
      */
     private static final long PENDING_BYTES_MIN = 64 << 10;
 
     /**
-     * The most bytes that one write may take from the reserve. The same limit applies to the total that one connection
-     * takes, but ephemeral znodes do not count toward that total.
+     * The maximum number of bytes that one write may take from the reserve. It also limits the total that one
+     * connection may take, not counting ephemeral znodes.
      */
     private static final long DRAW_BYTES_MAX = 8 << 10;
 
@@ -105,7 +105,8 @@ final class TreeBudget {
     }
 
     /**
-     * Always allow membership changes, and an operator's changes to ACLs, quotas and users, even when the tree is full.
+     * Whether the write is allowed even when the tree is full. That is true of membership changes, and of an operator's
+     * changes to ACLs, quotas and users.
      */
     static boolean isAlwaysAllowed(TreeGrowth growth, boolean operator) {
         return growth.parts().stream()

@@ -18,7 +18,7 @@ final class UnevictedReplies {
     private static final int RESULT_BYTES = 80;
     private static final int PREVIOUS_VALUE_BYTES = 600;
 
-    /** An error reply contains the path once as a field and up to twice in its message. */
+    /** The maximum number of times that an error reply contains the path: once as a field and twice in the message. */
     private static final int PATHS_IN_REFUSAL = 3;
 
     private final long bytesMax;

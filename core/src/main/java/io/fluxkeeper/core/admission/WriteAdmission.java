@@ -29,8 +29,7 @@ public final class WriteAdmission {
         List<SessionId> sessionsOf(long connection);
 
         /**
-         * Reports a rejection that an operator should know about. Called for every such rejection, without rate
-         * limiting.
+         * Reports a rejection that an operator should know about. The caller does not rate-limit these reports.
          */
         void limitReached(String limit, String message);
     }
@@ -181,7 +180,7 @@ public final class WriteAdmission {
         account(connection, cost, -1);
     }
 
-    @SuppressWarnings("ReferenceEquality") // NEW_SESSION is a marker
+    @SuppressWarnings("ReferenceEquality") // NEW_SESSION differs from NONE only by identity
     private void account(long connection, Cost cost, int sign) {
         pending.add(cost, sign);
         if (cost == Cost.NEW_SESSION) {
@@ -191,7 +190,7 @@ public final class WriteAdmission {
         }
     }
 
-    /** A client of this peer has opened or attached the session. */
+    /** Records that a client of this peer has opened or reattached the session. */
     public void sessionAttached(SessionId session, long connection, List<Identity> identities) {
         sessions.opened(session, new Writer(connection, identities).address());
     }

@@ -1,6 +1,7 @@
 /**
- * Admission control for the replicated state. The peer that a client is connected to estimates what a write will cost
- * before the write is logged, so these limits are not part of the semantics version and may differ between peers.
+ * Admission control for the replicated state. Before a write is logged, the peer that received it estimates its cost
+ * and may reject it. Because these checks precede replication, the limits are not part of the semantics version and may
+ * differ between peers.
  */
 @NullMarked
 package io.fluxkeeper.core.admission;

@@ -14,12 +14,11 @@ public final class BackupWriter {
     static final int MAGIC = 0x464b424b;
     static final int FORMAT = 1;
 
-    /** Written instead of a chunk length to start the trailer. */
+    /** Marks the start of the trailer. This value appears where the next chunk's length would be. */
     static final int END = 0;
 
     /**
-     * The maximum size of a chunk. A chunk must be able to hold any single row, and a row that stores a change log
-     * block can be this large.
+     * The maximum size of a chunk. A row is never split across chunks, and a single change log row can be this large.
      */
     static final int CHUNK_BYTES_MAX = 128 << 20;
 

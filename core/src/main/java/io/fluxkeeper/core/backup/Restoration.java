@@ -43,7 +43,7 @@ import java.util.TreeSet;
  */
 public final class Restoration {
     /**
-     * The lowest journal format that a restore writes. Older releases cannot open this format, which is intended: they
+     * The lowest journal format that a restore writes. This format deliberately locks out older releases, because they
      * would let peers with empty data directories elect a leader that lacks the backup.
      */
     private static final int FORMAT_MIN = 6;
@@ -54,12 +54,18 @@ public final class Restoration {
      */
     private static final Transaction.Origin ORIGIN = new Transaction.Origin(new PeerId(1), 0, 0);
 
-    /** The Multi-Paxos ballot to use. No other proposer exists in this ensemble yet. */
+    /**
+     * The Multi-Paxos ballot of the entries that a restore writes. It cannot conflict with another ballot, because the
+     * new ensemble has no proposer yet.
+     */
     private static final long FIRST_BALLOT = 1L << Byte.SIZE;
 
     private static final int BATCH_RECORDS_MAX = 1_000;
 
-    /** A file system may create this entry in its mount point. */
+    /**
+     * A directory that file systems create at their mount point. A data directory that contains only this entry counts
+     * as empty.
+     */
     private static final String LOST_AND_FOUND = "lost+found";
 
     private final FileSystemPort files;
@@ -129,7 +135,10 @@ public final class Restoration {
         }
     }
 
-    /** Verifies the whole backup, and returns its state with only an excerpt of the tree. */
+    /**
+     * Verifies the whole backup and returns its state. To save memory, most of the tree is left out of the returned
+     * state.
+     */
     public static StateMachine load(Source backup) throws IOException {
         // Keep only the member list, so that a restore needs no heap for the tree.
         StateMachine.Loader loader =

@@ -32,28 +32,31 @@ public interface AtomicBroadcast {
     boolean hasDiskSpace();
 
     /**
-     * Like {@link #hasDiskSpace}, but with the lower threshold that applies to deletes. A delete needs only half of the
-     * free disk space that other writes need.
+     * Like {@link #hasDiskSpace}, but for deletes. The free-space threshold for deletes is half of the threshold for
+     * other writes.
      */
     default boolean hasDiskReserve() {
         return hasDiskSpace();
     }
 
-    /**
-     * Tells consensus whether the replica is currently waiting for the state store, which has fallen too far behind the
-     * log.
-     */
+    /** Tells consensus whether the state store lags so far behind the log that the replica has to wait for it. */
     default void storeBehind(boolean behind) {}
 
-    /** Refines the result of comparing a snapshot with the local state, using the ensemble's history. */
+    /**
+     * Decides whether a received snapshot contains all changes of the local state. A {@code CONSISTENT} result is
+     * upgraded to {@code GOES_ON} if the ensemble cannot have lost committed changes; other results are returned
+     * unchanged.
+     *
+     * @param compared the result of comparing the snapshot with the local state
+     */
     default Lineage resolve(Lineage compared) {
         return compared;
     }
 
     /**
-     * Whether the leader can accept more writes without outrunning a snapshot transfer. The leader retains all new log
-     * entries during a transfer, and that part of the log has a size limit. If this returns false, the caller should
-     * delay client writes; {@link #propose} does not check this.
+     * Whether the running snapshot transfers leave room for more writes. During a transfer, the leader must retain all
+     * new log entries, and the retained log has a size limit. If this returns false, the caller should delay client
+     * writes; {@link #propose} does not check this.
      */
     boolean transfersAllowWrites();
 
@@ -72,7 +75,7 @@ public interface AtomicBroadcast {
 
     Effect.Status status();
 
-    /** On a leader, the serving followers, each with whether it is entitled to vote. */
+    /** Maps each serving follower to whether it may vote. Empty if this peer is not the leader. */
     default Map<PeerId, Boolean> servingFollowers() {
         return Map.of();
     }
@@ -115,8 +118,7 @@ public interface AtomicBroadcast {
     Zxid lastCommitted();
 
     /**
-     * The most recent tick at which this leader is known to have had contact with a quorum: every peer of some quorum
-     * (counting the leader) was heard from at or after that tick. Returns -1 if this peer is not leading. Ticks count
+     * The tick of this leader's last contact with a quorum. Since that tick, the leader has heard from enough followers to form a quorum with them. Returns -1 if this peer is not leading. Ticks count
      * from construction. Session expiry uses this value, so that an isolated leader expires no sessions.
      */
     long quorumHeardTick();

@@ -8,12 +8,12 @@ import io.fluxkeeper.core.consensus.membership.JointConfig;
 import io.fluxkeeper.core.consensus.membership.Lineage;
 import org.jspecify.annotations.Nullable;
 
-/** An action that the consensus state machine asks its host to perform. The host must preserve their order. */
+/** An action that the consensus state machine asks its host to perform. The host must perform effects in the order in which they were emitted. */
 public sealed interface Effect {
     /** Calls the handler's method for this kind of effect. */
     void handledBy(Handler handler);
 
-    /** A visitor, so that a new kind of effect does not compile until every host handles it. */
+    /** A visitor for effects. Adding a kind of effect causes a compile error in every host that does not handle it. */
     interface Handler extends TransferHandler {
         void onPersist(Persist effect);
 
@@ -87,7 +87,7 @@ public sealed interface Effect {
          */
         DURABLE,
         /**
-         * Immediately, but never ahead of an earlier message in the same {@link PeerMessage.Lane}. Only for messages
+         * The host sends the message immediately, but never ahead of an earlier message in the same {@link PeerMessage.Lane}. Use this only for messages
          * that make no claim about this peer's disk: proposals, commits, a leader's synchronization messages, pings,
          * forwarded requests, and votes based on durable state.
          */
@@ -145,7 +145,7 @@ public sealed interface Effect {
         }
     }
 
-    /** Deletes a downloaded snapshot, because its synchronization was aborted. */
+    /** Deletes a downloaded snapshot, because the synchronization that requested it was aborted. */
     record DiscardSnapshot(long transfer, String file) implements SnapshotStep {
         @Override
         public void handledBy(TransferHandler handler) {
@@ -191,7 +191,7 @@ public sealed interface Effect {
     /**
      * This peer has synchronized with its leader. Informational only.
      *
-     * @param begin where the received entries start: after this peer's last entry (DIFF), the truncation point (TRUNC)
+     * @param begin the position that the received entries follow: this peer's previous last entry (DIFF), the truncation point (TRUNC)
      *     or the snapshot's position (SNAP)
      * @param entryCount the number of entries received after {@code begin}
      */
@@ -228,7 +228,10 @@ public sealed interface Effect {
         }
     }
 
-    /** The leader transfer is over: this peer has stepped down, was not the leader, or is the only peer. */
+    /**
+     * A leader transfer request has finished. Either this peer has stepped down, or no transfer was possible because
+     * this peer was not the leader or is the only peer.
+     */
     record LeaderTransferDone() implements Effect {
         @Override
         public void handledBy(Handler handler) {
@@ -244,7 +247,7 @@ public sealed interface Effect {
      * @param serving whether the peer is part of an established quorum, so that it accepts proposals (leader) or
      *     forwards writes (follower)
      * @param note a message for the operator; null if there is none
-     * @param stalled whether the peer is not serving because its disk hangs, so clients should not wait for an election
+     * @param stalled whether the peer is not serving because its disk is stalled. In that case, clients should not wait at this peer for an election to finish
      */
     record Status(
             Role role,

@@ -15,7 +15,7 @@ public sealed interface Input {
     /** Calls the handler's method for this kind of input. */
     void handledBy(Handler handler);
 
-    /** A visitor, so that a new kind of input does not compile until it is handled. */
+    /** A visitor for inputs. Adding a kind of input causes a compile error in every visitor that does not handle it. */
     interface Handler {
         void onTick();
 
@@ -95,9 +95,10 @@ public sealed interface Input {
     }
 
     /**
-     * Another peer rejected the connection, because it is connected to a second process with this peer's id.
+     * Peer {@code by} rejected this peer's connection, because another process with this peer's id is already connected
+     * there.
      *
-     * @param why that peer's explanation
+     * @param why the rejecting peer's explanation
      */
     record DuplicateId(PeerId by, String why) implements Input {
         @Override
@@ -189,8 +190,8 @@ public sealed interface Input {
     }
 
     /**
-     * The replica has begun or finished loading a snapshot's tree. Meanwhile it cannot serve, and reports no journal
-     * batch as durable.
+     * The replica has started ({@code active} is true) or finished loading a snapshot's tree. While it is loading, the
+     * replica cannot serve and does not report journal batches as durable.
      */
     record SnapshotLoading(boolean active) implements Input {
         @Override

@@ -5,7 +5,10 @@ import io.fluxkeeper.core.Zxid;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The leader's role, as the replica uses it. {@link AtomicBroadcast} documents the methods. */
+/**
+ * The operations that the replica can call while this peer is the leader. {@link AtomicBroadcast} documents the
+ * methods.
+ */
 public interface Leadership extends PeerRole {
     AtomicBroadcast.Availability availability();
 
@@ -13,14 +16,17 @@ public interface Leadership extends PeerRole {
 
     boolean hasDiskReserve();
 
-    /** Returns null if the epoch has run out of zxids, in which case this peer steps down. */
+    /**
+     * Appends the payload to the log and returns its zxid. If the epoch has run out of zxids, steps down and returns
+     * null.
+     */
     @Nullable Zxid propose(byte[] payload);
 
     void requestReadIndex(long token);
 
     long quorumHeardAt();
 
-    /** On a leader, the serving followers, each with whether it is entitled to vote. */
+    /** Maps each serving follower to whether it may vote. */
     Map<PeerId, Boolean> servingFollowers();
 
     /** Starts a leader transfer to the given peer (null for any), unless one is already in progress. */

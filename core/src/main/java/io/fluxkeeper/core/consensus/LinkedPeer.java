@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * other peers, and the sink for its effects.
  */
 public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Callbacks {
-    /** Rejects effects that are emitted outside a step. */
+    /** A placeholder that throws if an effect is emitted while no input is being handled. */
     protected static final Effects NO_EFFECTS = new NoEffects();
 
     public final Ensemble ensemble;
@@ -46,7 +46,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     private boolean serves;
 
     /** The connected peers that support {@link MembershipState}. */
-    private final TreeSet<PeerId> greeted = new TreeSet<>();
+    private final TreeSet<PeerId> membershipStatePeers = new TreeSet<>();
 
     /**
      * The voting configuration last reported to the host. It starts as the configuration recovered from disk, so that
@@ -60,7 +60,10 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     /** The journal batch that holds the latest {@link PersistedMembership}. */
     private long membershipBatch = -1;
 
-    /** Whether this peer, the only voter, has stopped serving because another ensemble lists it as a member. */
+    /**
+     * Whether this peer has stopped serving to avoid a split brain. This happens if it is the only voter of its
+     * ensemble and another ensemble also lists it as a member.
+     */
     private boolean suspended;
 
     private Effects effects = NO_EFFECTS;
@@ -101,7 +104,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
 
     public abstract BroadcastLog log();
 
-    /** Starts a step, whose effects go to {@code stepEffects}. */
+    /** Starts a step (the handling of one input or call). The step's effects go to {@code stepEffects}. */
     final void begin(Effects stepEffects) {
         effects = stepEffects;
         log().begin(stepEffects, now);
@@ -122,7 +125,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         snapshotProgressAt = now;
     }
 
-    /** The ticks since {@code start} or the last progress of a snapshot transfer, whichever is later. */
+    /** The number of ticks since a snapshot transfer last made progress. Ticks before {@code start} are not counted. */
     public final long ticksWithoutSnapshotProgress(long start) {
         return now - Math.max(start, snapshotProgressAt);
     }
@@ -136,7 +139,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         return diskSpace != DiskSpaceLevel.PLENTY;
     }
 
-    /** An error message if the disk is too full to replicate a leader; otherwise null. */
+    /** Returns an error message if the disk is too full to store the leader's entries; otherwise null. */
     public final @Nullable String diskFullError() {
         return diskSpace == DiskSpaceLevel.NONE
                 ? "this peer's disk is too full to store data from the leader. Free up disk space"
@@ -182,7 +185,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         duplicateIdGuard.linkedWith(peer);
         ensemble.foreign().linked(peer);
         if (up.sendsMembershipState()) {
-            greeted.add(peer);
+            membershipStatePeers.add(peer);
             sendMembershipState(peer);
         }
         sendMembershipStatus(peer);
@@ -190,7 +193,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
 
     public final void linkDown(PeerId peer) {
         links.remove(peer);
-        greeted.remove(peer);
+        membershipStatePeers.remove(peer);
         voterTracker.linkDown(peer);
     }
 
@@ -206,9 +209,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     }
 
     /**
-     * Whether this peer must not lead, because it lacks the backup that its ensemble was bootstrapped from. An election
-     * alone does not rule out such a leader: peers that bootstrap with an empty data directory may vote immediately,
-     * and they may form a majority. After the first membership change, this method returns false, because by then a
+     * Whether this peer must not lead, because it lacks the backup that its ensemble was bootstrapped from. Without this check, such a peer could win an election, because peers that bootstrap with an empty data directory vote immediately and may form a majority. After the first membership change, this method returns false, because by then a
      * majority has the backup or the operator has accepted its loss.
      */
     protected final boolean lacksInitialState() {
@@ -232,8 +233,9 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
     }
 
     private void sendMembershipState(PeerId peer) {
-        // A peer that holds a restored backup reports an empty log. The backup is not part of the receiver's history,
-        // so if the receiver runs with --accept-loss, it must not pick this peer as the one with the newest data.
+        // A peer that holds a restored backup reports an empty log, because the backup is not part of the receiver's
+        // history. Otherwise a receiver that runs with --accept-loss could pick this peer as the one with the newest
+        // data.
         LogPosition position = bootstrap.holdsBackup() ? new LogPosition(0, Zxid.ZERO) : position();
         MembershipState state =
                 voterTracker.stateFor(peer, bootstrap.isVoter(), promised(), serves, position, recovery.isAccepted());
@@ -242,17 +244,17 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
 
     /** Sends this peer's current promise and configuration to all peers that support {@link MembershipState}. */
     final void broadcastMembershipState() {
-        greeted.forEach(this::sendMembershipState);
+        membershipStatePeers.forEach(this::sendMembershipState);
     }
 
     /** Whether this peer may follow {@code other}; null until {@code other} has sent its configuration. */
     public final @Nullable Boolean mayLead(PeerId other) {
-        return greeted.contains(other) ? voterTracker.mayLead(other) : Boolean.TRUE;
+        return membershipStatePeers.contains(other) ? voterTracker.mayLead(other) : Boolean.TRUE;
     }
 
     /** Whether every connected peer supports {@link MembershipState}, which membership changes require. */
     public final boolean allSupportMembershipChange() {
-        return greeted.containsAll(linked());
+        return membershipStatePeers.containsAll(linked());
     }
 
     final void greeted(PeerId from, MembershipState state) {
@@ -371,7 +373,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         startElection(why);
     }
 
-    /** Does nothing if the peer is not connected. */
+    /** Sends the message, or does nothing if the receiver is not connected. */
     protected final void send(PeerId to, PeerMessage message, Effect.When when) {
         long link = linkTo(to);
         if (link != 0) {
@@ -393,8 +395,9 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
 
     @Override
     public final void recordMembership(MembershipMark mark) {
-        // A peer that already has a voting configuration is regaining its vote, not bootstrapping. So is a former
-        // learner, which may lack a configuration because peers of early releases do not send one.
+        // Distinguish regaining a vote from bootstrapping. This peer regains its vote if it already has a voting
+        // configuration or was a learner. Both checks are needed: a learner may have no configuration, because peers of
+        // early releases do not send one.
         boolean regained = mark.membership() == Membership.FOUNDED && (wasLearner || voterTracker.members() != null);
         wasLearner = mark.membership() == Membership.LEARNER;
         write(mark);

@@ -66,10 +66,11 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     protected abstract long epoch();
 
     /**
-     * Tests the epoch or ballot in which a configuration was proposed. Returns true if that number shows that this peer
-     * cannot have missed an unsafe recovery before the proposal. There are two such cases. First, the epoch (or ballot
-     * round) is below 1,000: an unsafe recovery would have raised it by at least 1,000. Second, this peer has itself
-     * accepted entries from a leader with the same or a higher epoch or ballot.
+     * Whether this peer can rule out that it missed an unsafe recovery before the given epoch or ballot. It can in two
+     * cases. First, the epoch (or ballot round) is below 1,000, whereas an unsafe recovery adds at least 1,000. Second,
+     * this peer has itself accepted entries from a leader with the same or a higher epoch or ballot.
+     *
+     * @param leadership the epoch or ballot in which a configuration was proposed
      */
     protected abstract boolean precedesAnyLoss(long leadership);
 
@@ -235,8 +236,9 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
     public final Effect.Status status() {
         R present = current();
         PeerId leader = present.leader();
-        // A leader with a stalled disk steps down, so it does not report the stall here. The only peer of an ensemble
-        // keeps serving despite a stall, because its clients have no other peer to use.
+        // A disk stall normally stops this peer from serving, with two exceptions. A leader steps down instead of
+        // reporting the stall here. A single-peer ensemble keeps serving, because its clients have no other peer to
+        // use.
         boolean loading = health.isLoadingSnapshot();
         String stall = present.role() == Role.LEADING && !loading ? null : health.stallReason();
         boolean stalled = loading || stall != null && !peer.ensemble.others().isEmpty();
@@ -277,7 +279,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
         if (!status.equals(lastStatus)) {
             lastStatus = status;
             peer.emit(new Effect.StatusChanged(status));
-            peer.setServing(current().isServing()); // ignores a disk stall: the follower still has a leader
+            peer.setServing(current().isServing()); // a follower with a stalled disk still counts as serving here
         }
     }
 

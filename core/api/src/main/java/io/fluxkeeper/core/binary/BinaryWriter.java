@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /** Appends values to a growing byte array, for {@link BinaryReader} to read. Not thread-safe. */
 public final class BinaryWriter {
     /**
-     * The most spare bytes to add when the array grows for a large value. Without spare bytes, the small fields written
-     * after the value would make the large array double in size.
+     * The maximum spare capacity to add when the array grows for a large value. Without spare capacity, writing even a
+     * small field after the value would double the large array.
      */
     private static final int HEADROOM_BYTES_MAX = 4 << 10;
 

@@ -4,8 +4,7 @@ import java.lang.ref.SoftReference;
 import java.util.ArrayDeque;
 
 /**
- * A pool of large byte arrays. Reusing arrays helps a generational collector, which would repeatedly copy arrays that
- * live for a few seconds and then promote them to the old generation.
+ * A pool of large byte arrays. Without reuse, a generational garbage collector would copy each array several times during its few seconds of life, and then promote it to the old generation.
  *
  * <p>The pool never holds more arrays than were in use at once. It holds them through a soft reference, so the
  * collector can free them under memory pressure. Not thread-safe.

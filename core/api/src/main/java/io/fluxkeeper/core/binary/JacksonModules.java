@@ -7,15 +7,16 @@ import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the Jackson modules on the class path. The search reads files, so a client does it in advance: the first value
- * is usually converted on an event loop. Creating the modules and the mapper can wait, and most commands never need it.
+ * Finds the Jackson modules on the class path. The search blocks on file I/O, so a client runs it in advance. Otherwise
+ * it would run during the first JSON conversion, which usually happens on an event loop. This class does not
+ * instantiate the modules or the mapper, because most commands never use them.
  */
 public final class JacksonModules {
     private static volatile @Nullable List<ServiceLoader.Provider<Module>> found;
 
     private JacksonModules() {}
 
-    /** Blocks only the first time. */
+    /** Returns the module providers. The first call blocks while it searches; later calls return the cached result. */
     public static List<ServiceLoader.Provider<Module>> find() {
         List<ServiceLoader.Provider<Module>> providers = found;
         if (providers == null) {
@@ -29,7 +30,8 @@ public final class JacksonModules {
         try {
             return ServiceLoader.load(Module.class).stream().toList();
         } catch (ServiceConfigurationError foreignModule) {
-            // The thread's context class loader has a different copy of Jackson, as the host of a plugin may.
+            // The thread's context class loader has a different copy of Jackson, which can happen when this code runs
+            // in a plugin. Search this class's own loader instead.
             return ServiceLoader.load(Module.class, JacksonModules.class.getClassLoader()).stream()
                     .toList();
         }

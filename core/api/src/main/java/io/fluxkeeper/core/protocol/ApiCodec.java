@@ -40,8 +40,8 @@ public final class ApiCodec implements MessageCodec {
     public static final int MESSAGE_BYTES_MAX = 15 << 20;
 
     /**
-     * The largest znode data that fits in one message, even as base64. A client must read larger data in parts, and a
-     * watch stream never includes larger data.
+     * The maximum size of znode data that fits in one message, even as base64. A client must read larger data in parts,
+     * and watch streams omit it.
      */
     public static final int DATA_BYTES_MAX = 11 << 20;
 

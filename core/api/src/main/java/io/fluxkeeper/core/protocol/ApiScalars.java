@@ -175,7 +175,10 @@ final class ApiScalars extends SimpleModule {
         }
     }
 
-    /** Rejects CBOR text in a bytes field: base64 decoding would silently turn "abcd" into three unintended bytes. */
+    /**
+     * Reads a bytes field: base64 text in JSON, or a byte string in CBOR. In CBOR, text is rejected, because decoding
+     * it as base64 would silently turn "abcd" into three unintended bytes.
+     */
     private static final class BytesReader extends StdScalarDeserializer<byte[]> {
         private static final long serialVersionUID = 1L;
 

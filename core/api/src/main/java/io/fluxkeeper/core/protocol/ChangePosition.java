@@ -25,7 +25,7 @@ public record ChangePosition(
         if (zxid == null) {
             throw new IllegalArgumentException("required field 'zxid' is missing");
         }
-        ordinal = ordinal == null ? ALL : ordinal; // absent in JSON
+        ordinal = ordinal == null ? ALL : ordinal; // JSON may omit this field
         if (ordinal < 0) {
             throw new IllegalArgumentException("change position field 'ordinal' must be at least 0, but is " + ordinal);
         }

@@ -72,8 +72,7 @@ public sealed interface ClientRequest {
      * @param timeoutMillis the requested timeout; the reply has the negotiated one
      * @param session the session to reattach; null to open a new one
      * @param password the password of the session to reattach; null for a new session
-     * @param atLeast the highest zxid the client has seen. This request is logged as a new transaction, so the zxid of
-     *     the reply is never lower
+     * @param atLeast the highest zxid the client has seen. The reply's zxid is never lower than this value, because the request is logged as a new transaction
      */
     record OpenSession(
             int timeoutMillis,
@@ -101,7 +100,9 @@ public sealed interface ClientRequest {
         }
     }
 
-    /** {@code session.heartbeat}: answered once the leader has recorded the heartbeat. */
+    /**
+     * {@code session.heartbeat}: keeps a session alive. The peer replies once the leader has recorded the heartbeat.
+     */
     record Heartbeat(SessionId session) implements ClientRequest {
         public Heartbeat {
             require(session, "session");
@@ -172,7 +173,7 @@ public sealed interface ClientRequest {
 
         public Create {
             require(path, "path");
-            mode = mode == null ? CreateMode.PERSISTENT : mode; // absent in JSON
+            mode = mode == null ? CreateMode.PERSISTENT : mode; // JSON may omit this field
             options = new Operation.Create(path, data, mode, acl, ttl, options).options();
             if (stamp == null && mode.isEphemeral()) {
                 throw new IllegalArgumentException(
@@ -401,7 +402,7 @@ public sealed interface ClientRequest {
 
         public GetData {
             require(path, "path");
-            stamp = stamp == null ? ReadStamp.NONE : stamp; // absent in JSON
+            stamp = stamp == null ? ReadStamp.NONE : stamp; // JSON may omit this field
             if (offset == null ? length != null || mzxid != null : offset < 0) {
                 throw new IllegalArgumentException(
                         "field 'offset' must be at least 0, and is required if 'length' or 'mzxid' is set");
@@ -423,11 +424,11 @@ public sealed interface ClientRequest {
         }
     }
 
-    /** {@code znode.exists}: a missing znode is a normal result, not an error. */
+    /** {@code znode.exists}: reads a znode's stat. A missing znode is a normal result, not an error. */
     record Exists(ZnodePath path, ReadStamp stamp) implements ReadRequest {
         public Exists {
             require(path, "path");
-            stamp = stamp == null ? ReadStamp.NONE : stamp; // absent in JSON
+            stamp = stamp == null ? ReadStamp.NONE : stamp; // JSON may omit this field
         }
 
         @Override
@@ -465,7 +466,7 @@ public sealed interface ClientRequest {
 
         public Children {
             require(path, "path");
-            stamp = stamp == null ? ReadStamp.NONE : stamp; // absent in JSON
+            stamp = stamp == null ? ReadStamp.NONE : stamp; // JSON may omit this field
             if (limit != null && (limit < 1 || limit > CHILDREN_LIMIT_MAX)) {
                 throw new IllegalArgumentException(
                         "field 'limit' (the page size) must be between 1 and " + CHILDREN_LIMIT_MAX + ", not " + limit);
@@ -487,7 +488,7 @@ public sealed interface ClientRequest {
     record GetAcl(ZnodePath path, ReadStamp stamp) implements ReadRequest {
         public GetAcl {
             require(path, "path");
-            stamp = stamp == null ? ReadStamp.NONE : stamp; // absent in JSON
+            stamp = stamp == null ? ReadStamp.NONE : stamp; // JSON may omit this field
         }
 
         @Override
@@ -506,7 +507,10 @@ public sealed interface ClientRequest {
         }
     }
 
-    /** {@code znode.reads}: several reads of the same state. Each succeeds or fails independently. */
+    /**
+     * {@code znode.reads}: runs several reads against the same state of the tree. Each read succeeds or fails
+     * independently.
+     */
     record MultiRead(List<ReadOperation> reads, ReadStamp stamp) implements ReadRequest {
         public MultiRead {
             require(reads, "reads");
@@ -516,7 +520,7 @@ public sealed interface ClientRequest {
                         "a multi-read must have 1 to " + MULTI_READS_MAX + " reads, not " + reads.size());
             }
             reads.forEach(read -> require(read.path(), "path"));
-            stamp = stamp == null ? ReadStamp.NONE : stamp; // absent in JSON
+            stamp = stamp == null ? ReadStamp.NONE : stamp; // JSON may omit this field
         }
 
         @Override
@@ -545,7 +549,7 @@ public sealed interface ClientRequest {
             ReadStamp stamp) implements ReadRequest {
         public ListChildren {
             new Children(path, after, limit, stamp);
-            stamp = stamp == null ? ReadStamp.NONE : stamp; // absent in JSON
+            stamp = stamp == null ? ReadStamp.NONE : stamp; // JSON may omit this field
         }
 
         @Override
@@ -580,7 +584,7 @@ public sealed interface ClientRequest {
 
         public GetHistory {
             require(path, "path");
-            stamp = stamp == null ? ReadStamp.NONE : stamp; // absent in JSON
+            stamp = stamp == null ? ReadStamp.NONE : stamp; // JSON may omit this field
             if (limit != null && (limit < 1 || limit > LIMIT_MAX)) {
                 throw new IllegalArgumentException(
                         "field 'limit' (the page size) must be between 1 and " + LIMIT_MAX + ", not " + limit);
@@ -595,7 +599,10 @@ public sealed interface ClientRequest {
             return path;
         }
 
-        /** A {@link Reader} sees only the current state, for which this request is an {@link Exists}. */
+        /**
+         * Passes this request to the reader as an {@link Exists} request, because a {@link Reader} sees only the
+         * current state and cannot read past values.
+         */
         @Override
         public <R> R readBy(Reader<R> reader, int bytesMax) {
             return reader.onExists(new Exists(path, stamp), bytesMax);
@@ -641,12 +648,13 @@ public sealed interface ClientRequest {
     }
 
     /**
-     * {@code znode.sync}: answered once this peer has applied everything that was committed when the request arrived.
-     * Unlike in ZooKeeper (ZOOKEEPER-1675), a quorum confirms this, so a subsequent read is linearizable.
+     * {@code znode.sync}: waits until this peer has applied every transaction that was committed before the request
+     * arrived. Unlike in ZooKeeper (ZOOKEEPER-1675), a quorum confirms the commit position, so a subsequent read is
+     * linearizable.
      */
     record Sync(ReadStamp stamp) implements ReadRequest {
         public Sync {
-            stamp = stamp == null ? ReadStamp.NONE : stamp; // absent in JSON
+            stamp = stamp == null ? ReadStamp.NONE : stamp; // JSON may omit this field
         }
 
         @Override
@@ -668,8 +676,8 @@ public sealed interface ClientRequest {
         @Nullable ChangePosition from();
 
         /**
-         * The last znode that the client received, if its previous stream ended while still sending the current state
-         * (before {@link WatchItem.Exact}); otherwise null.
+         * The path of the last znode that the client received. Set only if the client's previous stream ended while it
+         * was still sending the current state, that is, before {@link WatchItem.Exact}; otherwise null.
          */
         @Nullable ZnodePath shown();
 
@@ -717,8 +725,8 @@ public sealed interface ClientRequest {
             implements StreamRequest {
         public Watch {
             require(path, "path");
-            scope = scope == null ? WatchScope.ZNODE : scope; // absent in JSON
-            stat = stat == null || stat; // absent in JSON
+            scope = scope == null ? WatchScope.ZNODE : scope; // JSON may omit this field
+            stat = stat == null || stat; // JSON may omit this field
             if (types != null && types.isEmpty()) {
                 throw new IllegalArgumentException(
                         "watch field 'types' must not be empty; omit it to watch all event types");
@@ -816,7 +824,10 @@ public sealed interface ClientRequest {
      * @param changes the new values, by setting name
      */
     record ChangeSettings(Map<String, Long> changes) implements ClientRequest {
-        /** The maximum number of changes per request. There are fewer settings, so one request can change them all. */
+        /**
+         * The maximum number of changes per request. The limit exceeds the number of settings, so one request can
+         * change them all.
+         */
         private static final int CHANGES_MAX = 100;
 
         public ChangeSettings {

@@ -173,7 +173,7 @@ public final class CompactCodec implements MessageCodec {
         return new ClientRequest.CloseSession(stamp);
     }
 
-    /** The stamp is the first field of every write. */
+    /** Reads the stamp from the start of the input, because every encoded write begins with its stamp. */
     @Override
     public @Nullable WriteStamp findStamp(InputStream bytes) {
         try {

@@ -31,18 +31,21 @@ final class CompactReads {
     /** The type tag of a failed read in a multi-read reply. Requests never use this tag. */
     private static final int REFUSED = 5;
 
-    /** The smallest read in a multi-read: its kind, the path length and the root path. */
+    /** The minimum encoded size of one read in a multi-read: the type tag, the path length and the path "/". */
     private static final int READ_BYTES_MIN = 1 + 4 + 1;
 
-    /** The smallest result: an exists result for a missing znode. */
+    /** The minimum encoded size of one result, which is that of an {@code exists} result for a missing znode. */
     private static final int RESULT_BYTES_MIN = 1 + 1;
 
     private static final int NAME_BYTES_MIN = 4 + 1;
 
-    /** The smallest child: one without data or stat. */
+    /** The minimum encoded size of one listed child, which is that of a child without data or stat. */
     private static final int CHILD_BYTES_MIN = NAME_BYTES_MIN + 4 + 1;
 
-    /** The largest data that is copied into the reply buffer. Larger data is written directly to the output. */
+    /**
+     * Znode data of up to this many bytes is copied into the reply buffer. Larger data is written directly to the
+     * output.
+     */
     private static final int COPIED_BYTES_MAX = 256;
 
     private CompactReads() {}

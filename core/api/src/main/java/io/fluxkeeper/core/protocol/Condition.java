@@ -64,8 +64,8 @@ public sealed interface Condition {
     }
 
     /**
-     * True if the znode exists and has exactly this data, of at most {@link Data#BYTES_MAX} bytes. Null differs from
-     * empty.
+     * True if the znode exists and has exactly this data. The data may be at most {@link Data#BYTES_MAX} bytes long.
+     * Null and an empty array are distinct values.
      */
     static Condition data(String path, byte @Nullable [] data) {
         return new Data(ZnodePath.of(path), data);
@@ -97,7 +97,7 @@ public sealed interface Condition {
         public Version {
             require(path, "path");
             require(version, "version");
-            if (version == Operation.ANY_VERSION) { // the peer checks lower ones, as for an operation
+            if (version == Operation.ANY_VERSION) { // the server validates versions below -1
                 throw new IllegalArgumentException(
                         "the znode version in a condition must be 0 or more, not " + version);
             }
@@ -123,8 +123,8 @@ public sealed interface Condition {
 
     record Data(ZnodePath path, byte @Nullable [] data) implements Condition {
         /**
-         * The largest data that a condition can compare. A peer may keep larger values only on disk, and conditions are
-         * evaluated in memory.
+         * The maximum size of the data that a condition can compare. Conditions are evaluated in memory, and larger
+         * values may be stored only on disk.
          */
         public static final int BYTES_MAX = 511;
 

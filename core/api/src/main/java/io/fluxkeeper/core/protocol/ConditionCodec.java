@@ -16,7 +16,7 @@ public final class ConditionCodec {
     private static final int CZXID = 4;
     private static final int DATA = 5;
 
-    /** The smallest condition: its kind, the path length and the root path. */
+    /** The minimum encoded size of a condition: the type tag, the path length and the path "/". */
     private static final int BYTES_MIN = 1 + 4 + 1;
 
     private static final Condition.Handler<BinaryWriter, BinaryWriter> ENCODER = new Condition.Handler<>() {

@@ -33,13 +33,13 @@ public enum ErrorCode {
     MALFORMED(0x30d, Next.BAD_REQUEST),
     /** The request is larger than the payload limit. */
     TOO_LARGE(0x30e, Next.BAD_REQUEST),
-    /** The reply would exceed the payload limit. Request less, with {@code limit} and {@code after}. */
+    /** The reply would exceed the payload limit. Request smaller pages by using {@code limit} and {@code after}. */
     REPLY_TOO_LARGE(0x30f, Next.BAD_REQUEST),
     /** The request names a session that is not attached to this connection. */
     UNKNOWN_SESSION(0x310, Next.BAD_REQUEST),
     /** The session has ended, or its password was wrong. */
     SESSION_EXPIRED(0x320, Next.SESSION_OVER),
-    /** The session has since been reattached, most likely on another connection. */
+    /** The session was reattached after this client attached it, most likely on another connection. */
     SESSION_MOVED(0x321, Next.SESSION_OVER),
     /** An earlier write of the session has not arrived. The error's {@code expected} field has the missing cxid. */
     GAP(0x322, Next.RETRY_LATER),
@@ -67,7 +67,10 @@ public enum ErrorCode {
     OUTCOME_UNKNOWN(0x330, Next.OUTCOME_UNKNOWN),
     /** A limit on subscriptions or requests was reached. The message names the limit. */
     LIMIT_REACHED(0x341, Next.RETRY_LATER),
-    /** The subscriber left items pending for too long. {@code resume} has the position to resume from. */
+    /**
+     * The stream ended because the subscriber did not consume its pending items in time. The error's {@code resume}
+     * field has the position to resume from.
+     */
     SUBSCRIBER_STALLED(0x342, Next.RETRY_LATER),
     /**
      * The peer has released the point-in-time view (pin) of a paged listing. To continue, request the page after the
@@ -86,7 +89,7 @@ public enum ErrorCode {
      * restored from a backup. The client must start again from the current state.
      */
     OTHER_HISTORY(0x346, Next.NOT_APPLIED),
-    /** The write would exceed a quota on znodes or bytes. The message names the limited path. */
+    /** The write would exceed a quota on znodes or bytes. The message names the path that has the quota. */
     QUOTA_EXCEEDED(0x347, Next.NOT_APPLIED),
     /** An internal server error occurred; nothing was applied. */
     SYSTEM_ERROR(0x350, Next.NOT_APPLIED);

@@ -24,7 +24,7 @@ public final class ItemSize {
 
     private ItemSize() {}
 
-    /** Adds a third to the data length, because JSON encodes data as base64. */
+    /** Estimates the size of one item. The data length is increased by a third, because JSON encodes data as base64. */
     public static long of(int pathLength, int dataLength) {
         return BASE_BYTES + (long) UTF8_BYTES_MAX * pathLength + dataLength + dataLength / 3;
     }

@@ -16,7 +16,7 @@ public final class MalformedRequestException extends Exception {
         return code;
     }
 
-    /** Never null. */
+    /** Returns the message for the client, which is never null. */
     @Override
     public String getMessage() {
         return String.valueOf(super.getMessage());

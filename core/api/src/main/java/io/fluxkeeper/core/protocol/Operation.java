@@ -28,8 +28,8 @@ public sealed interface Operation {
     int ACL_CHARACTERS_MAX = 1_024;
 
     /**
-     * An expected version that matches any version. Lower ones require
-     * {@link io.fluxkeeper.core.SemanticsVersion#NEGATIVE_VERSIONS}, and a znode whose version is negative.
+     * An expected version that matches any version. An expected version below -1 is valid only if the znode's actual
+     * version is negative, and requires {@link io.fluxkeeper.core.SemanticsVersion#NEGATIVE_VERSIONS}.
      */
     int ANY_VERSION = -1;
 
@@ -55,7 +55,9 @@ public sealed interface Operation {
         throw new IllegalStateException("only create and setAcl operations have an ACL, not " + this);
     }
 
-    /** The version that the target must have; {@link #ANY_VERSION} if the operation expects none. */
+    /**
+     * The version that the target znode must have; {@link #ANY_VERSION} if the operation does not check the version.
+     */
     default Integer version() {
         return ANY_VERSION;
     }
@@ -91,10 +93,9 @@ public sealed interface Operation {
      * Creates a znode.
      *
      * @param path the path; a sequential mode appends ten digits, and the path may then end with {@code /}
-     * @param data null differs from empty; the array must not be modified afterwards
+     * @param data the initial data. Null and an empty array are distinct values. The array must not be modified afterwards
      * @param acl null means open to all
-     * @param ttl the time in milliseconds after the last data change at which the znode is deleted if it has no
-     *     children; null for never. Requires {@link io.fluxkeeper.core.SemanticsVersion#TTL}
+     * @param ttl the time to live in milliseconds, or null for none. The znode is deleted once it has no children and its data has not changed for this long. Requires {@link io.fluxkeeper.core.SemanticsVersion#TTL}
      * @param options null for none
      */
     record Create(
@@ -128,7 +129,7 @@ public sealed interface Operation {
                 throw new IllegalArgumentException("a znode with a ttl requires a persistent mode, not " + mode);
             }
             require(path, "path");
-            mode = mode == null ? CreateMode.PERSISTENT : mode; // absent in JSON
+            mode = mode == null ? CreateMode.PERSISTENT : mode; // JSON may omit this field
             requireValid(path, mode);
             options = CreateOptions.checked(options, path, mode);
             acl = acl == null ? null : List.copyOf(acl);
@@ -355,7 +356,7 @@ public sealed interface Operation {
         }
     }
 
-    /** A missing expected version matches any. */
+    /** Returns the expected version, or {@link #ANY_VERSION} if it was omitted. */
     private static Integer expected(@Nullable Integer version) {
         return version == null ? ANY_VERSION : version;
     }
@@ -374,7 +375,10 @@ public sealed interface Operation {
         }
     }
 
-    /** A sequential path is validated with a sequence number appended. */
+    /**
+     * Validates the path of a create. For a sequential mode, a digit is appended first to stand in for the sequence
+     * number.
+     */
     private static void requireValid(String path, CreateMode mode) {
         ZnodePath created = new ZnodePath(mode.isSequential() ? path + "1" : path);
         if (created.isRoot()) {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Encodes operations and write stamps for the log and the compact API. Clients rely on this format: it must not change.
  */
 public final class OperationCodec {
-    /** The size of the stamp of a write in a session. A write without a session has a shorter stamp. */
+    /** The maximum encoded size of a write stamp. The stamp is shorter if the write has no session. */
     static final int STAMP_BYTES_MAX = 3 * Long.BYTES;
 
     private static final int CREATE = 1;
@@ -35,10 +35,10 @@ public final class OperationCodec {
     private static final int SET_RETURNING_PREVIOUS = 8;
     private static final int DELETE_RETURNING_PREVIOUS = 9;
 
-    /** The create mode that requires {@link io.fluxkeeper.core.SemanticsVersion#CONTAINERS}. */
+    /** The encoded create mode of a container. Requires {@link io.fluxkeeper.core.SemanticsVersion#CONTAINERS}. */
     private static final int CONTAINER = 4;
 
-    /** The smallest operation: its kind, the path length, the root path and a boolean. */
+    /** The minimum encoded size of an operation: the type tag, the path length, the path "/" and a boolean. */
     private static final int OPERATION_BYTES_MIN = 1 + 4 + 1 + 1;
 
     private OperationCodec() {}
@@ -156,7 +156,7 @@ public final class OperationCodec {
         return new ZnodePath(in.readString());
     }
 
-    /** ZooKeeper's flags: 1 for ephemeral, 2 for sequential, 4 for a container. */
+    /** Encodes the mode as ZooKeeper's create flags: 1 for ephemeral, 2 for sequential, 4 for a container. */
     private static int numberOf(CreateMode mode) {
         if (mode == CreateMode.CONTAINER) {
             return CONTAINER;

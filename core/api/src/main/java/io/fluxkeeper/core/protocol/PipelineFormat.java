@@ -1,8 +1,7 @@
 package io.fluxkeeper.core.protocol;
 
 /**
- * The wire format of the pipeline: a request-channel whose payloads batch many requests or responses. A separate frame
- * for each would cost both ends more than its content does.
+ * The wire format of the pipeline: a request-channel whose payloads batch many requests or responses. With one frame per request, client and server would spend more on framing than on the content.
  *
  * <p>A payload is a sequence of entries with no separators. All numbers are big-endian.
  *
@@ -14,8 +13,7 @@ package io.fluxkeeper.core.protocol;
  * The client chooses the number, and the response echoes it. The tag is the route, encoded as in routing metadata: its
  * length, then its name. The code is {@link #ANSWERED}, or an error code followed by the data of an ERROR frame.
  *
- * <p>Streams share the channel. {@link #STREAM} opens one. Each item is a response with the stream's number, in the
- * connection's format even if requests are compact, and an error ends the stream. {@link #STREAM_REQUEST} requests more
+ * <p>Streams share the channel. {@link #STREAM} opens one. Each item is sent as a response with the stream's number. Items use the connection's format (JSON or CBOR), even if requests use the compact format. An error ends the stream. {@link #STREAM_REQUEST} requests more
  * items and has no response. {@link #STREAM_CANCEL} is answered by a final, empty response with the stream's number.
  *
  * <pre>
@@ -35,8 +33,8 @@ public final class PipelineFormat {
     public static final String COMPACT_ROUTE = "pipeline.compact";
 
     /**
-     * The maximum size of a payload. Only a payload that holds a single response may be larger. A client sends a larger
-     * request outside the pipeline, on the request's own route.
+     * The maximum size of a payload. A payload may exceed this size only if it holds a single response. If a request
+     * exceeds this size, the client sends it on the request's own route instead of the pipeline.
      */
     public static final int PAYLOAD_BYTES_MAX = 64 << 10;
 
@@ -50,7 +48,7 @@ public final class PipelineFormat {
     /** The code of a successful response. */
     public static final int ANSWERED = 0;
 
-    /** The tag that opens a stream. All other stream tags start with it. */
+    /** The tag that opens a stream. It is also the prefix of the other stream tags. */
     public static final String STREAM = "stream";
 
     public static final String STREAM_REQUEST = "stream.request";

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.fluxkeeper.core.znode.ZnodePath;
 
-/** One read of a multi-read, all of whose reads see the same state. */
+/** One read within a multi-read. All reads of a multi-read see the same state. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "read")
 @JsonSubTypes({
     @JsonSubTypes.Type(value = ReadOperation.Get.class, name = "get"),

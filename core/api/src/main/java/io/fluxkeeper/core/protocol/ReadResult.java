@@ -27,7 +27,7 @@ public sealed interface ReadResult {
         return 0;
     }
 
-    /** @param data null differs from empty */
+    /** @param data the znode's data; null and an empty array are distinct values */
     record Data(byte @Nullable [] data, Stat stat) implements ReadResult, WithData {
         @Override
         public long bytes() {

@@ -17,7 +17,8 @@ public final class Routes {
      * @param stream true for a request-stream, false for a request-response
      */
     public record Route<Q extends ClientRequest, R>(String name, Class<Q> request, Class<R> reply, boolean stream) {
-        // Written out, because the JVM would generate classes for these two methods at the start of every command.
+        // equals and hashCode are implemented explicitly to speed up the start of every command. For a record's default
+        // methods, the JVM would have to generate classes at run time.
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Route<?, ?> route

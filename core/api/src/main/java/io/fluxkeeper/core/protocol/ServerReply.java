@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A reply to a client. The replying peer had applied every transaction up to {@link #zxid}. */
+/** A reply to a client. When the peer sent the reply, it had applied every transaction up to {@link #zxid}. */
 public sealed interface ServerReply {
     /** The overhead of one name in a list. */
     int NAME_BYTES = 8;
@@ -21,12 +21,12 @@ public sealed interface ServerReply {
     /** The overhead of one result in a multi-read. */
     int READ_BYTES = 100;
 
-    /** For a write, its transaction; for a read, the last transaction that the peer had applied. */
+    /** For a write, the zxid of the write's transaction. For a read, the last zxid that the peer had applied. */
     Zxid zxid();
 
     /**
-     * The approximate size of the data that was read for this reply. Returns 0 if the request already limits how large
-     * the reply can be, as a write does.
+     * The approximate size of the data that was read for this reply. Returns 0 if the reply's size is already bounded
+     * by its request, as is the case for a write.
      */
     long readBytes();
 
@@ -174,8 +174,8 @@ public sealed interface ServerReply {
      * entries follow.
      *
      * @param entries newest first
-     * @param next the {@code at} of the next page; null on the last page
-     * @param keptFrom the oldest transaction that the history covers; only the current value can be older
+     * @param next the value to pass as {@code at} to get the next page; null on the last page
+     * @param keptFrom the oldest transaction that the history covers. Only the entry for the znode's current value can be older than this
      */
     record History(
             Zxid zxid, List<HistoryEntry> entries, @Nullable Zxid next, Zxid keptFrom) implements ServerReply {
@@ -225,7 +225,7 @@ public sealed interface ServerReply {
         }
     }
 
-    /** A reply to a ZooKeeper protocol request. {@link Access} is the only one that the native API also uses. */
+    /** A reply to a ZooKeeper protocol request. Of these reply types, the native API uses only {@link Access}. */
     sealed interface ForZooKeeper extends ServerReply {}
 
     record Counted(Zxid zxid, int count) implements ForZooKeeper {
@@ -236,11 +236,14 @@ public sealed interface ServerReply {
     }
 
     /**
-     * A reply that is too costly to compute at once. The host computes it piece by piece, from a snapshot. Its
-     * {@link #readBytes} is the memory that the snapshot may retain.
+     * A reply that is too costly to compute at once. The host computes it incrementally from a point-in-time view of
+     * the tree. For such a reply, {@link #readBytes} returns how much memory the view may retain.
      */
     sealed interface Streamed extends ForZooKeeper {
-        /** Measures the memory that the snapshot no longer shares with the tree. Only for the replica thread. */
+        /**
+         * Returns a function that measures how much of the point-in-time view's memory is no longer shared with the
+         * live tree. Call the function only on the replica thread.
+         */
         LongSupplier retainedBytes();
     }
 
@@ -248,7 +251,7 @@ public sealed interface ServerReply {
     record StreamedNames(Zxid zxid, Iterable<String> names, Stat stat, long readBytes, LongSupplier retainedBytes)
             implements Streamed {}
 
-    /** @param parts add up to the number of descendants */
+    /** @param parts partial counts whose sum is the number of descendants */
     record StreamedCount(Zxid zxid, Iterable<Integer> parts, long readBytes, LongSupplier retainedBytes)
             implements Streamed {}
 
@@ -311,7 +314,7 @@ public sealed interface ServerReply {
             implements ForZooKeeper {
 
         /**
-         * The ensemble as this peer sees it. Only a leader counts synced peers and pending syncs.
+         * The ensemble as this peer sees it. The numbers of synced peers and pending syncs are available only on the leader.
          *
          * @param observer whether this peer is an observer
          * @param syncedVoters the serving followers that have a vote
@@ -320,7 +323,10 @@ public sealed interface ServerReply {
         public record QuorumStats(
                 int voters, boolean observer, int syncedVoters, int syncedObservers, int pendingSyncs) {}
 
-        /** The watches of ZooKeeper clients, without child watches. A path counts once for each kind of watch on it. */
+        /**
+         * Statistics on the watches of ZooKeeper clients, excluding child watches. A path that has several kinds of
+         * watch is counted once per kind.
+         */
         public record WatchStats(int connections, int paths, int watches) {}
 
         public Overview(
@@ -472,7 +478,7 @@ public sealed interface ServerReply {
     record Measured(Zxid zxid, PeerId peer, int appends, long appendMicros, long appendMicrosMax, long freeBytes)
             implements ServerReply, Brief {}
 
-    /** This peer is no longer the leader. */
+    /** The reply to a leader transfer request: this peer is no longer the leader. */
     record HandedOver(Zxid zxid) implements ServerReply, Brief {}
 
     /**

@@ -20,14 +20,17 @@ import org.jspecify.annotations.Nullable;
 public sealed interface WatchItem {
     Zxid zxid();
 
-    /** The {@link ChangePosition#history} of the position after this item; null if unknown. */
+    /**
+     * The history hash ({@link ChangePosition#history}) that a client passes to resume after this item; null if
+     * unknown.
+     */
     default @Nullable Integer history() {
         return null;
     }
 
     /**
-     * The first item of a stream that does not begin with the current state. The stream then sends every matching
-     * change after this zxid.
+     * Marks the start of a stream that sends only changes, without sending the current state first. Every matching
+     * change after this zxid follows.
      */
     record Started(Zxid zxid, @Nullable Integer history) implements WatchItem {
         public Started(Zxid zxid) {
@@ -42,8 +45,8 @@ public sealed interface WatchItem {
      * @param ordinal the index among all changes of that transaction, from 0, including those not sent
      * @param last whether this is the stream's last change from that transaction
      * @param path the changed znode
-     * @param stat the stat after the change; null if not requested, and for a delete
-     * @param data the data after the change; null if not requested, for a delete, and if the data is null
+     * @param stat the stat after the change; null if it was not requested or the znode was deleted
+     * @param data the data after the change; null if it was not requested, the znode was deleted, or the znode's data is null
      */
     record Changed(
             Zxid zxid,
@@ -67,7 +70,10 @@ public sealed interface WatchItem {
         }
     }
 
-    /** Sent on an idle stream: no change matched up to this zxid, so the stream can resume from there. */
+    /**
+     * Reports progress on an idle stream. The stream has no further matching change up to this zxid, so the client can
+     * later resume from this zxid.
+     */
     record Bookmark(Zxid zxid, @Nullable Integer history) implements WatchItem {
         public Bookmark(Zxid zxid) {
             this(zxid, null);

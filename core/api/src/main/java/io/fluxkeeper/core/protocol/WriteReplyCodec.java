@@ -191,7 +191,7 @@ public final class WriteReplyCodec {
         return results;
     }
 
-    /** Omits the {@code resume} field, which only stream errors have. */
+    /** Encodes an error reply. The {@code resume} field is omitted, because only stream errors have it. */
     private static void writeRefusal(BinaryWriter out, Refused refused) {
         out.writeInt(refused.code().wireCode()).writeString(refused.path()).writeString(refused.message());
         out.writeByte((refused.failedOperation() == null ? NO_FIELDS : HAS_FAILED_OPERATION)

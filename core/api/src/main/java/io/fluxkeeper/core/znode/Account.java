@@ -96,7 +96,10 @@ public record Account(@Nullable PasswordHash password, SortedMap<String, String>
         return Base64.getDecoder().decode(text);
     }
 
-    /** A fast hash is sufficient, because tokens are long and random and cannot be brute-forced. */
+    /**
+     * Returns the token's SHA-256 hash in base64. A fast hash is sufficient, because tokens are too long and random to
+     * brute-force.
+     */
     private static String hashOf(String token) {
         try {
             byte[] hash = MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));

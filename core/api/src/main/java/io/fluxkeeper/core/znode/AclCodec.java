@@ -14,7 +14,7 @@ public final class AclCodec {
 
     private AclCodec() {}
 
-    /** {@code world:anyone} is encoded as a single byte, and decoded without allocation. */
+    /** Encodes an identity. {@code world:anyone} takes a single byte and can be decoded without allocation. */
     public static void writeIdentity(BinaryWriter out, Identity identity) {
         if (identity.equals(Identity.ANYONE)) {
             out.writeByte(ANYONE);

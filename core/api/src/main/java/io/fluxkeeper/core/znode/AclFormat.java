@@ -84,7 +84,7 @@ public final class AclFormat {
         return new Acl(parsePermissions(entry.substring(lastColon + 1)), identity);
     }
 
-    /** An entry without permissions is valid, as in ZooKeeper. */
+    /** Converts permission letters to a bit mask. As in ZooKeeper, an empty string is valid and grants nothing. */
     private static int parsePermissions(String letters) {
         int permissions = 0;
         for (int i = 0; i < letters.length(); i++) {

@@ -6,9 +6,15 @@ public enum CreateMode {
     PERSISTENT(false, false),
     /** Deleted when the session that created it ends. Cannot have children. */
     EPHEMERAL(true, false),
-    /** Persistent, with the parent's ten-digit create counter appended to the name. */
+    /**
+     * A persistent znode whose name gets a ten-digit sequence number. The number counts the children created under the
+     * parent.
+     */
     PERSISTENT_SEQUENTIAL(false, true),
-    /** Ephemeral, with the parent's ten-digit create counter appended to the name. */
+    /**
+     * An ephemeral znode whose name gets a ten-digit sequence number. The number counts the children created under the
+     * parent.
+     */
     EPHEMERAL_SEQUENTIAL(true, true),
     /**
      * Deleted by the ensemble some time after its last child is deleted. A container that never had a child is kept. If

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Identities as text: {@code SCHEME:ID}, separated by commas. The commas in a certificate's subject and in a digest's
+ * Formats and parses identities as comma-separated {@code SCHEME:ID} entries. The commas in a certificate's subject and in a digest's
  * user name need no escaping. Any identity can also be written as a JSON string, such as {@code "sasl:a,b"}.
  */
 public final class IdentityFormat {
@@ -74,7 +74,8 @@ public final class IdentityFormat {
     }
 
     /**
-     * The index after the JSON string that begins at {@code start}, or the length of the text if it is unterminated.
+     * Returns the index just after the JSON string that begins at {@code start}. If the string has no closing quote,
+     * returns the length of the text.
      */
     static int endOfQuoted(String text, int start) {
         int at = start + 1;

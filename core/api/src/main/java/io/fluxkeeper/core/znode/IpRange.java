@@ -110,7 +110,7 @@ final class IpRange {
         return bytes;
     }
 
-    /** Returns -1 unless the text is an unsigned ASCII number from 0 to {@code max}. */
+    /** Parses an unsigned ASCII number from 0 to {@code max}; returns -1 if the text is not such a number. */
     private static int number(String text, int radix, int max) {
         if (text.isEmpty() || text.length() > 4) {
             return -1;

@@ -68,7 +68,7 @@ public record Json<T>(JavaType type) {
         try {
             JsonNode tree = MAPPER.readTree(data);
             return tree.isMissingNode() ? null : tree;
-        } catch (IOException text) {
+        } catch (IOException notJson) {
             return null;
         }
     }

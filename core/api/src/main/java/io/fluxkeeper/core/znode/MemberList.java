@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * While that znode does not exist, the members are the peers in {@code --ensemble}.
  *
  * @param peers the members by id; at least one must be a voter
- * @hidden not API; the POM lists it only because JDK 17's javadoc fails on the nested types of an unlisted record
+ * @hidden This record is not public API. The POM includes it in the Javadoc build only because JDK 17's javadoc fails on the nested types of an excluded record.
  */
 public record MemberList(SortedMap<PeerId, Member> peers) {
     public static final String PATH = "/zookeeper/members";
@@ -154,7 +154,7 @@ public record MemberList(SortedMap<PeerId, Member> peers) {
         return id < 1 || id > PeerId.MAX ? null : new PeerId(id);
     }
 
-    /** Returns -1 unless the text is a number of up to five digits. */
+    /** Parses a number of up to five digits; returns -1 if the text is not such a number. */
     private static int number(String text) {
         boolean digits = !text.isEmpty() && text.length() <= 5 && text.chars().allMatch(c -> c >= '0' && c <= '9');
         return digits ? Integer.parseInt(text) : -1;

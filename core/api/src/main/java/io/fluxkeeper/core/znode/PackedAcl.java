@@ -46,7 +46,7 @@ public final class PackedAcl extends AbstractList<Acl> {
         return acl == null || acl.size() <= UNPACKED_ENTRIES_MAX || acl instanceof PackedAcl ? acl : new PackedAcl(acl);
     }
 
-    /** The estimated heap of {@link #forStorage}'s result. */
+    /** Estimates the heap that the ACL uses once {@link #forStorage} has converted it. */
     public static int heapBytes(@Nullable List<Acl> acl) {
         if (acl == null) {
             return 0;

@@ -7,10 +7,10 @@ import javax.crypto.spec.PBEKeySpec;
 
 /** A salted password hash (PBKDF2 with HMAC-SHA-256). The iteration count makes each offline guess expensive. */
 public record PasswordHash(int iterations, byte[] salt, byte[] hash) {
-    /** The count that OWASP recommends; takes about a quarter of a second. */
+    /** The iteration count that OWASP recommends. One hash takes about a quarter of a second. */
     public static final int ITERATIONS = 600_000;
 
-    /** Keeps a password check from taking minutes. */
+    /** The highest iteration count allowed, so that a password check cannot take minutes. */
     static final int ITERATIONS_MAX = 10_000_000;
 
     public static final int SALT_BYTES = 16;

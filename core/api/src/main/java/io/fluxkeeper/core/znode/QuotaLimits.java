@@ -86,7 +86,7 @@ public record QuotaLimits(
     private static @Nullable Long number(String text) {
         try {
             return Long.valueOf(text);
-        } catch (NumberFormatException none) {
+        } catch (NumberFormatException notANumber) {
             return null;
         }
     }

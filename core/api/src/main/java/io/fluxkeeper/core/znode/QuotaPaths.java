@@ -29,7 +29,7 @@ public final class QuotaPaths {
         return TOP + limited + LIMITS;
     }
 
-    /** Returns the znode that reports the usage of a limited path. */
+    /** Returns the znode that reports the quota usage of a path. */
     public static String use(String limited) {
         return TOP + limited + USE;
     }
@@ -39,17 +39,26 @@ public final class QuotaPaths {
         return path.length() > 1 && !path.equals(SYSTEM) && !path.startsWith(SYSTEM + "/");
     }
 
-    /** Whether the path has the form of a limits znode, even if the path it refers to cannot have a quota. */
+    /**
+     * Whether the path has the form {@code /zookeeper/quota/PATH/zookeeper_limits}. Does not check whether PATH can
+     * have a quota.
+     */
     public static boolean isLimits(String path) {
         return isBelowTop(path) && path.endsWith(LIMITS);
     }
 
-    /** Returns the path that this limits znode applies to, or null if it is not a valid limits znode. */
+    /**
+     * Extracts PATH from {@code /zookeeper/quota/PATH/zookeeper_limits}. Returns null if the argument has another form
+     * or PATH cannot have a quota.
+     */
     public static @Nullable String limitedBy(String path) {
         return isBelowTop(path) ? subject(path, LIMITS) : null;
     }
 
-    /** Returns the path that this usage znode reports on, or null if it is not a valid usage znode. */
+    /**
+     * Extracts PATH from {@code /zookeeper/quota/PATH/zookeeper_stats}. Returns null if the argument has another form
+     * or PATH cannot have a quota.
+     */
     public static @Nullable String usedIn(String path) {
         return isBelowTop(path) ? subject(path, USE) : null;
     }

@@ -26,7 +26,7 @@ public record QuotaUse(long count, long bytes) {
         return found.matches() ? new QuotaUse(Long.parseLong(found.group(1)), Long.parseLong(found.group(2))) : null;
     }
 
-    /** Uses ZooKeeper's format. */
+    /** Encodes the usage in ZooKeeper's format. */
     public byte[] toBytes() {
         return ("count=" + count + ",bytes=" + bytes).getBytes(StandardCharsets.UTF_8);
     }

@@ -28,7 +28,10 @@ public final class ZnodeData {
         return Json.of(value.getClass()).write(value);
     }
 
-    /** For {@code toString()}: one short line, with text in quotes and other data in hexadecimal. */
+    /**
+     * Formats the data as one short line for {@code toString()}. Text is shown in quotes, and binary data in
+     * hexadecimal.
+     */
     public static String describe(byte @Nullable [] data) {
         if (data == null) {
             return "null";

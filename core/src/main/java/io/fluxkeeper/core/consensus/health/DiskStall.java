@@ -2,10 +2,13 @@ package io.fluxkeeper.core.consensus.health;
 
 import org.jspecify.annotations.Nullable;
 
-/** Detects that this peer's journal or state store has stopped making progress, and that it has recovered. */
+/** Detects when this peer's journal or state store stops making progress, and when it recovers. */
 final class DiskStall {
 
-    /** The state store lags for seconds under full load, so its timeout is this many times the journal's. */
+    /**
+     * The state store's stall timeout, as a multiple of the journal's. The store gets longer because it normally lags
+     * for seconds under full load.
+     */
     private static final int STORE_TIMEOUTS = 3;
 
     private static final String ADVICE = " for longer than timing.diskStallTicks allows. Check the disk; this peer"

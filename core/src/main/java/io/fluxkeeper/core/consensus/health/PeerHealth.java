@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerHealth {
 
-    /** A process that is paused for this share of the time is starved of CPU. */
+    /** A process counts as starved of CPU if it is paused for at least this percentage of the time. */
     private static final int STARVED_PERCENT = 75;
 
     /**
@@ -25,8 +25,8 @@ public final class PeerHealth {
     private static final int STARVED_REPORTS = 5;
 
     /**
-     * After a leader steps down because it is slow, it keeps reporting itself as slow for this many times
-     * {@code diskStallTicks}. This keeps leadership from moving straight back to it.
+     * The length of the cooldown, as a multiple of {@code diskStallTicks}. A leader that stepped down for being slow
+     * keeps reporting itself as slow during the cooldown, so that leadership does not move straight back to it.
      */
     private static final int COOLDOWN_TIMEOUTS = 100;
 
@@ -101,10 +101,12 @@ public final class PeerHealth {
 
     /** Why this peer is waiting for its disk; null if it is not. */
     public @Nullable String stallReason() {
-        return loadingSnapshot ? "Loading the received snapshot, which takes about as long as a start" : stall.reason();
+        return loadingSnapshot
+                ? "Loading the received snapshot, which takes about as long as restarting this peer"
+                : stall.reason();
     }
 
-    /** The last report of another peer. */
+    /** Returns the other peer's latest report, or a healthy report if it has sent none. */
     public HealthReport of(PeerId other) {
         return reports.getOrDefault(other, HealthReport.HEALTHY);
     }
@@ -114,7 +116,10 @@ public final class PeerHealth {
         return starvedReports >= STARVED_REPORTS;
     }
 
-    /** Whether this peer should let another one lead. */
+    /**
+     * Whether this peer would be a slow leader: it is waiting for its disk, was recently paused, or recently stepped
+     * down for being slow.
+     */
     public boolean isSlow() {
         return stallReason() != null || peer.now() < Math.max(pausesUntil, cooldownUntil);
     }

@@ -20,13 +20,13 @@ final class JointConsensus {
     private final LinkedPeer peer;
     private final LeaderRole<?> leading;
     private int proposedCount;
-    /**
-     * The proposed configuration that this leader is waiting to commit, or null. When the leader first sees the
-     * proposal, it saves the end of its log in {@link #from}. A quorum must persist the log up to that position before
-     * the commit.
-     */
+    /** The proposed configuration that this leader is waiting to commit, or null. */
     private @Nullable VoterSet awaited;
 
+    /**
+     * The end of the log when this leader first saw {@link #awaited}. A quorum must persist the log up to this position
+     * before the configuration is committed.
+     */
     private Zxid from = Zxid.ZERO;
 
     JointConsensus(LinkedPeer peer, LeaderRole<?> leading) {
@@ -63,7 +63,7 @@ final class JointConsensus {
 
     /**
      * Whether every new voter has caught up. A lagging voter would raise the quorum size without helping to reach a
-     * quorum. Without a stored member list, this method always returns true: the operator then changes the members by
+     * quorum. The check is skipped if there is no stored member list. In that case the operator changes the members by
      * restarting the peers one by one with a new {@code --ensemble}, so some new voters may not be ready yet.
      */
     private boolean areReady(SortedSet<PeerId> desired, SortedSet<PeerId> current) {
@@ -91,7 +91,10 @@ final class JointConsensus {
         }
     }
 
-    /** Whether the voter has persisted the proposed configuration under this leader, and all earlier log entries. */
+    /**
+     * Whether the voter follows this leader and has persisted both the proposed configuration and all earlier log
+     * entries.
+     */
     private boolean hasPersisted(PeerId voter, VoterSet proposed) {
         if (voter.equals(peer.self())) {
             return peer.isMembershipDurable() && !from.isAfter(peer.log().lastDurable());

@@ -33,7 +33,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     private final JointConsensus members;
     private final PeerHealth health;
     private final SlowDiskDetector slowDisk;
-    private boolean left;
+    private boolean steppedDown;
 
     protected LeaderRole(LinkedPeer peer, PeerHealth health, LeaderTiming timing) {
         this.health = health;
@@ -109,7 +109,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
 
     @Override
     public void leave() {
-        left = true;
+        steppedDown = true;
         followers.values().forEach(this::release);
         followers.clear();
         pings.failAll();
@@ -118,7 +118,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
 
     /** Whether this peer has stepped down, in which case the caller must return immediately. */
     protected final boolean hasSteppedDown() {
-        return left;
+        return steppedDown;
     }
 
     protected final boolean isTransferringLeadership() {
@@ -170,7 +170,10 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         return follower;
     }
 
-    /** Drops a follower that acknowledges entries which it was never sent, and returns whether it did so. */
+    /**
+     * Drops the follower if it acknowledged entries that were never sent to it. Returns whether the follower was
+     * dropped.
+     */
     protected final boolean dropIfAckInvalid(F follower, Zxid acked) {
         if (!acked.isAfter(follower.sent())) {
             return false;
@@ -225,8 +228,10 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     // ---- quorums
 
     /**
-     * Returns the highest value that every peer of some quorum has reached or exceeded; -1 if there is no quorum. The
-     * function {@code value} gives each follower's value, and {@code own} is the leader's value.
+     * Returns the highest value that a quorum of peers has reached; -1 if there is no quorum.
+     *
+     * @param value returns a follower's value
+     * @param own the leader's value
      */
     public final long quorumHighest(ToLongFunction<? super F> value, long own) {
         return peer.voterTracker.quorum().highest(voter -> {
@@ -238,7 +243,7 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
         });
     }
 
-    /** Returns null if the peer is not a follower, or its vote does not count. */
+    /** Returns the follower with this id; null if there is no such follower or its vote does not count. */
     private @Nullable F voter(PeerId id) {
         F follower = followers.get(id);
         return follower != null && follower.isVoter() && peer.voterTracker.trusts(id) ? follower : null;
@@ -260,8 +265,8 @@ public abstract class LeaderRole<F extends Follower> implements Leadership {
     }
 
     /**
-     * The most recent tick at which this leader is known to have had contact with a quorum: every peer of some quorum
-     * (counting the leader) was heard from at or after that tick.
+     * The tick of this leader's last contact with a quorum. Since that tick, the leader has heard from enough followers
+     * to form a quorum with them.
      */
     @Override
     public final long quorumHeardAt() {

@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderTransfer<F extends Follower> {
     /**
-     * The leader waits for the preferred successor for half of the transfer timeout. It then accepts any follower,
-     * because writes are blocked during the transfer.
+     * The leader waits for the preferred successor for half of the transfer timeout. It then accepts any caught-up follower, so that the transfer does not block writes for longer.
      */
     private static final int PREFERRED_TIMEOUT_DIVISOR = 2;
 
@@ -28,7 +27,10 @@ final class LeaderTransfer<F extends Follower> {
 
     private @Nullable PeerId to;
 
-    /** The reason to show to the operator; may be empty, as when the operator requested the transfer. */
+    /**
+     * The reason for the transfer, shown to the operator. May be empty, for example if the operator requested the
+     * transfer.
+     */
     private String cause = "";
 
     LeaderTransfer(LinkedPeer peer, LeaderRole<F> leading, int ticksMax) {
@@ -75,8 +77,7 @@ final class LeaderTransfer<F extends Follower> {
     }
 
     /**
-     * Picks a voter that has acknowledged the leader's whole log and knows that all of it is committed. Among those
-     * voters, free disk space matters most, then not being slow. The highest id breaks a tie, as it does in an
+     * Picks a voter that has acknowledged the leader's whole log and knows that all of it is committed. Prefers a voter with enough free disk space, and then a voter that is not slow. The highest id breaks a tie, as it does in an
      * election.
      */
     private @Nullable F successor() {

@@ -14,7 +14,10 @@ import java.util.function.Consumer;
 public final class ReadIndexes {
     /** Requests that arrived after the last round started. */
     private final List<Read> waiting = new ArrayList<>();
-    /** Requests waiting for a quorum to respond to their round or a later one, oldest first. */
+    /**
+     * Requests that have been assigned to a ping round, oldest first. Each completes when a quorum responds to that
+     * round or a later one.
+     */
     private final ArrayDeque<InFlightRead> inFlight = new ArrayDeque<>();
 
     private record Read(long token, Zxid index) {}
@@ -41,7 +44,9 @@ public final class ReadIndexes {
         waiting.clear();
     }
 
-    /** A quorum has responded to this round: completes the requests of that round and earlier ones. */
+    /**
+     * Completes the requests of this round and all earlier rounds. Call this when a quorum has responded to the round.
+     */
     public void confirm(long round, Consumer<Effect> effects) {
         while (!inFlight.isEmpty() && inFlight.getFirst().round() <= round) {
             Read read = inFlight.removeFirst().read();

@@ -11,16 +11,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlowDiskDetector {
 
-    /** A sample is slow if the leader took this many times as long as the followers. */
+    /**
+     * A sample counts as slow only if the leader took at least this many times as long as the followers to persist the
+     * entry.
+     */
     private static final int SLOWDOWN_MIN = 4;
 
     /**
-     * A sample never counts as slow if the leader took less than the disk timeout divided by this number. That minimum
-     * is 250 ms by default.
+     * A sample counts as slow only if the leader took at least {@code diskStallTicks} divided by this number (250 ms by
+     * default).
      */
     private static final int TIMEOUT_DIVISOR = 12;
 
-    /** The disk counts as slow once consecutive slow samples add up to this many disk timeouts: 6 s by default. */
+    /**
+     * The disk counts as slow once the total duration of consecutive slow samples exceeds this multiple of {@code
+     * diskStallTicks} (6 s by default).
+     */
     private static final int SLOW_TIMEOUTS = 2;
 
     private final int diskStallTicks;

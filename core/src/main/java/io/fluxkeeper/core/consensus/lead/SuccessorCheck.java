@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks whether a follower could be the target of a leader transfer without blocking writes for long. */
 final class SuccessorCheck {
-    /** The maximum lag of a successor, in transactions. A follower can catch up on this many quickly. */
+    /**
+     * The maximum number of transactions by which a successor may lag. A follower within this limit can catch up
+     * quickly.
+     */
     static final int BEHIND_MAX = 10_000;
 
     private SuccessorCheck() {}

@@ -73,8 +73,8 @@ public final class AcceptedTail {
     }
 
     /**
-     * Converts the values up to {@code last} into entries that continue a log ending at {@code before}. Returns null if
-     * a slot is missing.
+     * Converts the accepted values after slot {@code before}, up to and including slot {@code last}, into hash-chained
+     * log entries. Returns null if any of these slots has no value.
      */
     public @Nullable List<ReplicatedEntry> chained(Zxid before, long chain, Zxid last) {
         List<ReplicatedEntry> entries = new ArrayList<>();

@@ -6,7 +6,7 @@ import io.fluxkeeper.core.consensus.membership.PersistedMembership;
 
 /** The part of a peer's log that is common to both consensus algorithms. */
 public interface BroadcastLog {
-    /** Starts a step, whose effects go to {@code stepEffects}. */
+    /** Starts a step (the handling of one input or call). The step's effects go to {@code stepEffects}. */
     void begin(Effects stepEffects, long tick);
 
     /** The last transaction, durable or not. */

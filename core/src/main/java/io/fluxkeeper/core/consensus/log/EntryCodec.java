@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Serializes consecutive log entries. Each entry knows its predecessor's zxid, but that zxid is written only for the
- * first entry; the reader takes the others from the preceding entry.
+ * Serializes consecutive log entries. Only the first entry is written with its predecessor's zxid. For each later
+ * entry, the reader uses the zxid of the entry that it has just read.
  */
 public final class EntryCodec {
     /** The size of an entry's fixed fields: the zxid, the chain hash and the payload length. */

@@ -22,8 +22,8 @@ public final class InMemoryLog {
     private static final long BLOCK_BYTES_MAX = 64 << 10;
 
     /**
-     * The log is trimmed one block at a time. A block holds at most a quarter of the entries or bytes that the log may
-     * retain, so that trimming does not empty a log with small retention limits.
+     * Limits a block to a quarter of the log's retention limits. Trimming removes whole blocks, so with larger blocks
+     * it could empty a log that has small limits.
      */
     private static final int BLOCKS_MIN = 4;
 
@@ -33,7 +33,10 @@ public final class InMemoryLog {
      */
     private static final int BLOB_SIZE_DIVISOR = 8;
 
-    /** Blob references may take this fraction of the retention limit even while entries in flight use all of it. */
+    /**
+     * Packed blocks that hold blob references may use 1/16 of the retention limit in heap, even if the entries in
+     * flight already fill the limit.
+     */
     private static final int REFERENCES_DIVISOR = 16;
 
     /** The position before the first entry. */
@@ -108,7 +111,9 @@ public final class InMemoryLog {
         return entry;
     }
 
-    /** The chain hash at the base or at an entry; empty for any other position. */
+    /**
+     * Returns the chain hash at {@code position}; empty unless the position is the log's base or one of its entries.
+     */
     public OptionalLong chainAt(Zxid position) {
         Cursor at = at(position);
         return at != null && at.zxid.equals(position) ? OptionalLong.of(at.chain) : OptionalLong.empty();
@@ -233,8 +238,10 @@ public final class InMemoryLog {
     }
 
     /**
-     * Large entries in flight can fill the limit by themselves. Dropping blob references for them would free almost no
-     * heap, but would cost a follower that lags by a fraction of a second a snapshot transfer.
+     * Whether the log is larger than the retention limit. If the packed blocks hold blob references and use little
+     * heap, the unpacked entries are not counted. Otherwise a few large entries in flight could fill the limit and
+     * cause all blocks to be dropped. That would free almost no heap, yet a follower that lags by a fraction of a
+     * second would then need a snapshot.
      */
     private boolean exceeds(long bytesKept) {
         boolean mostlyReferences =

@@ -8,9 +8,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides how far the in-memory log can be trimmed. The log must keep every entry after the last checkpoint, every
- * entry after a snapshot that is being transferred, and every entry not yet sent to a follower that is catching up
- * after a snapshot.
+ * Decides how far the in-memory log can be trimmed. The log must keep all entries after the last checkpoint. During a
+ * snapshot transfer, it must also keep the entries after that snapshot until they have been sent to the receiving
+ * follower.
  */
 public final class LogRetention {
     /** The bytes retained for reconnecting followers while disk space is low. */
@@ -23,8 +23,8 @@ public final class LogRetention {
     private final TreeMap<Long, RetentionPin> pins = new TreeMap<>();
 
     /**
-     * The last position sent to each follower that is catching up after a snapshot. Such a follower may lag by more
-     * than normal retention covers.
+     * The part of the log that each follower still needs while it catches up after a snapshot. These entries are kept
+     * even beyond the normal retention limits.
      */
     private final TreeMap<PeerId, RetentionPin> catchingUp = new TreeMap<>();
 
@@ -48,7 +48,7 @@ public final class LogRetention {
      * Creates the retention policy for a log.
      *
      * @param checkpointed the zxid of the last checkpoint
-     * @param entriesKept the number of entries retained even if no longer needed, up to {@code bytesKept}
+     * @param entriesKept the number of entries to keep for lagging followers, as long as their size does not exceed {@code bytesKept}
      * @param bytesPinnedMax the maximum size of the log while it is retained for other peers
      */
     public LogRetention(InMemoryLog history, Zxid checkpointed, int entriesKept, long bytesKept, long bytesPinnedMax) {
@@ -101,8 +101,7 @@ public final class LogRetention {
     }
 
     /**
-     * Packs delivered entries into byte arrays right away. As separate objects they would survive a few young
-     * collections, which is the most expensive case for the garbage collector.
+     * Packs delivered entries into byte arrays right away. As separate objects, they would survive a few young-generation collections and then die, which is the most expensive case for the garbage collector.
      */
     public void delivered(Zxid delivered) {
         history.pack(delivered, entriesKept, bytesKept);
@@ -191,8 +190,8 @@ public final class LogRetention {
     }
 
     /**
-     * Trims the log as soon as a peer stops needing it. Otherwise the leftover entries would count against the size
-     * limit of the next transfer.
+     * Trims the log immediately after a pin is released. Otherwise the entries that the pin retained would count
+     * against the size limit of the next transfer.
      */
     private void ended(@Nullable RetentionPin need) {
         if (need == null) {

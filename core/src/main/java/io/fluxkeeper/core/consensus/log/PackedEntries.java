@@ -20,9 +20,9 @@ final class PackedEntries {
      * Consecutive entries, serialized into one array.
      *
      * @param bytes a pooled array, of which only the first {@code length} bytes are used
-     * @param namedBefore the value of {@link #blobBytes} before this block was added
+     * @param blobBytesAtStart the value of {@link #blobBytes} before this block was added
      */
-    private record Block(Zxid before, InMemoryLog.Cursor end, int count, byte[] bytes, int length, long namedBefore) {
+    private record Block(Zxid before, InMemoryLog.Cursor end, int count, byte[] bytes, int length, long blobBytesAtStart) {
         List<PackedEntry> entries() {
             return PackedEntry.readAll(before, bytes, length);
         }
@@ -36,7 +36,10 @@ final class PackedEntries {
 
     private BlobSource journal = BlobSource.NONE;
 
-    /** The journal retains the large payloads after this zxid; null while it retains none. */
+    /**
+     * Large payloads of entries after this zxid can be read back from the journal; null if the journal retains no
+     * payloads.
+     */
     private @Nullable Zxid keptAfter;
 
     /** The cumulative size of all payloads that were packed as blob references. */
@@ -53,7 +56,7 @@ final class PackedEntries {
      */
     long blobBytesAfter(Zxid position) {
         int index = blockAfter(position);
-        return index == blocks.size() ? 0 : blobBytes - blocks.get(index).namedBefore;
+        return index == blocks.size() ? 0 : blobBytes - blocks.get(index).blobBytesAtStart;
     }
 
     boolean isEmpty() {
@@ -69,7 +72,7 @@ final class PackedEntries {
         return count;
     }
 
-    /** The position of the last entry, or {@code base} if there is none. */
+    /** The position of the last entry, or {@code base} if there are no entries. */
     InMemoryLog.Cursor end(InMemoryLog.Cursor base) {
         return blocks.isEmpty() ? base : blocks.get(blocks.size() - 1).end;
     }
@@ -182,9 +185,9 @@ final class PackedEntries {
                     .forEach(entry -> kept.add(entry.unpacked(BlobSource.NONE)));
         }
         while (blocks.size() > from) {
-            Block gone = blocks.remove(blocks.size() - 1);
-            count -= gone.count;
-            heapBytes -= gone.length;
+            Block removedBlock = blocks.remove(blocks.size() - 1);
+            count -= removedBlock.count;
+            heapBytes -= removedBlock.length;
         }
         return kept;
     }
@@ -195,10 +198,10 @@ final class PackedEntries {
     }
 
     void removeFirst() {
-        Block gone = blocks.remove(0);
-        count -= gone.count;
-        heapBytes -= gone.length;
-        spare.release(gone.bytes);
+        Block removedBlock = blocks.remove(0);
+        count -= removedBlock.count;
+        heapBytes -= removedBlock.length;
+        spare.release(removedBlock.bytes);
     }
 
     void clear() {

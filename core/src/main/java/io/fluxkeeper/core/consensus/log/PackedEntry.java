@@ -64,7 +64,8 @@ record PackedEntry(
 
     /** Returns the entry with its own copy of the payload. */
     ReplicatedEntry unpacked(BlobSource journal) {
-        // A blob's array may not be filled yet, so its checksum must come from the reference.
+        // The journal may fill a blob's array only later, so take the checksum from the blob reference instead of
+        // computing it.
         return name == null
                 ? new ReplicatedEntry(zxid, previous, Arrays.copyOfRange(block, at, at + length), chain)
                 : new ReplicatedEntry(zxid, previous, journal.bytesOf(name), chain, name.checksum());

@@ -10,8 +10,8 @@ import java.util.List;
  *
  * @param membership only FOUNDED peers vote; a peer with damaged data starts as LEARNER
  * @param ensembleId 0 if the membership is NONE
- * @param acceptedEpoch f.p in the Zab paper; under Multi-Paxos, the promised ballot
- * @param currentEpoch f.a in the Zab paper
+ * @param acceptedEpoch the highest epoch promised (f.p in the Zab paper); under Multi-Paxos, the promised ballot
+ * @param currentEpoch the epoch of the last leader that this peer synchronized with (f.a in the Zab paper)
  * @param base the last transaction before {@code entries}
  * @param baseChain the chain hash at {@code base}
  * @param entries the rest of the log, in order and without gaps

@@ -8,15 +8,16 @@ package io.fluxkeeper.core.consensus.log;
  */
 final class SnapshotThrottle {
     /**
-     * Sets the write rate during the first throttled transfer: the retained log may use up the second half of its size
-     * limit in no fewer than this many ticks. The number of ticks doubles with each retry.
+     * Sets the write rate during the first throttled transfer. Writes are slowed so that the retained log takes at
+     * least this many ticks to grow from half of its size limit to the full limit. The duration doubles with each
+     * retry.
      */
     static final int SLOW_TICKS = 200;
 
     /** The maximum number of consecutive transfers that throttle writes. */
     static final int SLOWED_MAX = 3;
 
-    /** {@link #counted} is reset after this long (ten minutes) without an aborted or throttled transfer. */
+    /** {@link #counted} is reset if no transfer has been aborted or throttled for this many ticks (ten minutes). */
     static final int FORGET_TICKS = 12_000;
 
     private final long bytesMax;
@@ -32,14 +33,19 @@ final class SnapshotThrottle {
 
     private long now;
 
-    /** The tick at which throttling started, when the retained log passed half of the limit; -1 if not throttling. */
+    /**
+     * The tick at which throttling started; -1 if writes are not throttled. Throttling can start once the retained log
+     * exceeds half of its size limit.
+     */
     private long slowSince = -1;
 
     private long slowTicks;
     private long slowFrom;
 
-    /** The retained size above which writes must wait for the next tick. */
-    private long bytesNow = Long.MAX_VALUE;
+    /**
+     * The size to which the retained log may grow in the current tick. Above this size, writes wait for the next tick.
+     */
+    private long allowedBytes = Long.MAX_VALUE;
 
     /** Creates a throttle for a retained log of at most {@code bytesMax} bytes. */
     SnapshotThrottle(long bytesMax) {
@@ -61,13 +67,13 @@ final class SnapshotThrottle {
             slowTicks = (long) SLOW_TICKS << counted - 1;
             slowFrom = bytesKept;
         }
-        bytesNow = slowSince < 0
+        allowedBytes = slowSince < 0
                 ? Long.MAX_VALUE
                 : slowFrom + Math.max(0, bytesMax - slowFrom) * (now - slowSince) / slowTicks;
     }
 
     boolean allowsWrites(long bytesKept) {
-        return bytesKept <= bytesNow;
+        return bytesKept <= allowedBytes;
     }
 
     /** Whether the transfers must be aborted. */

@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  * a founder waits for the bootstrap and joins as a learner.
  *
  * <p>A founder with an empty disk takes part only after every other founder has reported, since this boot, that it is
- * not a voter of any ensemble. So a wiped voter cannot bootstrap a second ensemble: the leader whose entries it
- * acknowledged is still a voter and reports that.
+ * not a voter of any ensemble. This keeps a voter whose disk was wiped from bootstrapping a second ensemble, because its former leader still reports being a voter.
  *
  * <p>A restore is a bootstrap with an {@link InitialState}: each founder is empty or has the same backup, and the
  * latest restore among them wins. A restored peer never joins an existing ensemble, because that would discard either
@@ -43,10 +42,13 @@ public final class Bootstrap {
     private final TreeMap<PeerId, MembershipStatus> heard = new TreeMap<>();
     private Membership membership;
     private long ensembleId;
-    /** The backup that this data directory was restored from, if it had joined no ensemble at boot; otherwise null. */
+    /**
+     * The backup that this data directory was restored from. Null if the directory was not restored, or already
+     * belonged to an ensemble at boot.
+     */
     private @Nullable InitialState restored;
 
-    /** Whether the peers that are not founders have had time to report an existing ensemble. */
+    /** Whether the waiting period is over in which non-founders can report an existing ensemble. */
     private boolean waited;
 
     /** Callbacks to the owning peer. */
@@ -148,7 +150,7 @@ public final class Bootstrap {
     }
 
     /**
-     * Returns a message for the operator if too many peers are learners to elect a leader; otherwise an empty string.
+     * Returns a message for the operator if no leader can be elected because too many peers are learners; otherwise an empty string.
      * This is a deadlock, because only a leader can promote learners to voters. A peer that has not reported its status
      * is assumed to be a voter.
      */
@@ -198,7 +200,10 @@ public final class Bootstrap {
         return status != null && status.membership() == Membership.FOUNDED;
     }
 
-    /** Call at startup and on every tick until this peer has an ensemble. A single peer bootstraps by itself. */
+    /**
+     * Tries to bootstrap or join an ensemble. Call at startup and on every tick until this peer has an ensemble. The
+     * peer of a single-peer ensemble bootstraps by itself.
+     */
     public void start(Callbacks callbacks) {
         advance(callbacks);
     }
@@ -227,7 +232,7 @@ public final class Bootstrap {
         advance(callbacks);
     }
 
-    /** Unsafe recovery: makes this peer a voter, whatever data it has lost. */
+    /** Makes this peer a voter even if it has lost data. Used by unsafe recovery. */
     public void forceVote(Callbacks callbacks) {
         if (membership != Membership.FOUNDED) {
             become(Membership.FOUNDED, ensembleId, callbacks);
@@ -294,7 +299,7 @@ public final class Bootstrap {
         }
     }
 
-    /** The backups that this peer and the peers still bootstrapping were restored from. */
+    /** Maps each restored peer to its backup. Covers this peer and the peers that have not finished bootstrapping. */
     private SortedMap<PeerId, InitialState> backups() {
         SortedMap<PeerId, InitialState> backups = new TreeMap<>();
         heard.forEach((peer, status) -> {
@@ -310,10 +315,7 @@ public final class Bootstrap {
         return backups;
     }
 
-    /**
-     * Of the backups that the founders were restored from, returns the one restored most recently; null if no founder
-     * was restored from a backup.
-     */
+    /** Returns the most recently restored backup among the founders; null if no founder was restored from a backup. */
     private @Nullable InitialState foundersBackup() {
         return backups().entrySet().stream()
                 .filter(backup -> founders.contains(backup.getKey()))

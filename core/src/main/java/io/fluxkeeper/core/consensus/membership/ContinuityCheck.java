@@ -8,21 +8,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that no unsafe recovery or rollback has happened since this peer last took part in the ensemble. Only then
- * does consensus guarantee that every leader has all entries committed here. After {@code --accept-loss} or the
- * rollback of a data directory, a leader may lack some.
+ * does consensus guarantee that every leader has all entries that this peer has committed. After {@code --accept-loss} or the
+ * rollback of a data directory, a leader may lack some of those entries.
  */
 public final class ContinuityCheck {
 
     private ContinuityCheck() {}
 
     /**
-     * Whether neither this peer nor any connected peer shows a sign of unsafe recovery or rollback.
+     * Returns true if there is no sign of an unsafe recovery or rollback at this peer or any connected peer.
      *
-     * @param isSafe tests the epoch or ballot that proposed a configuration; see {@link RolePeer#precedesAnyLoss}
+     * @param isSafe tests the epoch or ballot in which a configuration was proposed; see {@link
+     * RolePeer#precedesAnyLoss}
      */
     public static boolean isUnbroken(LinkedPeer peer, LongPredicate isSafe) {
-        // This peer may be a non-voter because its forced configuration (from unsafe recovery) was overruled. In that
-        // case it may hold the only copy of the writes made under that configuration.
+        // A non-voter fails the check. It may have lost its vote because a configuration forced by unsafe recovery was
+        // overruled, and may then hold the only copy of the writes made under that configuration.
         if (!peer.bootstrap.isVoter() || !isOrdinary(peer.voterTracker.members(), isSafe)) {
             return false;
         }

@@ -75,9 +75,9 @@ public final class Ensemble {
     }
 
     /**
-     * Whether this peer has no other peer to contact. That is the case if it knows no other peer. It is also the case
-     * if {@code --ensemble} names only this peer and this peer is not running at its listed address, because it must
-     * then not contact the peers in the member list.
+     * Whether this peer has no other peer to contact. Either it knows no other peer, or it must not contact the listed
+     * members because it may be a clone. A peer is treated as a clone if its {@code --ensemble} names only itself and
+     * its address differs from the one in the member list.
      */
     boolean isIsolated() {
         return others().isEmpty() || startedWith.size() == 1 && !atListedAddress;
@@ -157,7 +157,10 @@ public final class Ensemble {
         return quorum.voters();
     }
 
-    /** A quorum of the desired voters. Decisions use {@link VoterTracker#quorum} instead. */
+    /**
+     * A quorum of the desired voters. Elections and commits use the current voters instead; see {@link
+     * VoterTracker#quorum}.
+     */
     public Quorum quorum() {
         return quorum;
     }

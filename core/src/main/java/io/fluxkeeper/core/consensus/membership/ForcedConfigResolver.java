@@ -27,8 +27,8 @@ record ForcedConfigResolver(PeerId self, JointConfig ours, boolean serves, long 
                 || !other.isForced() && !ours.committed().isForced()) {
             return ours.merge(theirs);
         }
-        // Never merge with a forced configuration: the pending membership changes of one side do not apply to the
-        // other.
+        // If either configuration is forced, pick one instead of merging them. The pending membership changes of one
+        // configuration do not apply to the other.
         boolean counts = !other.isForced() || isCredible(from, peerState, theirs);
         return counts && other.isNewerThan(ours.committed()) ? theirs : ours;
     }
@@ -64,8 +64,9 @@ record ForcedConfigResolver(PeerId self, JointConfig ours, boolean serves, long 
     }
 
     /**
-     * Whether adopting {@code next} would overrule a forced configuration that this peer created or followed. It would
-     * unless {@code next} has the same committed configuration, or a newer one that is not forced.
+     * Whether adopting {@code next} would overrule a forced configuration that this peer created or followed. The
+     * forced configuration is not overruled if {@code next} keeps it, or replaces it with a newer configuration that is
+     * not forced.
      */
     boolean isOverruledBy(JointConfig next) {
         VoterSet forced = ours.committed();

@@ -8,11 +8,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks recently rejected connections between this peer and peers of other ensembles. A foreign peer <em>claims</em>
- * this peer if it connects although this peer's configuration does not list it. Such a connection shows that the other
+ * this peer by connecting to it without being in this peer's configuration. Such a connection shows that the other
  * ensemble lists this peer's id and address as one of its members. Confined to the replica's thread.
  */
 public final class ForeignContacts {
-    /** Stands for the ensemble id of a peer whose rejection says only that this peer is not one of its members. */
+    /**
+     * A placeholder for an unknown ensemble id. Used when another peer rejects this peer as a non-member without naming
+     * its own ensemble.
+     */
     public static final long NOT_A_MEMBER = 0;
 
     private record Contact(long ensembleId, boolean claims, long expiresAt) {
@@ -21,7 +24,7 @@ public final class ForeignContacts {
         }
     }
 
-    /** The latest contact with each peer. Its size is bounded by the number of valid peer ids. */
+    /** The latest contact with each peer. The map's size is bounded by the number of valid peer ids. */
     private final Map<PeerId, Contact> contacts = new TreeMap<>();
 
     private long now;
@@ -91,14 +94,14 @@ public final class ForeignContacts {
         return "peers " + claimants + " count this peer as a member of their ensemble";
     }
 
-    /** A warning for the operator; null if there are no contacts. */
+    /** Returns a warning for the operator about recently rejected connections; null if there were none. */
     public @Nullable String warning() {
         if (contacts.isEmpty()) {
             return null;
         }
         if (count() == 0) {
             return "peers " + contacts.keySet() + " do not count this peer as a member: if it was removed, stop it"
-                    + " now; if it is new, add it with `fluxkeeper ensemble` or to their --ensemble";
+                    + " now; if it is new, add it with `fluxkeeper ensemble` or list it in those peers' --ensemble";
         }
         List<String> peers = contacts.entrySet().stream()
                 .filter(contact -> contact.getValue().isForeign())

@@ -22,7 +22,10 @@ public record JointConfig(VoterSet committed, List<VoterSet> proposed) {
         return new JointConfig(VoterSet.initial(peers), List.of());
     }
 
-    /** Merges two views: the newer committed configuration, and all proposed ones that are newer still. */
+    /**
+     * Merges this configuration with another peer's. The result has the newer of the two committed configurations, and
+     * every proposed configuration that is newer than that one.
+     */
     public JointConfig merge(JointConfig other) {
         VoterSet newest = other.committed.isNewerThan(committed) ? other.committed : committed;
         List<VoterSet> all = new ArrayList<>(proposed);
@@ -48,7 +51,10 @@ public record JointConfig(VoterSet committed, List<VoterSet> proposed) {
         return Quorum.ofEach(sets);
     }
 
-    /** For messages: {@code 1, 2, 3}, or {@code 1, 2, 3, and of 1, 2, 3, 4, 5} for a joint configuration. */
+    /**
+     * Formats the voters for a message, such as {@code 1, 2, 3}. A joint
+     * configuration gives {@code 1, 2, 3, and of 1, 2, 3, 4, 5}.
+     */
     public String describe() {
         StringBuilder text = new StringBuilder(describe(committed.peers()));
         proposed.forEach(set -> text.append(", and of ").append(describe(set.peers())));

@@ -4,12 +4,12 @@ package io.fluxkeeper.core.consensus.membership;
 public enum Lineage {
     /** The snapshot descends from this peer's state: it has this peer's last change, with the same history. */
     GOES_ON,
-    /** The snapshot lacks changes that were committed here, so it must not be installed. */
+    /** The snapshot lacks changes that this peer has committed, so it must not be installed. */
     LACKS_CHANGES,
     /**
-     * The snapshot's change log starts after this peer's last change, so it cannot prove that the snapshot includes
-     * that change. However, the snapshot's tree matches this peer's latest changes. This weaker evidence is sufficient
-     * if the ensemble cannot have lost committed changes.
+     * The snapshot's tree matches this peer's latest changes, but its change log does not reach back far enough to
+     * prove that it includes them. A matching tree is sufficient evidence if the ensemble cannot have lost committed
+     * changes.
      */
     CONSISTENT,
     /**

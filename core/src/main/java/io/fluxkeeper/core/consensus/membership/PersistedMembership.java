@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param members the voting configuration; null if the peer has not joined an ensemble or has not learned it yet
  * @param boots this peer's boot history
  * @param met for each other peer, the latest boot in which it was seen as a voter
- * @param lossAccepted whether {@code --accept-loss} is used up: the peer has served with the flag, and has not been
- *     started without it since
+ * @param lossAccepted whether {@code --accept-loss} has already been used. Set when the peer serves with the flag, and cleared when the peer starts without the flag
  * @param hasMemberList whether there is a member list, which overrides the members in {@code --ensemble}
  */
 public record PersistedMembership(
@@ -50,7 +49,7 @@ public record PersistedMembership(
         return accepted == lossAccepted ? this : new PersistedMembership(members, boots, met, accepted, hasMemberList);
     }
 
-    /** Whether there is a member list, and {@code self} alone is not a quorum. */
+    /** Whether a member list is stored and {@code self} needs other voters to form a quorum. */
     public boolean listsVotersOtherThan(PeerId self) {
         return hasMemberList && members != null && !members.quorum().isReachedWhere(self::equals);
     }

@@ -53,7 +53,7 @@ public final class Quorum {
         return voters;
     }
 
-    /** The size of a majority of the first set. */
+    /** The size of a majority of the first voter set, which is the committed one in a joint configuration. */
     public int size() {
         return majorityOf(sets.get(0));
     }

@@ -33,13 +33,13 @@ public final class UnsafeRecovery {
         return accepted;
     }
 
-    /** Disarms {@code --accept-loss} once the peer has served, so that it does not also apply to a later outage. */
+    /** Disarms {@code --accept-loss} once the peer has served, so that the flag does not also apply to a later outage. */
     public void disarm() {
         accepted = false;
     }
 
     /**
-     * Call at startup and on every tick. The timeout restarts whenever this peer or a connected one is serving.
+     * Runs unsafe recovery if it was requested and its timeout has expired. Call at startup and on every tick. The timeout restarts whenever this peer or a connected one is serving.
      *
      * @param serving whether this peer is serving
      */
@@ -102,7 +102,10 @@ public final class UnsafeRecovery {
         }
     }
 
-    /** A message for the operator while the timeout runs; otherwise empty. */
+    /**
+     * Returns a message for the operator while {@code --accept-loss} is waiting for its timeout; otherwise an empty
+     * string.
+     */
     public String note() {
         boolean waits = accepted && !peer.ensemble.isIsolated() && peer.now() < leaderSeenAt + timeoutTicks;
         return waits

@@ -7,7 +7,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * One configuration of voters, with a version that orders it among the others.
+ * One configuration of voters. Configurations are ordered by {@code leadership}, then by {@code number}.
  *
  * @param leadership the epoch or ballot of the leader that proposed it; 0 for the bootstrap configuration
  * @param number its sequence number under that leader; negative for a forced configuration
@@ -17,7 +17,7 @@ public record VoterSet(long leadership, int number, SortedSet<PeerId> peers) {
         peers = Collections.unmodifiableSortedSet(new TreeSet<>(peers));
     }
 
-    /** The initial configuration of a new ensemble, or of a peer that has none stored. */
+    /** Creates the initial configuration. Used for a new ensemble, and by a peer that has no stored configuration. */
     public static VoterSet initial(Collection<PeerId> peers) {
         return new VoterSet(0, 0, new TreeSet<>(peers));
     }

@@ -22,7 +22,7 @@ public final class VoterTracker {
     /** The latest {@link MembershipState} from each connected peer. Early releases send none. */
     private final TreeMap<PeerId, MembershipState> received = new TreeMap<>();
 
-    /** The highest boot number of this peer that any other peer has reported. */
+    /** The highest of this peer's boot numbers that any other peer reports having seen. */
     private long highestReportedBoot;
 
     /** Callbacks to the owning peer. */
@@ -39,7 +39,10 @@ public final class VoterTracker {
          */
         void onRollbackDetected(PeerId by);
 
-        /** The forced configuration that this peer created or followed was overruled by a message from {@code to}. */
+        /**
+         * Called when a message from peer {@code to} overrules a forced configuration that this peer created or
+         * followed.
+         */
         void onForcedConfigOverruled(PeerId to);
     }
 
@@ -69,8 +72,8 @@ public final class VoterTracker {
     }
 
     /**
-     * Whether the given peer's vote may count. Returns false if that peer's boot history lacks the boot in which this
-     * peer last saw it, because its data directory must then have been cloned or rolled back.
+     * Whether the given peer's vote may count. Returns false if its data directory was cloned or rolled back. This is
+     * detected when the last boot recorded for that peer is missing from the boot history that it now reports.
      */
     public boolean trusts(PeerId peer) {
         MembershipState peerState = received.get(peer);
@@ -109,7 +112,7 @@ public final class VoterTracker {
                 ? ""
                 : "members " + leftOut
                         + " are missing from this peer's --ensemble. If one of them is the leader, this"
-                        + " peer cannot serve until a majority has been restarted without them";
+                        + " peer cannot serve until a majority of peers is restarted without them in --ensemble";
     }
 
     /** A message for the operator if this peer was removed from the member list; otherwise empty. */
@@ -147,8 +150,7 @@ public final class VoterTracker {
     }
 
     /**
-     * Builds the {@link MembershipState} to send to a peer. All peers get the same message, except for the field that
-     * tells the receiver in which boot this peer last saw it.
+     * Builds the {@link MembershipState} to send to a peer. All peers get the same message, except for the field that holds the receiver's last known boot.
      */
     public MembershipState stateFor(
             PeerId peer, boolean votes, long promised, boolean serves, LogPosition position, boolean acceptsLoss) {

@@ -19,7 +19,7 @@ final class Acceptor {
     }
 
     /**
-     * Phase 1b. A non-voting peer does not promise, because it may have forgotten its earlier promises. A peer with a
+     * Phase 1b: promises the candidate's ballot if allowed. A non-voting peer does not promise, because it may have forgotten its earlier promises. A peer with a
      * live leader does not promise either, except in a leader transfer. Without this second rule, a candidate that can
      * reach the followers but not the leader would depose the leader again and again.
      *
@@ -60,7 +60,7 @@ final class Acceptor {
     }
 
     /**
-     * Phase 2b.
+     * Phase 2b: accepts the value for the slot.
      *
      * @return false, without accepting the value, if a higher ballot was promised
      */

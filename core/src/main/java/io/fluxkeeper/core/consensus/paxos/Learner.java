@@ -25,7 +25,10 @@ final class Learner {
         this.peer = peer;
     }
 
-    /** Handles the leader's notice that the values accepted from it are chosen up to {@code last}. */
+    /**
+     * Handles the leader's Decided message, which says that the values it proposed are chosen for all slots up to
+     * {@code last}.
+     */
     @Nullable String decided(Ballot ballot, Zxid last, long chain) {
         if (last.isAfter(peer.log.runEnd())) {
             return "gap in the log: the leader decided slots up to " + last + ", but this peer has accepted only up to "
@@ -34,9 +37,9 @@ final class Learner {
         peer.log.decide(last, ballot);
         OptionalLong ours = peer.log.history().chainAt(last);
         if (ours.isPresent() && ours.getAsLong() != chain && !peer.bootstrap.isVoter()) {
-            // After an unsafe recovery, a non-voter's log may differ from the leader's. The leader cannot detect this
-            // at the join if it has not yet decided as many slots as the non-voter. Return an error, so that this peer
-            // rejoins and the leader compares the logs again.
+            // After an unsafe recovery, a non-voter's log may differ from the leader's. The leader misses the
+            // difference if its own decided log was shorter when the non-voter joined. Return an error, so that this
+            // peer rejoins and the leader compares the logs again.
             return "this peer's log differs from the leader's at or before " + last;
         }
         Invariant.check(
@@ -91,7 +94,10 @@ final class Learner {
         return fetching != null && fetching.transfer() == transfer;
     }
 
-    /** Installs the downloaded snapshot, if it is the one announced. */
+    /**
+     * Installs the downloaded snapshot and returns null. Returns an error message instead if the snapshot is not the
+     * one that the sender announced.
+     */
     @Nullable String fetched(Input.SnapshotFetched fetched) {
         PaxosMessage.Snap snap = fetching;
         PeerId from = sender;

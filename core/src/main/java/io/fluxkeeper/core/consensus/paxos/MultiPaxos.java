@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
 
 /** One peer of a Multi-Paxos ensemble. Its acceptor and learner are shared by all roles. */
 public final class MultiPaxos extends RolePeer<PaxosRole> {
-    /** A slow peer delays its candidacy by this many {@code electionTicks}, so that another peer wins. */
+    /** A slow peer delays its candidacy by this multiple of {@code electionTicks}, so that another peer wins. */
     private static final int SLOW_PEER_DELAY = 4;
 
     private final PaxosPeer peer;
@@ -28,7 +28,7 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
      * Heartbeats that arrived before their sender's voting configuration. They are handled once the configuration
      * arrives, because it determines whether this peer may follow the sender.
      */
-    private final Map<PeerId, PaxosMessage.Heartbeat> early = new TreeMap<>();
+    private final Map<PeerId, PaxosMessage.Heartbeat> deferredHeartbeats = new TreeMap<>();
 
     /**
      * Creates a peer that starts without a leader.
@@ -93,7 +93,7 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
             return;
         }
         if (isNew) {
-            peer.snapshots.release(from); // any transfer was for the candidate's previous ballot
+            peer.snapshots.release(from); // a running transfer belongs to the candidate's previous ballot
             peer.startElection("peer " + from + " started an election with ballot " + prepare.ballot());
             if (current() instanceof PaxosLooking looking) {
                 looking.await(from);
@@ -102,11 +102,13 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
         acceptor.report(from, prepare);
     }
 
-    /** Follows the sender, which a quorum has elected, unless this peer has promised a higher ballot. */
+    /**
+     * Handles a heartbeat from an elected leader. This peer follows the sender unless it has promised a higher ballot.
+     */
     private void heartbeat(PeerId from, PaxosMessage.Heartbeat heartbeat) {
         Boolean mayLead = peer.mayLead(from);
         if (mayLead == null) {
-            early.put(from, heartbeat);
+            deferredHeartbeats.put(from, heartbeat);
             return;
         }
         Ballot ballot = heartbeat.ballot();
@@ -148,7 +150,7 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
 
     @Override
     protected void onMembershipState(PeerId from) {
-        PaxosMessage.Heartbeat heartbeat = early.remove(from);
+        PaxosMessage.Heartbeat heartbeat = deferredHeartbeats.remove(from);
         if (heartbeat != null) {
             heartbeat(from, heartbeat);
         }
@@ -156,7 +158,7 @@ public final class MultiPaxos extends RolePeer<PaxosRole> {
 
     @Override
     protected void unlinked(PeerId other) {
-        early.remove(other);
+        deferredHeartbeats.remove(other);
         peer.snapshots.release(other);
     }
 

@@ -21,7 +21,7 @@ final class PaxosDurability {
     private final ArrayDeque<Mark> marks = new ArrayDeque<>();
     /** The slot records in the batches that are not durable yet, oldest first. */
     private final ArrayDeque<Written> written = new ArrayDeque<>();
-    /** For each slot with a pending record, the batch of its latest record. */
+    /** Maps each slot that is not durable yet to the journal batch that holds the slot's latest record. */
     private final TreeMap<Zxid, Long> waiting = new TreeMap<>();
     /** Snapshots whose SnapshotInstalled record is not durable yet, oldest first. */
     private final ArrayDeque<Install> installs = new ArrayDeque<>();
@@ -80,7 +80,7 @@ final class PaxosDurability {
         return lastWritten;
     }
 
-    /** Returns null if all slots are durable. */
+    /** Returns the first slot that is not durable yet; null if all slots are durable. */
     @Nullable Zxid firstSlotNotDurable() {
         return waiting.isEmpty() ? null : waiting.firstKey();
     }

@@ -13,8 +13,8 @@ import io.fluxkeeper.core.consensus.membership.Lineage;
  */
 final class PaxosFollowing implements PaxosRole {
     /**
-     * The follower assumes that the logs have diverged if the leader offers more than this many snapshots in a row that
-     * are no newer than the follower's log.
+     * The maximum number of consecutive outdated snapshot offers. An offer is outdated if it is no newer than the
+     * follower's log. Beyond this limit, the follower assumes that its log has diverged from the leader's.
      */
     private static final int OLDER_SNAPSHOTS_MAX = 5;
 
@@ -26,7 +26,7 @@ final class PaxosFollowing implements PaxosRole {
 
     private PaxosFollowerSession session;
     private Phase phase = Phase.JOINED;
-    /** The reason for the RESTING phase; otherwise empty. */
+    /** Why this follower is backing off; empty if it is not. */
     private String backoffReason = "";
 
     private long backoffUntil;
@@ -41,11 +41,11 @@ final class PaxosFollowing implements PaxosRole {
     private int accepted;
 
     private enum Phase {
-        /** JOIN sent. */
+        /** The follower has sent Join and is catching up. */
         JOINED,
         /** Downloading the leader's snapshot. */
         FETCHING,
-        /** The snapshot is recorded in the journal. JOIN is sent again once it is installed. */
+        /** The snapshot is recorded in the journal. The follower sends Join again once the snapshot is installed. */
         INSTALLING,
         /** The leader has confirmed that this follower has caught up. */
         SERVING,
@@ -137,7 +137,10 @@ final class PaxosFollowing implements PaxosRole {
         return error != null;
     }
 
-    /** Backs off when an immediate retry would fail too. The follower still responds to heartbeats meanwhile. */
+    /**
+     * Pauses replication after a failure that an immediate retry would not fix. The follower still responds to
+     * heartbeats meanwhile.
+     */
     private void backOff(String reason) {
         backoffUntil(peer.now() + peer.timing.backoffTicks(), reason);
     }

@@ -175,7 +175,10 @@ final class PaxosLeading extends LeaderRole<PaxosFollower> implements PaxosRole 
         return new PaxosMessage.Heartbeat(ballot, round);
     }
 
-    /** Heartbeats go to all connected peers, because that is how a peer without a leader discovers this one. */
+    /**
+     * Sends a heartbeat to all connected peers, not only to followers, because a peer discovers its leader through
+     * heartbeats.
+     */
     @Override
     protected void sendPings(long round) {
         peer.sendToAll(heartbeat(round));

@@ -141,7 +141,7 @@ final class PaxosLog implements BroadcastLog {
         return tail.lastOr(decided());
     }
 
-    /** The last slot up to which every slot has a value, decided or not. */
+    /** The last slot before the first gap. Both decided and undecided values count. */
     Zxid contiguousLast() {
         return tail.contiguousAfter(decided());
     }
@@ -208,7 +208,7 @@ final class PaxosLog implements BroadcastLog {
         return lastAcceptedBallot;
     }
 
-    /** The last slot up to which every slot is decided or accepted under the current ballot. */
+    /** The end of the current run: every slot up to this one is either decided or accepted under the current ballot. */
     Zxid runEnd() {
         return runEnd;
     }

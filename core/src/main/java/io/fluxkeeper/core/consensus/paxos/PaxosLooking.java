@@ -92,8 +92,8 @@ final class PaxosLooking implements PaxosRole {
     }
 
     /**
-     * Denies the pre-vote of a candidate that lacks entries decided here. Such a candidate could win safely, but would
-     * have to fetch those entries before it could lead.
+     * Whether to grant the candidate's pre-vote. It is denied if the candidate lacks entries that this peer knows are
+     * decided. Such a candidate could win safely, but would have to fetch those entries before it could lead.
      */
     private boolean grants(PaxosMessage.Probe theirs) {
         return peer.mayElect() && !peer.log.decided().isAfter(theirs.last());

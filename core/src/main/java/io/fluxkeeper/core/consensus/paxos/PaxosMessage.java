@@ -246,7 +246,7 @@ public sealed interface PaxosMessage extends PeerMessage {
     /**
      * Starts a follower session. The sender has promised the leader's ballot, and requests the values that it lacks.
      *
-     * @param decided the sender's last decided slot, which is durable there
+     * @param decided the sender's last decided slot, which is durable on the sender's disk
      * @param chain the chain hash at {@code decided}
      * @param voter whether the sender's acceptances count toward a quorum
      */
@@ -286,7 +286,7 @@ public sealed interface PaxosMessage extends PeerMessage {
     }
 
     /**
-     * The values accepted from this leader are chosen, up to {@code last}.
+     * Tells a follower that the values it accepted from this leader are chosen for all slots up to {@code last}.
      *
      * @param chain the chain hash at {@code last}
      * @param serve whether the follower has caught up and may start serving

@@ -70,7 +70,7 @@ final class PaxosPeer extends LinkedPeer {
         seen = log.promised();
     }
 
-    /** Call once, before the first role is entered. */
+    /** Sets the handler that switches roles. Call once, before the first role is entered. */
     void changeRolesBy(RoleChange changes) {
         roleChange = changes;
     }
@@ -84,7 +84,10 @@ final class PaxosPeer extends LinkedPeer {
         return log;
     }
 
-    /** Sends the message when {@link PaxosMessage#when} allows. Does nothing if the peer is not connected. */
+    /**
+     * Sends the message either immediately or once the journal is durable, as {@link PaxosMessage#when} specifies. Does
+     * nothing if the receiver is not connected.
+     */
     void send(PeerId to, PaxosMessage message) {
         send(to, message, message.when());
     }
