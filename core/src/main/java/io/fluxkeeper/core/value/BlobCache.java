@@ -21,7 +21,10 @@ public final class BlobCache {
     /** Reads blobs from disk. */
     @FunctionalInterface
     public interface Host {
-        /** Fills the array asynchronously, and then arranges a call of {@link BlobCache#filled}. */
+        /**
+         * Starts an asynchronous read of the blob into the array. The host calls {@link BlobCache#filled} when the read
+         * is complete.
+         */
         void read(long number, BlobRef name, byte[] into);
     }
 
@@ -50,12 +53,15 @@ public final class BlobCache {
         this.clientCache = new BlobLru(bytesMax - transientBytesMax);
     }
 
-    /** The source for client reads, which are likely to be repeated. */
+    /** Returns a blob source for client reads. It uses the main cache, because clients often repeat their reads. */
     public Source forClients() {
         return new Source(clientCache);
     }
 
-    /** The source for log replication, which usually sends a blob only once. */
+    /**
+     * Returns a blob source for log replication. It uses the small transient cache, because replication usually sends a
+     * blob only once.
+     */
     public Source forPeers() {
         return new Source(transientCache);
     }
@@ -83,7 +89,7 @@ public final class BlobCache {
                 });
     }
 
-    /** Marks all reads up to this one as complete, and caches their blobs. */
+    /** Marks all reads up to and including {@code number} as complete, and caches their blobs. */
     public void filled(long number) {
         for (Iterator<Read> reads = inFlight.values().iterator(); reads.hasNext(); ) {
             Read read = reads.next();
@@ -135,8 +141,8 @@ public final class BlobCache {
         }
 
         /**
-         * Returns the number of the disk read that must complete before the arrays returned since the previous call are
-         * filled. Returns 0 if all those blobs were cached. Each call resets the number.
+         * Returns the number of the last disk read that the caller must wait for, or 0 if all requested blobs were
+         * cached. The result covers only the blobs requested from this source since the previous call.
          */
         public long takeAwaited() {
             long number = awaited;

@@ -2,7 +2,7 @@ package io.fluxkeeper.core.value;
 
 /** The condition of a blob on one peer's disk. */
 public enum BlobCondition {
-    /** Readable, or no longer needed. */
+    /** The blob needs no repair: it is either readable or no longer needed. */
     INTACT,
     /** Unreadable. The blob is being fetched from other peers, and reads wait for it. */
     DAMAGED,

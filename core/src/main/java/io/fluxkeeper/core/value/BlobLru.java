@@ -7,7 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An LRU cache of blobs, bounded in bytes. The newest blob is kept whatever its size, since it may be read in parts.
+ * An LRU cache of blobs, bounded in bytes. The newest blob is kept even if it exceeds the bound, because several
+ * requests may each read a part of it.
  */
 final class BlobLru {
     /** The heap overhead per blob: map entry, reference and array header. */

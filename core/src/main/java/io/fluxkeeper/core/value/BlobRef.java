@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  *     kind of CRC to each of its values, all those values have the same CRC
  */
 public record BlobRef(long zxid, int at, int length, long checksum) implements Comparable<BlobRef> {
-    /** Shorter values stay in the heap: a reference would save little, and each read would cost a system call. */
+    /**
+     * The minimum length of a blob. Shorter values stay in the heap, because a reference would save little memory and
+     * each read would cost a system call.
+     */
     public static final int LENGTH_MIN = 512;
 
     /** Written instead of a data length to signal that a blob reference follows. */

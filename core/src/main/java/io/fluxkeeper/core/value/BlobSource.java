@@ -3,12 +3,13 @@ package io.fluxkeeper.core.value;
 import io.fluxkeeper.core.Invariant;
 
 /**
- * Returns the bytes of blobs without blocking. An array may be <em>filled later</em>, so callers must put it into a
- * response or message without reading it. The source's owner delays sending until the array is filled.
+ * Returns the bytes of blobs without blocking. A returned array may still be unfilled, because its disk read completes
+ * later. Callers must therefore put the array into a response or message without reading it. The owner of this source
+ * delays sending until the array is filled.
  */
 @FunctionalInterface
 public interface BlobSource {
-    /** For a state whose blobs are never read. */
+    /** A source that throws on every read. Use it for a state whose blobs are never read. */
     BlobSource NONE = (ref, from, to) -> {
         throw new Invariant.Broken("no blob source is set; cannot read " + ref);
     };

@@ -1,11 +1,12 @@
 package io.fluxkeeper.core.value;
 
 /**
- * Bytes with their checksum. A log entry's payload is read once, when it arrives; the chain hash, the history hash and
- * the references of its blobs all use that result.
+ * Bytes with their checksum. The checksum of a log entry's payload is computed once, when the entry arrives. The chain
+ * hash, the history hash and the entry's blob references all reuse it.
  *
  * @param bytes must not be modified
- * @param checksum as in {@link BlobRef}. Its CRC32 is zero if the bytes are too few to contain a blob
+ * @param checksum the CRC32C and CRC32 of the bytes, concatenated. The CRC32 half is zero if there are fewer than
+ *     {@link BlobRef#LENGTH_MIN} bytes
  */
 public record ChecksummedBytes(byte[] bytes, long checksum) {
     public static ChecksummedBytes of(byte[] bytes) {
@@ -16,7 +17,10 @@ public record ChecksummedBytes(byte[] bytes, long checksum) {
         return (int) (checksum >>> Integer.SIZE);
     }
 
-    /** The checksum of a range. Reads the range or the bytes around it, whichever is cheaper. */
+    /**
+     * Returns the checksum of a range. If the range covers most of a large array, the result is derived from the known
+     * checksum of the whole array, which requires reading only the bytes outside the range.
+     */
     public long checksumOf(int from, int to) {
         int inside = to - from;
         int outside = bytes.length - inside;

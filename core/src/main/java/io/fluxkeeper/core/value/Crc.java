@@ -4,14 +4,18 @@ import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 
 /**
- * Computes CRCs, and derives one from others without reading the bytes again. A CRC is a remainder of polynomials over
- * GF(2), so {@code crc(A + B) = crc(A) * x^(8 * length(B)) + crc(B)}. As in the JDK, the highest bit is {@code x^0}.
+ * Computes CRCs, and combines known CRCs into new ones without reading the bytes again. A CRC is the remainder of a
+ * polynomial division over GF(2), so {@code crc(A + B) = crc(A) * x^(8 * length(B)) + crc(B)}. As in the JDK, the
+ * highest bit of a CRC is the coefficient of {@code x^0}.
  */
 public final class Crc {
     public static final Crc CASTAGNOLI = new Crc(0x82f63b78);
     static final Crc IEEE = new Crc(0xedb88320);
 
-    /** Deriving a CRC costs about as much as reading a few kilobytes, so it pays from this length on. */
+    /**
+     * A CRC is derived from known CRCs only if that avoids reading at least this many bytes. The derivation itself
+     * costs about as much as reading a few kilobytes.
+     */
     public static final int DERIVED_BYTES_MIN = 16 << 10;
 
     private static final int X = 1 << 30;
@@ -21,7 +25,7 @@ public final class Crc {
     /** At index {@code i}, the factor that shifts a CRC past {@code 2^i} bytes. */
     private final int[] forward;
 
-    /** The inverses of {@link #forward}. */
+    /** At index {@code i}, the multiplicative inverse of {@code forward[i]}, which undoes that shift. */
     private final int[] backward;
 
     private Crc(int polynomial) {
@@ -31,9 +35,9 @@ public final class Crc {
         backward = factors(inverseOfX);
     }
 
-    /** Reads the bytes from {@code from} up to but excluding {@code to}. */
+    /** Computes the CRC of the bytes from {@code from} (inclusive) to {@code to} (exclusive). */
     public int of(byte[] bytes, int from, int to) {
-        if (this == CASTAGNOLI) { // a variable for each type, so that neither object is allocated
+        if (this == CASTAGNOLI) { // separate variables per CRC type let the JIT eliminate the allocations
             CRC32C crc32c = new CRC32C();
             crc32c.update(bytes, from, to - from);
             return (int) crc32c.getValue();
@@ -48,10 +52,13 @@ public final class Crc {
         return shift(first, forward, secondLength) ^ second;
     }
 
-    /** Like {@link #of}, given the CRC of the whole array. Reads only the bytes outside the range. */
+    /**
+     * Derives the CRC of a range from {@code whole}, the CRC of the entire array. Reads only the bytes outside the
+     * range.
+     */
     int ofRange(int whole, byte[] bytes, int from, int to) {
         int upToEnd = shift(whole ^ of(bytes, to, bytes.length), backward, bytes.length - to);
-        return concat(of(bytes, 0, from), upToEnd, to - from); // adding the prefix a second time cancels it
+        return concat(of(bytes, 0, from), upToEnd, to - from); // XOR removes the prefix's contribution to the CRC
     }
 
     private int shift(int crc, int[] factors, int bytes) {

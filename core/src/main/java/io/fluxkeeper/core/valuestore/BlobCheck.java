@@ -22,10 +22,10 @@ public final class BlobCheck {
     }
 
     /**
-     * Reads and verifies every collected blob.
+     * Reads and verifies every blob in {@code blobRefs}.
      *
-     * @param tree the tree loaded from the same rows. Blobs that were declared lost earlier get marked as lost in this
-     *     tree
+     * @param tree the tree of the state being checked. If a blob was declared lost earlier, this method marks it as
+     *     lost in the tree
      */
     public static BlobCheck of(BlobFiles values, BlobRefCollector blobRefs, ZnodeTree tree) throws IOException {
         BlobCheck check = new BlobCheck(values, tree);

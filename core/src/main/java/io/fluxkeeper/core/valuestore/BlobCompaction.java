@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  * One round of blob compaction, in short steps: marks the blobs that a checkpoint references, copies the live blobs out
  * of sparse files, and deletes those files.
  *
- * <p>A state newer than the marked checkpoint loses nothing. It references only marked blobs, which are copied, and
- * newer blobs, whose files stay: the round deletes only files that were trimmed from the journal before the round
- * began.
+ * <p>The checkpoint that the round scans is called the marked checkpoint. Any newer state references only marked blobs
+ * and blobs written later. The round copies the marked blobs. The later blobs are safe too, because the round deletes
+ * only files that were trimmed from the journal before it began.
  *
- * <p>An older state is read in only two cases. A reader that is still using such a state has a hold, which protects its
- * blobs from deletion. Startup falls back to the previous checkpoint if the latest one is damaged, so the round ensures
- * that a checkpoint follows the marked one before it deletes anything.
+ * <p>A state older than the marked checkpoint matters in two cases. First, a reader may still be using it; that reader
+ * has a hold, which protects the state's blobs from deletion. Second, startup falls back to the previous checkpoint if
+ * the latest one is damaged. The round therefore deletes nothing until another checkpoint has followed the marked one.
  */
 final class BlobCompaction implements Closeable {
     /** Blobs are copied only while the free disk space is at least this multiple of their size. */
@@ -89,9 +89,9 @@ final class BlobCompaction implements Closeable {
             toDelete.remove(use.file());
             return;
         }
-        BitSet here = use.file().mayContain(needed);
+        BitSet inFile = use.file().mayContain(needed);
         boolean saved = true;
-        for (int i = here.nextSetBit(0); i >= 0; i = here.nextSetBit(i + 1)) {
+        for (int i = inFile.nextSetBit(0); i >= 0; i = inFile.nextSetBit(i + 1)) {
             saved &= save(needed.get(i));
         }
         writer.publish();
@@ -103,7 +103,7 @@ final class BlobCompaction implements Closeable {
     }
 
     /**
-     * Copies a blob, unless a file that is not being deleted has an intact copy.
+     * Copies a blob to a new file, unless one of the files that will remain already has an intact copy.
      *
      * @return false if the blob is damaged; its file then stays until the blob is repaired or no longer needed
      */
@@ -120,7 +120,7 @@ final class BlobCompaction implements Closeable {
         return true;
     }
 
-    /** The bytes of rows read in the mark phase. */
+    /** The total size in bytes of the rows that the mark phase has read. */
     long rowBytes() {
         return marking.rowBytes();
     }

@@ -16,8 +16,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The mark phase of blob compaction. Scans rows one chunk at a time for the blobs referenced by the latest checkpoint
- * and by state files kept for the operator.
+ * The mark phase of blob compaction, which finds the blobs that are still referenced. It scans the latest checkpoint,
+ * and then any old state files that were kept for the operator, one chunk of rows at a time.
  */
 final class BlobMarker implements Closeable {
     private static final int CHUNK_BYTES = 256 << 10;
@@ -68,7 +68,10 @@ final class BlobMarker implements Closeable {
         return true;
     }
 
-    /** Skips the rest of a kept state file, which may be damaged. The blobs in its readable rows stay marked. */
+    /**
+     * Handles a read error. In an old state file that was kept for the operator, the rest of the file is skipped, and
+     * the blobs found so far stay marked. An error in the current state is rethrown.
+     */
     private boolean skipUnreadable(IOException unreadable) throws IOException {
         if (inUse == null) {
             throw unreadable;

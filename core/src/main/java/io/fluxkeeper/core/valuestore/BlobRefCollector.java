@@ -51,7 +51,10 @@ public final class BlobRefCollector implements StateVisitor {
         return rowBytes;
     }
 
-    /** The distinct references in log order, which mostly matches disk order. Valid until more rows are visited. */
+    /**
+     * Returns the distinct blob references in log order, which mostly matches their order on disk. The list is valid
+     * only until this collector visits another row.
+     */
     public List<BlobRef> sorted() throws DamagedStateException {
         if (firstError != null) {
             throw new DamagedStateException(firstError);

@@ -16,8 +16,8 @@ import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pinned checkpoint, which is read as its rows followed by the blobs that those rows reference. Compaction does not
- * delete these blobs while the pin is open.
+ * A pinned checkpoint that includes its blobs. A reader gets the rows first, and then the blobs that those rows
+ * reference. Compaction does not delete these blobs while the pin is open.
  */
 final class BlobStatePin implements StateStore.Pin {
     private final StateStore.Pin rows;

@@ -12,8 +12,8 @@ import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives a snapshot: its rows, then exactly the blobs they reference. The blobs are made durable before the state
- * file gets its final name.
+ * Receives a snapshot. The rows must arrive first, followed by exactly the blobs that those rows reference. The blobs
+ * are made durable before the state file gets its final name.
  */
 final class BlobStateReceiver implements StateStores.StateReceiver {
     private final StateStores.StateReceiver rows;
@@ -77,8 +77,9 @@ final class BlobStateReceiver implements StateStores.StateReceiver {
         rows.abort();
         try {
             writer.close();
-        } catch (IOException left) {
-            // Nothing references these files, so compaction deletes them after the next startup.
+        } catch (IOException ignored) {
+            // Ignore the failure. Nothing references the writer's files, so compaction deletes them after the next
+            // startup.
         }
     }
 }

@@ -19,8 +19,9 @@ final class BlobStateStore implements StateStore {
     private static final int NEW_FILES_MIN = 4;
 
     /**
-     * The next compaction round also waits until the journal has trimmed this many bytes for each byte of rows that the
-     * last round scanned. This keeps the cost of scanning small compared with the cost of the writes.
+     * Spaces out compaction rounds in proportion to their cost. If the last round scanned N bytes of rows, the next
+     * round waits until N times this many bytes have been trimmed from the journal. Scanning thus stays cheap compared
+     * with the writes.
      */
     private static final int NEW_BYTES_PER_ROW_BYTE = 8;
 

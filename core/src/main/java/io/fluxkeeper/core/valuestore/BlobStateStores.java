@@ -29,8 +29,8 @@ public final class BlobStateStores implements StateStores {
         StateChunk settings = rows.read(StateTable.SETTINGS, SemanticsVersion.SETTING, 1);
         if (settings.keys().contains(SemanticsVersion.SETTING)
                 && new BinaryReader(settings.values().get(0)).readLong() >= SemanticsVersion.VALUES_IN_JOURNAL) {
-            // Keep trimmed segments that contain blobs. The journal enables this only once its own format supports
-            // blobs, but the entries after this state may still be stored in an older format.
+            // This state may reference blobs, so trimmed journal segments that contain blobs must be kept. The journal
+            // enables retention itself only when its format supports blobs, and it may still be using an older format.
             values.enableRetention();
         }
         return with(rows);
@@ -42,8 +42,9 @@ public final class BlobStateStores implements StateStores {
     }
 
     /**
-     * Whether blob compaction may run. Its mark phase must find every blob that is still needed, so compaction waits
-     * while it is paused, while a received snapshot awaits installation, and while a damaged state file exists.
+     * Whether blob compaction may run. It must not run while it is paused, while a received snapshot awaits
+     * installation, or while a damaged state file exists. In those cases the mark phase could miss blobs that are still
+     * needed.
      */
     boolean canCompact() throws IOException {
         return !compactionPaused && states.names().size() == 1 && !states.hasDamaged();

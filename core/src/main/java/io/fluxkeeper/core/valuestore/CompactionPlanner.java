@@ -24,10 +24,10 @@ final class CompactionPlanner {
      */
     private static final int WASTE_PER_LIVE_BYTE = 2;
 
-    /** Waste is also capped at the free disk space divided by this number. */
+    /** The tolerated wasted space never exceeds the free disk space divided by this number. */
     private static final int FREE_SHARE = 4;
 
-    /** Files with a larger share of live data are not compacted. */
+    /** A file is not compacted if more than this fraction of it is live data, unless disk space is scarce. */
     private static final double FULL_MAX = 0.75;
 
     /**
@@ -87,10 +87,10 @@ final class CompactionPlanner {
         List<Use> uses = new ArrayList<>();
         BitSet counted = new BitSet();
         for (BlobFile file : values.all()) {
-            BitSet here = file.mayContain(needed);
-            here.andNot(counted);
-            counted.or(here);
-            long bytes = here.stream().mapToLong(i -> needed.get(i).length()).sum();
+            BitSet inFile = file.mayContain(needed);
+            inFile.andNot(counted);
+            counted.or(inFile);
+            long bytes = inFile.stream().mapToLong(i -> needed.get(i).length()).sum();
             uses.add(new Use(file, Math.max(file.bytes(), values.fileBytes() / SMALL_SHARE), bytes));
         }
         return uses;

@@ -13,7 +13,10 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Checks individual ACLs for the client of a stream. {@link Visibility} combines the checks along a path. */
+/**
+ * Checks whether a single ACL gives read access to the client of a watch stream. {@link Visibility} combines these
+ * checks for a znode and its ancestors.
+ */
 final class AclFilter {
     private static final ZnodePath USERS = new ZnodePath(Users.PATH);
 

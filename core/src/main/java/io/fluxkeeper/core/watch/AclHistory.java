@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Two kinds of change are indexed: an ACL change records the old and the new ACL, and a delete records the parent's
  * ACL. No other records are needed: an ancestor can lose its ACL only through an ACL change or by being deleted, and
- * before it is deleted, the deletion of its child has recorded that ACL. These records and the current tree therefore
- * give every ACL that has applied along a path since any change to that path.
+ * before it is deleted, the deletion of its child has recorded that ACL. For any past change, these records and the
+ * current tree therefore give every ACL that the changed znode and its ancestors have had since then.
  *
  * <p>The index is bounded. If a query needs evicted entries, the result is marked incomplete, and the stream sends the
  * current state instead.
@@ -36,7 +36,9 @@ final class AclHistory {
     private static final int ACL_BYTES = 128;
     private static final int ACL_ENTRY_BYTES = 160;
 
-    /** An ACL, and the last change at which the path is known to have had it. */
+    /**
+     * An ACL that a path has had. {@code last} is the latest log position at which the ACL is known to have applied.
+     */
     private record Use(List<Acl> acl, ChangePosition last) {}
 
     private static final class PathEntry {
@@ -67,7 +69,7 @@ final class AclHistory {
         return type == ChangeType.ACL_CHANGED || type == ChangeType.DELETED;
     }
 
-    /** Changes must be recorded in log order. */
+    /** Adds the ACLs of an ACL change or a delete to the index. Changes must be recorded in log order. */
     void record(Change change) {
         if (change.type() == ChangeType.ACL_CHANGED) {
             record(change.path(), change.otherAcl(), change);

@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
 final class BlockReader {
     private static final ChangeType[] TYPES = ChangeType.values();
 
-    /** A flag in the change count: the transaction's header includes its {@link HistoryHash}. */
+    /** This bit is set in a transaction's change count if the transaction's header includes a {@link HistoryHash}. */
     static final int WITH_HISTORY = 1 << 31;
 
-    /** A zxid and a change count. */
+    /** The size of a transaction's header, which holds a zxid and a change count. */
     private static final int TRANSACTION_HEAD_BYTES = 12;
 
     private static final int HISTORY_BYTES = 4;
@@ -135,7 +135,10 @@ final class BlockReader {
         return count;
     }
 
-    /** Skips a change of the given length, validating the fields that this class reads without checks. */
+    /**
+     * Validates and skips one encoded change of the given length. The other methods of this class rely on this
+     * validation and do not check the change's type or lengths again.
+     */
     static void check(BinaryReader in, int length) {
         int end = in.position() + length;
         int type = in.readByte();
@@ -227,7 +230,8 @@ final class BlockReader {
     }
 
     /**
-     * Returns a range of the data of any create or update in this block.
+     * Returns a byte range of a change's data. The change may be any create or update in this block, even one outside
+     * the current transaction.
      *
      * @param at the offset returned by {@link #changeAt}
      */

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * One turn (a bounded amount of work) of a <em>cursor</em>: a subscription that is behind and reads the change log at
  * its own pace. The turn first sends the changes after the cursor's position.
  *
- * <p>A cursor may also be sending the current state, znode by znode. It reads the next znode only after it has sent all
- * changes in the log, so the znodes that the client already has are as recent as the next one. The cursor therefore
+ * <p>A cursor may also be sending the current state, znode by znode. Before it reads each znode, it sends all pending
+ * changes from the log, which brings the znodes sent earlier up to date. The cursor therefore
  * needs no snapshot of the tree, only its log position and the path of the last znode sent.
  */
 final class CatchUp {
@@ -62,7 +62,7 @@ final class CatchUp {
     private int visits;
     private int bytes;
 
-    /** Why {@link #reserve} failed. */
+    /** The reason for the last failure of {@link #reserve}: either no demand or no send budget. */
     private End shortage = End.AWAITS_DEMAND;
 
     /** The path of the last znode sent, in UTF-8. Computed lazily. */
@@ -92,7 +92,7 @@ final class CatchUp {
         this.visitsMax = visitsMax;
     }
 
-    /** The items to send. They never exceed the subscriber's demand. */
+    /** The items to send. Their number never exceeds the subscriber's demand. */
     List<WatchItem> items() {
         return items;
     }
@@ -235,7 +235,8 @@ final class CatchUp {
     /**
      * Sends the block's matching changes after the cursor's position.
      *
-     * @return false if reading stopped at a change that cannot be sent now or that requires a reset
+     * @return false if reading stopped early, because demand or send budget ran out or because a change requires a
+     *     reset
      */
     private boolean read(BlockReader block, int historyBefore) {
         int history = historyBefore;
@@ -309,7 +310,10 @@ final class CatchUp {
         return subscription.filtered(Visibility.of(change, acls, subscription.aclFilter, subscription.interest));
     }
 
-    /** Whether the change is in scope. While the state is being sent, changes to znodes not yet sent are skipped. */
+    /**
+     * Whether the changed znode is within the watch's scope. While the cursor is sending the current state, only the
+     * znodes that it has already sent count as in scope.
+     */
     private boolean isInScope(BlockReader change) {
         int at = change.pathAt();
         int length = change.pathLength();

@@ -22,7 +22,7 @@ public final class ChangeBlock {
     /** The size of the block header, which holds the zxid of the preceding transaction. */
     static final int HEAD_BYTES = 8;
 
-    /** Spare capacity for a transaction that is slightly larger than the others. */
+    /** Extra buffer capacity, so that a slightly larger transaction than expected fits without growing the buffer. */
     static final int SPARE_BYTES = 2 << 10;
 
     /** The approximate size of a change without its path and data. */
@@ -45,7 +45,7 @@ public final class ChangeBlock {
     private long blobBytes;
 
     private boolean sealed;
-    /** Null once sealed. */
+    /** The writer that appends to this block; null once the block is sealed. */
     private @Nullable BinaryWriter writer;
     /** The bytes of a sealed block; null while the block is open, and after its bytes are evicted from memory. */
     private byte @Nullable [] bytes;
@@ -192,7 +192,8 @@ public final class ChangeBlock {
      * Appends a transaction.
      *
      * @param history the history hash after this transaction; {@link HistoryHash#UNKNOWN} to omit it
-     * @return the offset of the appended bytes; 0 for the first transaction, whose bytes include the block header
+     * @return the offset at which the new bytes start. For the block's first transaction this is 0, because the block
+     *     header is also new
      */
     int append(Zxid zxid, int history, List<Change> changes) {
         BinaryWriter out = writer;
@@ -249,7 +250,8 @@ public final class ChangeBlock {
     }
 
     /**
-     * Called before a cursor reads the block. Maintains the Bloom filter from the second read on.
+     * Updates the block's Bloom filter before a cursor reads the block. The first call builds no filter, because a
+     * filter pays off only if the block is read repeatedly.
      *
      * @param content the bytes of the block
      */
@@ -274,7 +276,10 @@ public final class ChangeBlock {
         }
     }
 
-    /** Copies stored bytes, which must hold only complete transactions, into the buffer. */
+    /**
+     * Restores the block's content by copying {@code stored} into {@code buffer}. The stored bytes must hold only
+     * complete transactions.
+     */
     void restore(byte[] stored, byte[] buffer) {
         writer = new BinaryWriter(buffer).writeRaw(stored, 0, stored.length);
     }

@@ -35,22 +35,31 @@ public final class ChangeLog {
     /** The target size of a block, which is the unit of storage and eviction. */
     private static final int BLOCK_BYTES_MAX = 32 << 10;
 
-    /** A small log uses smaller blocks, so that evicting one drops only a small part of the log. */
+    /**
+     * A full log is divided into at least about this many blocks. A log with small limits thus gets smaller blocks, so
+     * that evicting one block drops only a small part of the log.
+     */
     private static final int BLOCKS_MIN = 16;
 
-    /** The bytes kept in memory while the log is loaded. Later calls to {@link #committed} pass the real limit. */
+    /**
+     * The maximum bytes of blocks to keep in memory while the log is being loaded from the store. After loading, the
+     * caller of {@link #committed} supplies the limit.
+     */
     private static final long LOADED_BYTES_KEPT = 4 << 20;
 
     /**
-     * {@link #truncate} keeps the log's byte limit divided by this number, which is 1 MiB by default. Open watches that
-     * lag slightly can then still read the changes that they need.
+     * {@link #truncate} shrinks the log to its byte limit divided by this number. With the default limit, 1 MiB
+     * remains, so watches that lag slightly can still read the changes that they need.
      */
     private static final int TRUNCATED_DIVISOR = 128;
 
-    /** How many blocks {@link #recentPaths} reads. The newest block alone may be nearly empty. */
+    /**
+     * The number of blocks that {@link #recentPaths} reads. One is not enough, because the newest block may be nearly
+     * empty.
+     */
     private static final int RECENT_BLOCKS = 2;
 
-    /** Keyed by the zxid of each block's first transaction. */
+    /** All blocks of the log, keyed by the zxid of each block's first transaction. */
     private final TreeMap<Zxid, ChangeBlock> blocks = new TreeMap<>();
 
     /** The last block, cached because every append needs it; null if the log is empty. */
@@ -75,8 +84,8 @@ public final class ChangeLog {
     private int history = HistoryHash.BEGINNING;
 
     /**
-     * The history hash as it would be if the log began with the newest block. When a new block starts, this value
-     * becomes the hash before that block's first transaction.
+     * The history hash computed from the newest block alone, ignoring all older blocks. The next block uses this value
+     * as its initial hash.
      */
     private int historyOfBlock = HistoryHash.BEGINNING;
 
@@ -122,9 +131,9 @@ public final class ChangeLog {
     }
 
     /**
-     * Builds the only block of a log whose earlier blocks were lost. An empty log would mean that nothing has ever
-     * changed, so a resuming watch would not notice the lost changes. The block therefore holds one no-op change, which
-     * sets a znode to its current data.
+     * Builds a placeholder block for a change log whose blocks were lost. The block holds one no-op change, which sets
+     * a znode to its current data. The log cannot be left empty: an empty log means that nothing has ever changed, so a
+     * resuming watch would not notice the loss.
      *
      * @param znode a znode whose data is not a blob
      */
@@ -137,8 +146,8 @@ public final class ChangeLog {
     }
 
     /**
-     * Whether the log contains every change after the position. The changes of {@link #oldest} itself are not in the
-     * log.
+     * Whether the log contains every change after the position. The log starts just after the transaction that
+     * {@link #oldest} returns.
      */
     boolean reachesBackTo(ChangePosition position) {
         Zxid oldest = oldest();
@@ -213,8 +222,8 @@ public final class ChangeLog {
     }
 
     /**
-     * Evicts blocks from memory until at most {@code bytesKept} bytes remain, like {@link #committed}. This method
-     * evicts only blocks up to {@code zxid} that were written to the store before a checkpoint included them.
+     * Evicts blocks from memory after they were written to the store early, ahead of their checkpoint. Only such blocks
+     * up to {@code zxid} are evicted, and only while more than {@code bytesKept} bytes are in memory.
      */
     public void storedAhead(Zxid zxid, long bytesKept) {
         Iterator<ChangeBlock> oldest = inMemory.iterator();
@@ -299,7 +308,7 @@ public final class ChangeLog {
         return acls;
     }
 
-    /** Accounts for the restored block's next transaction, which ends at offset {@code end}. */
+    /** Updates the counters of the block and the log for one restored transaction, which ends at offset {@code end}. */
     private void restored(ChangeBlock block, byte[] value, Zxid zxid, int changes, int end) {
         long before = block.weight();
         new BlockReader(value, block.length(), end).forEachBlobRef(name -> block.addBlobBytes(name.length()));
@@ -316,7 +325,8 @@ public final class ChangeLog {
         }
         ChangeBlock block =
                 new ChangeBlock(first, previous, historyBeforeNext(previous), new byte[ChangeBlock.HEAD_BYTES]);
-        // Loading evicts older blocks into the pool, which would grow to the size of the log if nothing took from it.
+        // Reuse a pooled buffer. Loading returns the buffers of older blocks to the pool, so without reuse the pool
+        // would grow to the size of the whole log.
         block.restore(value, spare.acquire(value.length + ChangeBlock.SPARE_BYTES));
         put(first, block);
         bytes += ChangeBlock.HEAD_BYTES;
@@ -326,7 +336,8 @@ public final class ChangeLog {
     /**
      * Resets the history hashes for a new block, and returns the hash before its first transaction.
      *
-     * @param evicted the transaction that precedes the first block if older blocks were evicted; otherwise zero
+     * @param evicted the last transaction that was evicted from the log, or zero if none was. Used only if the log is
+     *     empty
      */
     private int historyBeforeNext(Zxid evicted) {
         boolean oldest = blocks.isEmpty();
@@ -370,7 +381,7 @@ public final class ChangeLog {
         }
     }
 
-    /** Returns a buffer size for a block filled with transactions of this size. */
+    /** Estimates the buffer size for a new block, assuming that all its transactions are as large as the given one. */
     private int bufferSizeFor(List<Change> changes) {
         int bytes = ChangeBlock.estimateBytes(changes);
         int count = (blockBytesMax() + bytes - 1) / bytes;
@@ -392,8 +403,8 @@ public final class ChangeLog {
     }
 
     /**
-     * Records the last zxid of the log that {@link #lineageSince} will compare with this one. Call this before
-     * restoring anything into this log: {@link #restore} saves the history hash when it reaches that zxid.
+     * Prepares this log for a comparison with another log by {@link #lineageSince}. Call this method before restoring
+     * any block, so that {@link #restore} can save the history hash when it reaches the other log's last zxid.
      */
     public void mark(Zxid lastOfOther) {
         mark = lastOfOther;
@@ -486,7 +497,7 @@ public final class ChangeLog {
         return blocks.isEmpty() ? null : blocks.firstKey();
     }
 
-    /** Returns null if the block has been dropped from the log. */
+    /** Returns the block with this row key, or null if the block has been dropped from the log. */
     @Nullable ChangeBlock block(String key) {
         return blocks.get(new Zxid(HexFormat.fromHexDigitsToLong(key)));
     }

@@ -32,7 +32,10 @@ final class ChangePages {
         this.output = output;
     }
 
-    /** Returns the bytes of a block, or null if they must be loaded first. The subscription is then woken later. */
+    /**
+     * Returns the bytes of a block. If they must first be loaded from the store, returns null; the subscription is
+     * woken when they arrive.
+     */
     byte @Nullable [] bytesFor(Subscription subscription, ChangeBlock block) {
         byte[] bytes = block.bytes();
         if (bytes != null) {
@@ -49,7 +52,7 @@ final class ChangePages {
         return null;
     }
 
-    /** Removes the subscription from both the readers and the waiters. */
+    /** Records that the subscription no longer reads the current page or waits for another page. */
     void leave(Subscription subscription) {
         subscription.wantedBlock = null;
         boolean used = readers.remove(subscription);
@@ -75,11 +78,11 @@ final class ChangePages {
                 continue;
             }
             ChangeBlock block = log.block(key);
-            boolean here = block != null && (block.bytes() != null || isWhole(block));
-            if (here || key.equals(wanted)) {
+            boolean available = block != null && (block.bytes() != null || isWhole(block));
+            if (available || key.equals(wanted)) {
                 waiting.remove(subscription);
                 subscription.wantedBlock = null;
-                subscription.resetDue |= !here; // the block has been dropped from the log
+                subscription.resetDue |= !available; // the block has been dropped from the log
                 readers.add(subscription);
                 served.add(subscription);
             }

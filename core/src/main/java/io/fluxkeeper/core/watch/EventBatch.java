@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.NoSuchElementException;
 
 /**
- * The events for ZooKeeper clients from one batch of the replica. Each event is stored once, however many connections
- * receive it; each connection holds a {@link Selection} with one bit per event. Both are immutable once the batch ends.
+ * The watch events for ZooKeeper clients that the replica produces while it processes one batch. Each event is stored
+ * once, however many connections receive it. Each connection holds a {@link Selection} with one bit per event. The
+ * events and the selections do not change after the batch ends.
  */
 public final class EventBatch {
     private static final int EVENT_BYTES = 80;

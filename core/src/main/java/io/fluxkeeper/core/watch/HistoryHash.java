@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A rolling hash that identifies the history up to each transaction in the change log. It covers the requests that
  * changed the tree, including their timestamps and origins. An ensemble that was recreated or restored from a backup
- * never logs the same requests at the same zxids again, so its hashes differ from its first new change on. A peer can
- * thus recognize a watch position from another history, and the operator has no ensemble id to update.
+ * never logs the same requests at the same zxids again, so its hashes diverge from the original ones at its first new
+ * change. A peer can
+ * thus recognize a watch position from another history, without an ensemble id that the operator would have to update.
  *
  * <p>Transactions logged before {@link io.fluxkeeper.core.SemanticsVersion#HISTORY_IN_CHANGES} do not store the hash.
  * Their hash is computed from the transactions in their own block and the previous block. Each transaction contributes
@@ -21,10 +22,16 @@ import org.jspecify.annotations.Nullable;
  * so two old histories that consist only of the same deletes have the same hash.
  */
 final class HistoryHash {
-    /** The hash cannot be computed: the transaction does not store it, and the previous block was evicted. */
+    /**
+     * The value for a hash that cannot be computed, because the transaction does not store it and the previous block
+     * was evicted.
+     */
     static final int UNKNOWN = 0;
 
-    /** The initial hash of an empty log. Also the initial value of the hash that is computed from one block alone. */
+    /**
+     * The initial hash value. It is the hash of an empty log, and the starting value when a single block is hashed by
+     * itself.
+     */
     static final int BEGINNING = -1;
 
     private static final long SPREAD = 0x9e37_79b9_7f4a_7c15L;

@@ -20,15 +20,16 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds one page of a znode's history by reading the change log backwards. It shows the changes that a watch would
- * show if it resumed from the start of the log ({@link Visibility}), but only the last one of each transaction, since no
- * read could see the others. The peer keeps no state between pages.
+ * Builds one page of a znode's history by reading the change log backwards. ACLs hide the same changes as they would
+ * from a watch that resumes at the start of the log ({@link Visibility}). If a transaction changed the znode several
+ * times, only its last change is shown, because no read could have seen the intermediate values. The peer keeps no
+ * state between pages.
  */
 public final class HistoryScan {
-    /** How much of the log one page examines. The last block may exceed the limit. */
+    /** The approximate limit on the change log bytes scanned for one page. The last block may exceed the limit. */
     static final int SCANNED_BYTES_MAX = ChangePages.PAGE_BYTES;
 
-    /** An upper bound on the bytes that the store counts for a row besides its value. */
+    /** An upper bound on the overhead per row that the store counts against the byte limit of a read. */
     private static final int ROW_OVERHEAD_BYTES = 128;
 
     /**
@@ -54,14 +55,17 @@ public final class HistoryScan {
     private final int replyBytesMax;
     private final List<HistoryEntry> entries = new ArrayList<>();
 
-    /** The newest transaction that the scan has yet to examine, as a number because it can fall below zxid zero. */
+    /**
+     * The zxid at which the backward scan continues. It is a {@code long} rather than a {@code Zxid}, because it can
+     * become negative.
+     */
     private long position;
 
     private Zxid keptFrom;
     private long scannedBytes;
     private long replyBytes;
 
-    /** The caller must have checked that the client may read the znode as it is now. */
+    /** Creates a scan. The caller must have checked that the client currently has read access to the znode. */
     public HistoryScan(
             ChangeLog log,
             ZnodeTree tree,
@@ -82,10 +86,11 @@ public final class HistoryScan {
     }
 
     /**
-     * Scans until the page is full, or the next block is only in the store.
+     * Scans the log backwards. Stops when the page is full or the next block has to be loaded from the store.
      *
      * @param loaded blocks from the store, by key
-     * @return the blocks to load if the scan could not begin without them; null if the {@link #page} is ready
+     * @return null if the {@link #page} is ready; otherwise the blocks that the caller must load before the scan can
+     *     begin
      */
     public @Nullable BlockRange run(Map<String, byte[]> loaded) {
         addCurrentValue();
@@ -114,7 +119,10 @@ public final class HistoryScan {
                 applied, entries, position < keptFrom.value() ? null : new Zxid(position), keptFrom);
     }
 
-    /** Takes the current value from the tree, which has it even if the log no longer does. */
+    /**
+     * Adds the znode's current value to the page. The value comes from the tree, because the log may have dropped the
+     * change that wrote it.
+     */
     private void addCurrentValue() {
         Znode znode = tree.get(request.path().value());
         if (znode != null && znode.mzxid().value() <= position) {
@@ -126,7 +134,10 @@ public final class HistoryScan {
         }
     }
 
-    /** Returns false if the page ends within this block. */
+    /**
+     * Adds the znode's changes in this block to the page, newest first. Returns false if the page ends within this
+     * block.
+     */
     private boolean addChanges(BlockReader block) {
         for (Match match : matchesNewestFirst(block)) {
             Change change = match.change();
@@ -137,7 +148,8 @@ public final class HistoryScan {
                     ? Visibility.of(change, PathAcls.since(change, tree, log.acls()), aclFilter, filter)
                     : Visibility.of(change.type().event());
             if (visibility == Visibility.RESET) {
-                // The ACLs since this change are no longer all known, so the client's history ends here.
+                // The client's access to this change cannot be checked, because some past ACLs are no longer known. End
+                // the history here.
                 position = change.zxid().value();
                 keptFrom = after(change.zxid());
                 return false;
@@ -168,7 +180,7 @@ public final class HistoryScan {
         return matches;
     }
 
-    /** Returns false if the entry must go into the next page. */
+    /** Adds an entry to the page. Returns false, without adding it, if the page is full. */
     private boolean add(Zxid zxid, EventType type, @Nullable Stat stat, DataRange data) {
         int wanted =
                 stat == null ? 0 : Math.min(Objects.requireNonNullElse(request.length(), replyBytesMax), replyBytesMax);
@@ -193,7 +205,10 @@ public final class HistoryScan {
         return entries.size() >= limit || !entries.isEmpty() && replyBytes > replyBytesMax;
     }
 
-    /** The store reads forwards, so the range starts at the oldest block that the next scan will need. */
+    /**
+     * Returns the range of blocks to load, ending at {@code last}. The scan moves backwards but the store reads
+     * forwards, so the range starts at the oldest block that the next scan will need.
+     */
     private BlockRange rangeEndingAt(ChangeBlock last) {
         ChangeBlock first = last;
         int bytes = last.length();

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The ACLs of a znode and its ancestors, where each znode is identified by the length of its path. They are collected
- * once and then checked for each watcher.
+ * The ACLs of a znode and its ancestors. The ACLs are collected once and then checked for each watcher. All these
+ * znodes lie on one path, so the length of a znode's path is enough to identify it.
  */
 final class PathAcls {
-    /** Means that no znode denies access. Greater than any path length. */
+    /** The result of {@link #firstDenied} if no znode denies access. It is greater than any path length. */
     static final int NONE = Integer.MAX_VALUE;
 
     private static final PathAcls EMPTY = new PathAcls();
@@ -23,7 +23,7 @@ final class PathAcls {
 
     private final List<Entry> entries = new ArrayList<>(0);
 
-    /** The length of the longest path whose past ACLs are not all known; 0 if there is none. */
+    /** The path length of the deepest znode whose ACL history is incomplete; 0 if there is no such znode. */
     private int unknown;
 
     private PathAcls() {}

@@ -8,7 +8,7 @@ import io.fluxkeeper.core.protocol.WatchScope;
  * changes.
  */
 final class PathBloomFilter {
-    /** Gives a false positive rate of about 1% for a typical block of 200 changes. */
+    /** The size of the filter. It gives a false positive rate of about 1% for a typical block of 200 changes. */
     private static final int BITS = 4096;
 
     /** The multiplier that spreads similar hashes apart (Knuth's multiplicative hashing). */
@@ -36,14 +36,18 @@ final class PathBloomFilter {
         length = blockLength;
     }
 
-    /** Whether the filter covers a whole block of the given length. */
+    /** Whether the filter is up to date for a block that has grown to the given length. */
     boolean coversLength(int blockLength) {
         return length == blockLength;
     }
 
-    /** Returns false only if no change matches. True may be a false positive. */
+    /**
+     * Whether the block may contain a change that matches the watch. False positives are possible, but false negatives
+     * are not.
+     */
     boolean mayMatch(WatchFilter interest) {
-        // Test the watched path even for a watch on its children: a change to its ACL can hide or reveal them.
+        // Always test the watched znode itself, even if only its children are watched. A change to the znode's ACL can
+        // hide or reveal those children.
         boolean itself = has(interest.pathHash(), ITSELF);
         boolean below = interest.scope() != WatchScope.ZNODE && has(interest.pathHash(), BELOW);
         return itself || below;
@@ -60,7 +64,7 @@ final class PathBloomFilter {
         set(pathLength == 1 ? 0 : hash, ITSELF);
     }
 
-    /** Hashes a path in the form of {@link WatchFilter#prefix}. */
+    /** Hashes a UTF-8 path. The root must be given as an empty array, as in {@link WatchFilter#prefix}. */
     static int hashOf(byte[] prefix) {
         return hashOf(prefix, 0, prefix.length);
     }

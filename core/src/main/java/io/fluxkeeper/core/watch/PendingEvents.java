@@ -15,7 +15,10 @@ public final class PendingEvents implements ZooKeeperWatches.Output {
     private final Map<Long, EventBatch.Selection> byConnection = new LinkedHashMap<>();
     private EventBatch batch = new EventBatch();
 
-    /** The last event added. The same instance is passed in once per recipient, and stored only once. */
+    /**
+     * The last event added. {@link #event} receives the same instance once for each recipient, and uses this field to
+     * store the event only once.
+     */
     private @Nullable WatchedEvent last;
 
     private int lastIndex;
@@ -46,7 +49,7 @@ public final class PendingEvents implements ZooKeeperWatches.Output {
         }
     }
 
-    /** Called at the end of a batch. */
+    /** Passes the pending events of all connections to the output. Called at the end of a batch. */
     public void flushAll() {
         if (last != null) {
             byConnection.forEach(output);

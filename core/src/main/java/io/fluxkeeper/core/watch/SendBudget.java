@@ -21,8 +21,8 @@ final class SendBudget {
     static final long CONNECTION_BYTES_MAX = 2 << 20;
 
     /**
-     * A client counts as reading once its connection has drained a backlog of this size. Socket buffers cannot absorb
-     * this much, so the client itself must have read the data.
+     * Once a connection has drained a backlog of this size, its client is known to be reading its events. Socket
+     * buffers alone cannot absorb this much data.
      */
     private static final long PROOF_OF_READING_BYTES = 512 << 10;
 
@@ -58,8 +58,8 @@ final class SendBudget {
     private final Set<Account> holders = new LinkedHashSet<>();
 
     /**
-     * The accounts that wait for budget and whose clients are known to read. They go before {@link #waitingOthers}, so
-     * that stalled clients cannot delay them.
+     * The queue of accounts that are waiting for budget and whose clients are known to be reading their events. It is
+     * served before {@link #waitingOthers}, so that stalled clients cannot delay responsive ones.
      */
     private final Set<Account> waitingReaders = new LinkedHashSet<>();
 
@@ -72,8 +72,10 @@ final class SendBudget {
     private long tick;
 
     /**
-     * @param stallTicks the number of ticks after which a connection is closed if it holds part of the budget and sends
-     *     nothing while other connections wait for the budget
+     * Creates a budget of {@code max} bytes.
+     *
+     * @param stallTicks how many ticks a connection may hold budget without sending anything. After that time, the
+     *     connection is closed if other connections are waiting for budget
      */
     SendBudget(long max, int stallTicks) {
         this.max = max;
@@ -81,8 +83,8 @@ final class SendBudget {
     }
 
     /**
-     * Reserves room for one more item; {@link #settle} must follow. If this returns false, call {@link #block} to make
-     * the subscription wait for room.
+     * Tries to reserve budget for one more item. On success, the caller must call {@link #settle} later. On failure,
+     * the caller can call {@link #block} to make the subscription wait for budget.
      */
     boolean tryReserve(Subscription subscription, long bytes) {
         if (!subscription.flowControlled) {
@@ -121,7 +123,7 @@ final class SendBudget {
         }
     }
 
-    /** Replaces the reservations of a subscription by the size of the items that it emits. */
+    /** Releases the subscription's reserved bytes, and charges the actual size of its emitted items instead. */
     void settle(Subscription subscription, long bytes) {
         if (subscription.flowControlled) {
             add(subscription.connection.unsent, bytes - subscription.bytesReserved);
@@ -143,7 +145,10 @@ final class SendBudget {
         }
     }
 
-    /** Records bytes written to the socket. A value of 0 reports progress within a large item. */
+    /**
+     * Records that bytes were written to the socket. If {@code bytes} is 0, only part of a large item was written; this
+     * releases no budget but shows that the client is reading.
+     */
     void sent(Account account, long bytes) {
         add(account, -Math.min(bytes, account.unsent));
         account.progressTick = tick;
@@ -197,7 +202,10 @@ final class SendBudget {
                         || fits(first, first.blocked.iterator().next().bytesWanted));
     }
 
-    /** Unblocks the subscription that has waited longest, if there is room for it. {@link #endTurn} must follow. */
+    /**
+     * Unblocks and returns the longest-waiting subscription, or returns null if none can continue yet. The caller must
+     * call {@link #endTurn} after running the subscription.
+     */
     @Nullable Subscription resumeNext() {
         Account first = canResume() ? firstWaiting() : null;
         if (first == null) {
@@ -220,8 +228,8 @@ final class SendBudget {
     }
 
     /**
-     * Advances the clock, and returns the connections to close because they have stopped reading while other
-     * connections wait for the budget.
+     * Advances the clock, and returns the accounts whose connections must be closed. A connection is closed if its
+     * client has stopped reading while other connections are waiting for budget.
      */
     List<Account> tick(long now) {
         tick = now;

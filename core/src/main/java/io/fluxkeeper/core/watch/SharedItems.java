@@ -13,7 +13,10 @@ final class SharedItems {
     private static final int LAST = 1;
     private static final int STAT = 2;
     private static final int DATA = 4;
-    /** Distinguishes an ACL change that a subscriber sees as a delete. */
+    /**
+     * The cache key bit for an item that is delivered as a delete. The same ACL change can appear as a delete to one
+     * subscriber and as a create to another.
+     */
     private static final int GONE = 8;
 
     private static final int FORMS = 16;

@@ -23,10 +23,13 @@ final class Subscription {
     /** The ACL filter under the current enforcement setting. */
     AclFilter aclFilter;
 
-    /** The filter that would apply if ACLs were enforced, for the dry run. Allows everything once they are enforced. */
+    /**
+     * The filter for the ACL dry run, which reports the events that enforcement would hide. While ACLs are enforced,
+     * there is no dry run and this filter allows everything.
+     */
     AclFilter dryRunFilter = AclFilter.ALLOW_ALL;
 
-    /** The highest zxid that the client has seen. The state sent to it must not be older. */
+    /** The highest zxid that the client has seen. The stream must not send the client a state older than this zxid. */
     Zxid notBefore;
 
     /** Whether the client's position has been verified to belong to this ensemble's history. */
@@ -35,13 +38,16 @@ final class Subscription {
     /** Whether this stream resumes an earlier one instead of starting now. */
     final boolean resumed;
 
-    /** Whether the stream may restart from the current state at any time. If not, it ends with an error instead. */
+    /**
+     * Whether the client accepts a reset to the current state at any time. If false, a history mismatch on a resumed
+     * stream ends the stream with an error instead of resetting it.
+     */
     final boolean showsState;
 
     /**
-     * The stream's position in the change log. Every change up to it was either sent or did not match. A client that
-     * has seen more than this peer has applied starts with a position beyond the end of the log. This field is not
-     * updated while the subscription is {@link #live}.
+     * The stream's position in the change log. All matching changes up to this position have been sent. If the client
+     * is ahead of this peer, the position lies beyond the end of the log. This field is not updated while the
+     * subscription is {@link #live}.
      */
     ChangePosition position;
 
@@ -60,7 +66,10 @@ final class Subscription {
     /** Whether the stream must send {@code Reset} next, followed by the current state. */
     boolean resetDue;
 
-    /** Whether the stream is sending the state: znodes in path order, plus changes to those already sent. */
+    /**
+     * Whether the stream is sending the current state. In this phase it sends the znodes in path order, interleaved
+     * with changes to the znodes that it has already sent.
+     */
     boolean sendingState;
 
     /** The path of the last znode sent as part of the state; null if none has been sent yet. */
@@ -93,7 +102,10 @@ final class Subscription {
      */
     boolean awaitsBlobs;
 
-    /** The number of consecutive checks that found items pending and the subscriber not accepting any. */
+    /**
+     * The number of consecutive periodic checks at which the subscriber was stalled, meaning that it accepted none of
+     * its pending items.
+     */
     int timesFoundStalled;
 
     /** The key of the block being loaded from the store for this subscription; null if it is not waiting for one. */
@@ -134,7 +146,7 @@ final class Subscription {
         this.lastSent = position.zxid();
     }
 
-    /** The minimum zxid of any state sent to this client. */
+    /** Returns the zxid that this peer must have applied before it may send its state to this client. */
     Zxid stateNeeded() {
         return Zxid.max(notBefore, position.zxid());
     }
@@ -143,12 +155,18 @@ final class Subscription {
         return demand > 0 && !connection.congested;
     }
 
-    /** Whether the cursor may read. It reads even without demand, until it finds an item to send. */
+    /**
+     * Whether the cursor may read the change log. A cursor without demand may still read ahead until it finds an item
+     * to send.
+     */
     boolean mayRead() {
         return !connection.congested && !awaitsDemand;
     }
 
-    /** Applies the event type filter, except while the state is being sent. */
+    /**
+     * Hides the change if the watch did not ask for its event type. No type is filtered out while the stream is sending
+     * the current state.
+     */
     Visibility filtered(Visibility visibility) {
         EventType event = visibility.event();
         return event == null || sendingState || interest.wants(event) ? visibility : Visibility.HIDDEN;

@@ -50,7 +50,7 @@ final class SubscriptionIndex {
         }
     }
 
-    /** Does nothing if the subscription is not in the index. */
+    /** Removes the subscription from the index, if it is present. */
     void remove(Subscription subscription) {
         WatchFilter interest = subscription.interest;
         if (interest.scope() != WatchScope.SUBTREE) {

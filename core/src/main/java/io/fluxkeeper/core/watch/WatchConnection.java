@@ -10,7 +10,10 @@ final class WatchConnection {
 
     final Set<Subscription> subscriptions = new LinkedHashSet<>();
 
-    /** Whether the connection has too many unsent bytes. Its subscriptions are then paused cursors. */
+    /**
+     * Whether the connection has too many unsent bytes. While it does, its subscriptions send nothing and only keep
+     * their positions in the change log.
+     */
     boolean congested;
 
     /** The cursors to wake when the congestion ends. */

@@ -62,12 +62,15 @@ record WatchFilter(
         };
     }
 
-    /** Whether the watched znode itself is in scope. It is not for a watch on its children. */
+    /** Whether the watched znode itself is in scope. False if only its children are watched. */
     boolean includesTop() {
         return scope != WatchScope.CHILDREN;
     }
 
-    /** Whether the children of a znode at or below the watched path are in scope. */
+    /**
+     * Whether the watch extends deep enough to include the children of {@code znode}, which must be at or below the
+     * watched path.
+     */
     boolean reachesBelow(String znode) {
         return levelOf(znode) - levelOf(path.value()) < lowestLevel();
     }

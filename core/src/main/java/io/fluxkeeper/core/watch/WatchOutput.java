@@ -23,7 +23,10 @@ public interface WatchOutput {
     /** Requests change log rows from the store, starting at the key. They are passed to {@link Watches#changesRead}. */
     void readChanges(String fromKey, int bytesMax);
 
-    /** Whether the subscription's emitted items are waiting for blobs. If so, {@link Watches#blobsSent} follows. */
+    /**
+     * Whether the subscription's emitted items are waiting for blobs to be read from disk. If so,
+     * {@link Watches#blobsSent} is called once the items have been sent.
+     */
     default boolean isWaitingForBlobs(long subscription) {
         return false;
     }

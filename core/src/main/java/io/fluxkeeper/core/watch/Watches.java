@@ -67,10 +67,15 @@ public final class Watches {
     /** The subscriptions whose client is ahead of this peer, by the zxid that they wait for. */
     private final TreeMap<Zxid, Set<Subscription>> aheadOfState = new TreeMap<>();
 
-    /** The subscriptions in {@link #aheadOfState} for which a request for the commit point is in flight. */
+    /**
+     * The subscriptions that are waiting for the response to the current commit point request. They were all in
+     * {@link #aheadOfState} when the request was sent.
+     */
     private List<Subscription> awaitingCommitPoint = List.of();
 
-    /** A timer wheel: the subscriptions to check at each tick, modulo {@code bookmarkTicks}. */
+    /**
+     * A timer wheel for the periodic checks. Each tick checks the subscriptions in bucket {@code tick % bookmarkTicks}.
+     */
     private final List<Set<Subscription>> buckets = new ArrayList<>();
 
     private ChangeLog log;
@@ -143,8 +148,8 @@ public final class Watches {
             ClientRequest.StreamRequest request,
             List<Identity> identities,
             boolean flowControlled) {
-        // Operators are exempt from the limit: the peer watches the user accounts as an operator, and clients must not
-        // be able to block that watch.
+        // Operators are exempt from the limit. The peer itself uses an operator identity to watch the user accounts,
+        // and clients must not be able to block that watch by using up the limit.
         if (!FairShare.admits(bounds.subscriptionsMax(), byId.size(), sizeOf(connectionNumber), 1)
                 && !AccessRules.isSuper(identities)) {
             output.end(
@@ -191,7 +196,10 @@ public final class Watches {
         return connections.computeIfAbsent(number, created -> new WatchConnection(created, bounds.memory()));
     }
 
-    /** Turns ACL enforcement on or off. Streams that mirror the state are reset if their view may change. */
+    /**
+     * Turns ACL enforcement on or off. If this may change which znodes a client can see, its observe streams are reset
+     * and send the current state again.
+     */
     public void enforcesAcls(boolean enforced) {
         if (aclsEnforced == enforced) {
             return;
@@ -253,7 +261,7 @@ public final class Watches {
     /**
      * Records that items were written to the socket.
      *
-     * @param bytes their {@link ItemSize}; 0 reports progress within a large item
+     * @param bytes the total {@link ItemSize} of the items; 0 if only part of a large item was written
      */
     public void itemsSent(long connectionNumber, long bytes) {
         WatchConnection connection = connections.get(connectionNumber);
@@ -307,7 +315,10 @@ public final class Watches {
         }
     }
 
-    /** Called after a transaction is applied and added to the log, and before any reply that could reveal it. */
+    /**
+     * Delivers a transaction's changes to the subscriptions. Call this after the transaction is applied and added to
+     * the change log, and before sending any reply that could reveal the transaction.
+     */
     public void applied(Zxid zxid, List<Change> changes) {
         applied = zxid;
         if (!changes.isEmpty() && !byId.isEmpty()) {
@@ -338,7 +349,9 @@ public final class Watches {
         }
     }
 
-    /** Delivers the requested change log rows from the store, by key. */
+    /**
+     * Accepts the change log rows that were requested from the store, and wakes the cursors that were waiting for them.
+     */
     public void changesRead(Map<String, byte[]> rows) {
         pages.onPageLoaded(rows, log).forEach(this::wakeReader);
     }
@@ -484,7 +497,10 @@ public final class Watches {
                                 : subscription.position));
     }
 
-    /** Switches to a newer state. Each stream continues in the new log, or is reset if that log starts too late. */
+    /**
+     * Switches to a newer state. Each stream continues in the new change log. If that log does not reach back to a
+     * stream's position, the stream is reset.
+     */
     public void stateReplaced(ChangeLog newLog, ZnodeTree newTree, Zxid zxid) {
         for (Subscription subscription : byId.values()) {
             if (subscription.live) {
@@ -568,7 +584,10 @@ public final class Watches {
             return acls;
         }
 
-        /** Reserves budget for the change and returns it in the form to send; null if it cannot be sent now. */
+        /**
+         * Reserves send budget for the change, and loads its data if the subscription wants data. Returns the change to
+         * send, or null if it cannot be sent now.
+         */
         private @Nullable Change reserved(Change change, Subscription subscription) {
             Stat stat = change.stat();
             long bytes = ItemSize.of(
@@ -662,7 +681,10 @@ public final class Watches {
         return Math.max(turn.visits(), 1);
     }
 
-    /** Charges for the path of the last znode sent, which may be much longer than the watched path. */
+    /**
+     * Charges the watch memory budget for the remembered path of the last znode sent, which may be much longer than the
+     * watched path. Returns false if the budget is exhausted.
+     */
     private static boolean chargeShown(Subscription subscription) {
         String shown = subscription.shown;
         long bytes = shown == null ? 0 : Math.max(0, WatchBudget.bytesOf(shown) - SHOWN_BYTES_FREE);

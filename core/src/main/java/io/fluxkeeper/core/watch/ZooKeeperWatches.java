@@ -64,11 +64,16 @@ public final class ZooKeeperWatches {
 
         boolean enforcesAcls();
 
-        /** Reports that the client receives an event from below this znode only because ACLs are not enforced. */
+        /**
+         * Reports that this znode's ACL would have hidden a descendant's event from the client if ACLs were enforced.
+         */
         void wouldHide(long connection, String path);
     }
 
-    /** Comparable, so that a hash table stays fast when a client chooses paths with equal hash codes. */
+    /**
+     * Identifies a watch by kind and path. It is comparable so that {@code HashMap} stays fast even if a client chooses
+     * paths with equal hash codes.
+     */
     private record Key(WatchKind subject, String path) implements Comparable<Key> {
         @Override
         public int compareTo(Key other) {
@@ -99,7 +104,7 @@ public final class ZooKeeperWatches {
 
     private final Map<Key, Set<Long>> byKey = new HashMap<>();
 
-    /** The sets in {@link #byKey} for {@link WatchKind#RECURSIVE}, by path. */
+    /** The connections that have recursive watches, indexed by path. The sets are shared with {@link #byKey}. */
     private final PathTrie<Set<Long>> recursive = new PathTrie<>();
 
     private final Map<Long, ConnectionWatches> byConnection = new HashMap<>();
@@ -387,8 +392,8 @@ public final class ZooKeeperWatches {
         }
         for (WatchedEvent event : missed) {
             Znode znode = tree.get(event.path());
-            // Apply the user accounts' ACL even to a missing account, or the event would reveal that no such user
-            // exists.
+            // If the path names a user account that does not exist, still apply the ACL that protects accounts.
+            // Otherwise the event would reveal that there is no such user.
             List<Acl> gone = Users.isWithin(event.path()) ? Users.ACL : null;
             fire(Set.of(connection), event, znode == null ? gone : znode.acl());
         }

@@ -12,22 +12,34 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Writes RSocket frames straight to a TCP channel, with one flush for all that are queued. RSocket's transport wraps
- * each frame in a second composite buffer and passes it through two queues, which costs about as much as the system
- * call. As with that transport, the senders' flow control bounds the queue.
+ * Writes RSocket frames directly to a TCP channel, and flushes once per batch of frames. This bypasses RSocket's own
+ * transport, which wraps each frame in an extra composite buffer and passes it through two queues. That overhead costs
+ * about as much as the write system call. As in RSocket's transport, only the senders' flow control limits the number
+ * of queued frames.
  */
 public final class BatchingConnection extends ForwardingConnection {
-    /** A frame up to this size is copied behind its length prefix, which is cheaper than a gathering write. */
+    /**
+     * A frame up to this size is copied into the same buffer as its length prefix. For small frames, copying is cheaper
+     * than a gathering write of two buffers.
+     */
     static final int COPIED_BYTES_MAX = 8 << 10;
 
-    /** The frames written per task, so that a fast sender on another thread cannot monopolize the event loop. */
+    /**
+     * The maximum number of frames that one event loop task writes. The limit keeps a fast sender on another thread
+     * from monopolizing the event loop.
+     */
     static final int BATCH_FRAMES_MAX = 256;
 
     private final Channel channel;
     private final Queue<ByteBuf> frames = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
-    /** @param source RSocket's transport on that channel, which still receives frames and closes the connection */
+    /**
+     * Creates a connection that writes its frames to {@code channel}.
+     *
+     * @param source RSocket's own connection on the same channel. It remains responsible for receiving frames and for
+     *     closing
+     */
     public BatchingConnection(DuplexConnection source, Channel channel) {
         super(source);
         this.channel = channel;
@@ -41,7 +53,7 @@ public final class BatchingConnection extends ForwardingConnection {
 
     @Override
     public void sendErrorAndClose(RSocketErrorException error) {
-        onLoop(() -> source.sendErrorAndClose(error)); // behind the batch that is already scheduled
+        onLoop(() -> source.sendErrorAndClose(error)); // runs after any batch of frames that is already scheduled
     }
 
     private void scheduleBatch() {
@@ -53,7 +65,7 @@ public final class BatchingConnection extends ForwardingConnection {
     private void onLoop(Runnable task) {
         try {
             channel.eventLoop().execute(task);
-        } catch (RejectedExecutionException shutDown) { // the loop has closed the channel
+        } catch (RejectedExecutionException shutDown) { // the event loop has shut down and closed the channel
             scheduled.set(false);
             for (ByteBuf frame = frames.poll(); frame != null; frame = frames.poll()) {
                 frame.release();

@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * times and outgrows Netty's pool.
  */
 public final class FrameSplitter extends ChannelInboundHandlerAdapter {
-    /** Memory is reserved for at most this many times the bytes received so far, since anyone can send a length. */
+    /**
+     * A frame's initial buffer is at most this multiple of the bytes received on the connection so far. The length
+     * prefix is untrusted, so it must not be able to cause a large allocation by itself.
+     */
     private static final int RESERVE_FACTOR_MAX = 16;
 
     private final int frameBytesMax;
@@ -23,7 +26,7 @@ public final class FrameSplitter extends ChannelInboundHandlerAdapter {
     /** The frame that is being received; null between frames. */
     private @Nullable ByteBuf partial;
 
-    /** Set after an invalid length or the removal of this handler. Further input is dropped. */
+    /** Whether further input is dropped, because a frame had an invalid length or this handler was removed. */
     private boolean ended;
 
     /** @param frameBytesMax the largest frame, including its length prefix */
@@ -61,7 +64,10 @@ public final class FrameSplitter extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** The size of the frame at the start of the buffer, or the size of the length prefix while that is incomplete. */
+    /**
+     * Returns the size of the first frame in the buffer, including its length prefix. If the prefix has not fully
+     * arrived, returns the size of the prefix alone.
+     */
     private int bytesNeeded(ByteBuf start) {
         if (!start.isReadable(FRAME_LENGTH_SIZE)) {
             return FRAME_LENGTH_SIZE;

@@ -55,7 +55,7 @@ public final class HappyEyeballs<W, R> implements Disposable {
     private final Attempt<W, R> attempt;
     private final Listener<W, R> listener;
 
-    private final List<Disposable> begun = new ArrayList<>();
+    private final List<Disposable> attempts = new ArrayList<>();
     private @Nullable Disposable next;
     private int failures;
     private boolean finished;
@@ -86,19 +86,19 @@ public final class HappyEyeballs<W, R> implements Disposable {
             next.dispose();
             next = null;
         }
-        if (finished || begun.size() == candidatesMax) {
+        if (finished || attempts.size() == candidatesMax) {
             return;
         }
         W candidate = candidates.get();
-        begun.add(attempt.begin(candidate, result -> reached(candidate, result), why -> failed(candidate, why)));
-        if (begun.size() < candidatesMax) {
+        attempts.add(attempt.begin(candidate, result -> reached(candidate, result), why -> failed(candidate, why)));
+        if (attempts.size() < candidatesMax) {
             next = timer.after(headStart, this::begin);
         }
     }
 
     /** The number of attempts started so far. */
     public int tried() {
-        return begun.size();
+        return attempts.size();
     }
 
     private void reached(W candidate, R result) {
@@ -124,7 +124,7 @@ public final class HappyEyeballs<W, R> implements Disposable {
         if (next != null) {
             next.dispose();
         }
-        begun.forEach(Disposable::dispose);
+        attempts.forEach(Disposable::dispose);
     }
 
     @Override

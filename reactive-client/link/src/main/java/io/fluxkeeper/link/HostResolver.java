@@ -77,8 +77,11 @@ public final class HostResolver implements AutoCloseable {
     }
 
     /**
-     * An abandoned query runs until its own timeout: cancelling does not stop it, and makes Netty log a stack trace.
-     * The sink gets even a failure as a value, because Reactor logs an error that arrives after a cancellation.
+     * Resolves the host through DNS. If the subscriber cancels, the query is left to finish or time out, because
+     * cancelling Netty's future would not stop the query and would log a stack trace.
+     *
+     * <p>The sink receives the completed future as a value even if the query failed. Reactor would log an error signal
+     * that arrived after a cancellation.
      */
     Mono<List<InetSocketAddress>> queryDns(InetSocketAddress host, EventLoop loop) {
         return Mono.<Future<List<InetSocketAddress>>>create(sink -> {

@@ -40,7 +40,10 @@ public final class HostsFile {
         return addresses;
     }
 
-    /** Treats an unreadable file as empty. Tries several charsets, because the encoding on Windows is unknown. */
+    /**
+     * Parses the hosts file, treating an unreadable file as empty. Tries several charsets, because the file's encoding
+     * on Windows is unknown.
+     */
     private HostsFileEntriesProvider read() {
         Charset[] charsets = {Charset.defaultCharset(), StandardCharsets.UTF_16, StandardCharsets.UTF_8};
         HostsFileEntriesProvider.Parser parser = HostsFileEntriesProvider.parser();

@@ -11,10 +11,13 @@ import java.time.Duration;
  *     longer than the lifetime
  */
 public record KeepAlive(Duration interval, Duration lifetime) {
-    /** Gives the remote end at least one full interval to respond to a KEEPALIVE. */
+    /**
+     * The minimum lifetime, in keep-alive intervals. It gives the remote end at least one full interval to respond to a
+     * KEEPALIVE.
+     */
     private static final int SILENT_INTERVALS_MIN = 2;
 
-    /** The lifetime in intervals, rounded up. */
+    /** Returns the number of silent intervals after which the connection is considered dead. */
     long silentIntervalsMax() {
         long rounded = (lifetime.toNanos() + interval.toNanos() - 1) / interval.toNanos();
         return Math.max(SILENT_INTERVALS_MIN, rounded);

@@ -46,10 +46,10 @@ public final class LinkTransport implements ClientTransport {
     private final Function<Connection, DuplexConnection> withKeepAlive;
 
     /**
-     * @param host unresolved, so that the name is looked up for each connection
+     * @param host the address to connect to. Pass it unresolved, so that the name is looked up for each connection
      * @param names resolves a host to its addresses
      * @param loops the group that {@code loop} belongs to
-     * @param connectTimeout per address; the caller limits the total time
+     * @param connectTimeout the timeout for connecting to each address; the caller limits the total time
      * @param keepAlive the keep-alive parameters; see {@link LiveConnection#dialled}
      */
     public LinkTransport(
@@ -124,7 +124,7 @@ public final class LinkTransport implements ClientTransport {
                 });
     }
 
-    /** One connection attempt across a host's addresses. Confined to the event loop. */
+    /** Connects to a host by racing its addresses. Confined to the event loop. */
     private final class Dialling implements HappyEyeballs.Listener<InetSocketAddress, Connection> {
         private final MonoSink<Connection> sink;
         private final HappyEyeballs<InetSocketAddress, Connection> addresses;
@@ -175,7 +175,7 @@ public final class LinkTransport implements ClientTransport {
         return dialled::abandon;
     }
 
-    /** The attempt on one address. Its mutable state is confined to the event loop. */
+    /** A connection attempt to a single address. Its mutable state is confined to the event loop. */
     private final class Dialled extends BaseSubscriber<Connection> {
         private final Consumer<Connection> reached;
         private final Consumer<Throwable> failed;

@@ -62,7 +62,7 @@ public final class LiveConnection extends ForwardingConnection {
     private final UnaryOperator<KeepAlive> localKeepAlive;
     private final Listener listener;
 
-    /** The values in the SETUP frame on the wire. */
+    /** The keep-alive parameters that the connecting end requested in its SETUP frame. */
     private volatile KeepAlive requested;
 
     // Confined to the event loop.
@@ -86,7 +86,7 @@ public final class LiveConnection extends ForwardingConnection {
         this.listener = listener;
         channel.pipeline().addFirst(new ActivityHandler());
         ChannelHandlerContext codec = channel.pipeline().context(FrameSplitter.class);
-        if (codec != null) { // absent at the client port, which has its own decoders
+        if (codec != null) { // null on the server's client port, which uses other frame decoders
             channel.pipeline().addAfter(codec.name(), null, new DecodeErrorHandler());
         }
         channel.closeFuture().addListener(closed -> endTicks());
@@ -114,7 +114,10 @@ public final class LiveConnection extends ForwardingConnection {
                 source, channel, false, new KeepAlive(Duration.ZERO, Duration.ZERO), localKeepAlive, listener);
     }
 
-    /** The values from the SETUP frame; zero until it has arrived. */
+    /**
+     * Returns the keep-alive parameters of the SETUP frame. On an inbound connection, they are zero until that frame
+     * arrives.
+     */
     public KeepAlive requested() {
         return requested;
     }
@@ -135,7 +138,9 @@ public final class LiveConnection extends ForwardingConnection {
         }
     }
 
-    /** Catches errors from the frame codec, which RSocket would report as an ordinary disconnect. */
+    /**
+     * Reports frame decoding errors to the listener. RSocket would report such an error only as an ordinary disconnect.
+     */
     private final class DecodeErrorHandler extends ChannelInboundHandlerAdapter {
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {

@@ -40,7 +40,7 @@ public final class Loops {
         }
     }
 
-    /** Created on first use. */
+    /** Holds the shared event loops for Netty 4.1, so that they are created only on first use. */
     private static final class SharedForOlderNetty {
         static final LoopResources LOOPS = new Netty41Loops("fluxkeeper", SHARED_COUNT);
     }

@@ -18,7 +18,7 @@ import reactor.netty.resources.LoopResources;
 final class Netty41Loops implements LoopResources {
     private final EventLoopGroup group;
 
-    @SuppressWarnings("deprecation") // Netty 4.1 has no replacement
+    @SuppressWarnings("deprecation") // the replacement for NioEventLoopGroup does not exist in Netty 4.1
     Netty41Loops(String name, int count) {
         group = new NioEventLoopGroup(count, new DefaultThreadFactory(name + "-nio", true));
     }

@@ -71,7 +71,7 @@ public final class ConnectionMonitor implements DisposableBean {
         return state == State.CONNECTED;
     }
 
-    /** See {@link FluxkeeperClient#leaseLeft}. */
+    /** Returns how long the session is still guaranteed to be alive; see {@link FluxkeeperClient#leaseLeft}. */
     public Duration leaseLeft() {
         return client.leaseLeft();
     }

@@ -88,7 +88,7 @@ public record FluxkeeperProperties(
             this(enabled, ca, certificate, key, serverName, null, null);
         }
 
-        /** Omits the passwords. */
+        /** Describes these settings without the passwords. */
         @Override
         public String toString() {
             return "Tls[enabled=%s, ca=%s, certificate=%s, key=%s, serverName=%s]"
@@ -134,7 +134,7 @@ public record FluxkeeperProperties(
         return builder;
     }
 
-    /** Omits the password. */
+    /** Describes the ensemble by its addresses. The password is never included. */
     @Override
     public String toString() {
         return "Fluxkeeper at " + String.join(",", addresses);

@@ -11,7 +11,10 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JavaType;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Adapts the application's Jackson 3 mapper. Jackson 2 trees, which that mapper does not know, use the default codec. */
+/**
+ * A codec that uses the application's Jackson 3 mapper. That mapper cannot handle Jackson 2 tree nodes, so they are
+ * passed to the default codec instead.
+ */
 record Jackson3Codec(JsonMapper mapper) implements Codec {
     static Optional<Codec> find(BeanFactory beans) {
         return Optional.ofNullable(beans.getBeanProvider(JsonMapper.class).getIfUnique())
@@ -25,7 +28,8 @@ record Jackson3Codec(JsonMapper mapper) implements Codec {
         }
         JavaType declared = mapper.constructType(type);
         try {
-            // Polymorphic elements get their type ids only from the container's declared type.
+            // Serialize a collection, map or array with its declared type. Otherwise Jackson omits the type ids of
+            // polymorphic elements.
             return (declared.isContainerType() ? mapper.writerFor(declared) : mapper.writer()).writeValueAsBytes(value);
         } catch (JacksonException wrong) {
             throw new IOException(wrong.getMessage(), wrong);

@@ -3,13 +3,13 @@ package io.fluxkeeper.client.cli;
 import java.util.Set;
 
 /**
- * Lets users read arguments from a file. Before the znode path, {@code @FILE} is replaced by the words in that file, as
- * in {@code fluxkeeper @production get /a}. An argument that starts with {@code @} is taken literally if it comes after
- * the znode path or is the value of {@code --after} or {@code --file}.
+ * Lets users read arguments from a file. An argument {@code @FILE} that precedes the znode path is replaced by the
+ * words in that file, as in {@code fluxkeeper @production get /a}. A leading {@code @} is taken literally after the
+ * znode path, and in the value of {@code --after} or {@code --file}.
  */
 final class ArgumentFiles {
     private static final String AT = "@";
-    private static final Set<String> TAKE_DATA = Set.of("--after", "-f", "--file");
+    private static final Set<String> DATA_OPTIONS = Set.of("--after", "-f", "--file");
 
     private ArgumentFiles() {}
 
@@ -18,7 +18,7 @@ final class ArgumentFiles {
         String[] safe = args.clone();
         boolean afterPath = false;
         for (int i = 0; i < args.length; i++) {
-            boolean isData = afterPath || i > 0 && TAKE_DATA.contains(args[i - 1]);
+            boolean isData = afterPath || i > 0 && DATA_OPTIONS.contains(args[i - 1]);
             if (isData && args[i].startsWith(AT)) {
                 safe[i] = AT + args[i];
             }

@@ -14,7 +14,7 @@ import picocli.CommandLine.TypeConversionException;
 
 /** Parses and validates command-line arguments before any request is sent. */
 final class Arguments {
-    private static final char NO_CHARACTER = '\uFFFD';
+    private static final char REPLACEMENT_CHARACTER = '\uFFFD';
     private static final Pattern WINDOWS_PATH = Pattern.compile("[A-Za-z]:[/\\\\]");
     private static final Pattern EPOCH_AND_COUNTER = Pattern.compile("([0-9]{1,18}):([0-9]{1,18})");
     private static final Pattern PACKED = Pattern.compile("[0-9]{1,19}");
@@ -64,7 +64,7 @@ final class Arguments {
         }
 
         static String readable(String text) {
-            if (text.indexOf(NO_CHARACTER) >= 0) {
+            if (text.indexOf(REPLACEMENT_CHARACTER) >= 0) {
                 throw new TypeConversionException("the argument has bytes that are invalid in this locale ("
                         + System.getProperty("sun.jnu.encoding") + "); set LC_ALL=C.UTF-8");
             }
@@ -86,8 +86,8 @@ final class Arguments {
                 }
             } catch (NumberFormatException tooLarge) {
                 throw new TypeConversionException("a zxid must fit in 63 bits; '" + text + "' is too large");
-            } catch (IllegalArgumentException outside) {
-                throw new TypeConversionException(outside.getMessage());
+            } catch (IllegalArgumentException outOfRange) {
+                throw new TypeConversionException(outOfRange.getMessage());
             }
             throw new TypeConversionException(
                     "a zxid must be EPOCH:COUNTER, such as 4:17, or a number, not '" + text + "'");
@@ -162,7 +162,7 @@ final class Arguments {
         @Override
         public Integer convert(String text) {
             try {
-                return Integer.parseInt(text); // only the peer knows whether the znode's version has overflowed
+                return Integer.parseInt(text); // negative values are allowed, because versions can overflow
             } catch (NumberFormatException notANumber) {
                 throw new TypeConversionException(
                         "a version must be a whole number, or -1 for any, not '" + text + "'");

@@ -29,8 +29,8 @@ import reactor.core.publisher.Mono;
  */
 final class BlockingClient implements AutoCloseable {
     /**
-     * A timeout shorter than this may expire merely because the JVM is still loading the client's classes. With such a
-     * timeout, a failed connection attempt is retried while the JVM is starting.
+     * If the user's timeout is shorter than this, failed connection attempts are retried while the JVM is starting.
+     * Such a short timeout may expire merely because the JVM is still loading the client's classes.
      */
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(3);
 
@@ -38,7 +38,7 @@ final class BlockingClient implements AutoCloseable {
     private static final Duration STARTUP_MAX = Duration.ofSeconds(10);
 
     /** The maximum number of addresses listed in a message. */
-    private static final int NAMED_MAX = 5;
+    private static final int LISTED_ADDRESSES_MAX = 5;
 
     /** If a connection attempt loads more classes than this, the JVM counts as still starting. */
     private static final int RETRY_CLASSES_MAX = 20;
@@ -52,10 +52,10 @@ final class BlockingClient implements AutoCloseable {
     /** The minimum wait for a response, even if connecting used up the timeout. */
     private static final Duration RESPONSE_WAIT_MIN = Duration.ofSeconds(1);
 
-    /** How long to wait for the session to close; otherwise it is left to expire. */
+    /** How long to wait for the session to close. A session that is not closed in time is left to expire. */
     private static final Duration CLOSING_MAX = Duration.ofSeconds(3);
 
-    /** The shorter wait for the session to close when the last request timed out. */
+    /** How long to wait for the session to close if the last request got no response. */
     private static final Duration CLOSE_WAIT_AFTER_TIMEOUT = Duration.ofMillis(200);
 
     private static final long NEVER = Long.MAX_VALUE;
@@ -92,7 +92,7 @@ final class BlockingClient implements AutoCloseable {
     private @Nullable FluxkeeperClient client;
 
     /**
-     * Does not connect yet.
+     * Creates the client without connecting.
      *
      * @param credentials the user's credentials, by scheme
      * @param tls enables TLS on a builder, if requested
@@ -149,8 +149,9 @@ final class BlockingClient implements AutoCloseable {
     }
 
     private static String formatAddresses(String... addresses) {
-        String first = String.join(", ", List.of(addresses).subList(0, Math.min(NAMED_MAX, addresses.length)));
-        int more = addresses.length - NAMED_MAX;
+        String first =
+                String.join(", ", List.of(addresses).subList(0, Math.min(LISTED_ADDRESSES_MAX, addresses.length)));
+        int more = addresses.length - LISTED_ADDRESSES_MAX;
         return more > 0 ? first + " and " + more + " more" : first;
     }
 
@@ -186,7 +187,7 @@ final class BlockingClient implements AutoCloseable {
         return known == null ? connect(withSession) : known;
     }
 
-    /** Returns a client that opens a new session after expiry, for long-running commands. */
+    /** Returns a client for long-running commands. It opens a new session whenever its session expires. */
     FluxkeeperClient forHolding() throws InterruptedException {
         return connect(lasting);
     }
@@ -250,11 +251,11 @@ final class BlockingClient implements AutoCloseable {
 
     private FluxkeeperClient connect(Mono<FluxkeeperClient> chosen) throws InterruptedException {
         while (true) {
-            long begun = sinceStart();
+            long connectStartNanos = sinceStart();
             try {
                 FluxkeeperClient connected = await(chosen);
                 client = connected;
-                deductConnectTime(begun);
+                deductConnectTime(connectStartNanos);
                 return connected;
             } catch (NotReachableException late) {
                 if (!isStarting()) {
@@ -274,11 +275,11 @@ final class BlockingClient implements AutoCloseable {
      * Shortens the wait for the response after a slow connect. The client gives each request the full timeout, so
      * without this deduction a command could take up to twice as long as the user allowed.
      */
-    private void deductConnectTime(long begun) {
+    private void deductConnectTime(long connectStartNanos) {
         long now = sinceStart();
         long whole = timeout.toNanos();
-        if (now - begun > whole / CONNECT_TIME_DIVISOR) {
-            deadlineNanos = Math.max(begun + whole, now + Math.min(whole, RESPONSE_WAIT_MIN.toNanos()));
+        if (now - connectStartNanos > whole / CONNECT_TIME_DIVISOR) {
+            deadlineNanos = Math.max(connectStartNanos + whole, now + Math.min(whole, RESPONSE_WAIT_MIN.toNanos()));
         }
     }
 
@@ -402,7 +403,7 @@ final class BlockingClient implements AutoCloseable {
         } catch (InterruptedException again) {
             interrupted = true;
         } catch (ExecutionException | TimeoutException unconfirmed) {
-            // The session will expire.
+            // The close was not confirmed. The session will expire after its timeout instead.
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

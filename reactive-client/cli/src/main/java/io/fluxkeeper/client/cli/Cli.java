@@ -49,7 +49,12 @@ public final class Cli {
         return commandLine(root, console, args).execute(ArgumentFiles.escapeData(args));
     }
 
-    /** @param args the arguments to be parsed; without any, the parser knows all commands */
+    /**
+     * Builds the command-line parser.
+     *
+     * @param args the arguments that will be parsed, which determine the subcommands to load. If empty, all subcommands
+     *     are loaded
+     */
     static CommandLine commandLine(CommandEnvironment root, Console console, String... args) {
         CommandLine commandLine = new CommandLine(root);
         if (root instanceof RootCommand) {
@@ -76,7 +81,7 @@ public final class Cli {
 
     private static int usageError(CommandLine at, String why, Console console) {
         String command = at.getCommandSpec().qualifiedName().strip();
-        String help = command.isEmpty() ? "help" : command + " --help"; // inside the shell
+        String help = command.isEmpty() ? "help" : command + " --help"; // the name is empty in the shell
         console.printError(why + " (see " + help + ")");
         return USAGE;
     }

@@ -55,7 +55,7 @@ final class ClientsCommand extends ServiceCommand {
                 .toList());
     }
 
-    /** Omits the {@code ip} identity, because the address has a separate column. */
+    /** Returns the client's identities except {@code ip}, because the address has a separate column. */
     private static Stream<Identity> withoutAddress(ConnectedClient client) {
         return client.identities().stream().filter(who -> !who.scheme().equals("ip"));
     }

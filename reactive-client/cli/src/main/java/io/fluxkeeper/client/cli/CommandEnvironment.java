@@ -22,7 +22,7 @@ abstract class CommandEnvironment {
         return json;
     }
 
-    /** Returns the process's command line, which has the connection options. */
+    /** Returns the top-level command of the process, which holds the connection options. */
     abstract RootCommand root();
 
     /** Returns the client, which connects on its first request. */

@@ -26,10 +26,13 @@ import picocli.CommandLine.Spec;
 final class CompletionCommand implements Callable<Integer> {
     private static final int LINE_BYTES_MAX = 64 << 10;
 
-    /** How long the Tab key waits for a peer, unless the line has a timeout. */
+    /** How long tab completion waits for a peer, unless the typed command line has its own {@code --timeout}. */
     private static final String TIMEOUT = "--timeout=3s";
 
-    /** The line goes through standard input because it may hold a password. Names are quoted because any client can choose them. */
+    /**
+     * The Bash completion script. It passes the typed command line through standard input, because the line may contain
+     * a password. It shell-quotes the suggestions, because znode names are untrusted.
+     */
     private static final String SCRIPT = """
             _fluxkeeper() {
               local program=${1/#\\~/$HOME} rest
@@ -51,7 +54,10 @@ final class CompletionCommand implements Callable<Integer> {
             }
             complete -o default -F _fluxkeeper fluxkeeper""";
 
-    /** For the script: reads a command line, and prints the possible endings of its last word. */
+    /**
+     * An internal option that the completion script uses. The command then reads a partial command line from standard
+     * input, and prints the suffixes that can complete its last word.
+     */
     @Option(names = "--suggest", hidden = true)
     private boolean suggest;
 
@@ -82,7 +88,7 @@ final class CompletionCommand implements Callable<Integer> {
     private static void printEndings(String line, Console console) {
         List<String> words;
         try {
-            words = ShellWords.of(line + "|"); // marks the cursor, so that an empty last word counts
+            words = ShellWords.of(line + "|"); // the added character keeps an empty last word from being dropped
         } catch (IllegalArgumentException openQuote) {
             return;
         }
@@ -90,15 +96,15 @@ final class CompletionCommand implements Callable<Integer> {
             return;
         }
         String last = words.get(words.size() - 1);
-        String begun = last.substring(0, last.length() - 1);
+        String typedPrefix = last.substring(0, last.length() - 1);
         List<String> before = new ArrayList<>(words.subList(1, words.size() - 1));
         if (before.stream().noneMatch(word -> word.startsWith("--timeout"))) {
             before.add(0, TIMEOUT);
         }
         try (RootCommand typed = new RootCommand(console)) {
             new ShellCompleter(typed)
-                    .suggest(typed, before, begun)
-                    .forEach(word -> console.out().println(word.substring(begun.length())));
+                    .suggest(typed, before, typedPrefix)
+                    .forEach(word -> console.out().println(word.substring(typedPrefix.length())));
         }
     }
 }

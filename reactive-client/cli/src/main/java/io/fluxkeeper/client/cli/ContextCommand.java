@@ -150,7 +150,10 @@ final class ContextCommand implements Callable<Integer> {
         return line;
     }
 
-    /** Stores file names as absolute paths, because the context is also used from other directories. */
+    /**
+     * Creates or updates a context from the given options. File names are stored as absolute paths, so that the context
+     * works from any directory.
+     */
     private static void set(ContextFile file, String name, Map<String, String> given) {
         if (given.isEmpty()) {
             throw new ContextException("no connection options to save; example: context set " + name + " -c HOST:PORT");

@@ -108,8 +108,8 @@ final class CopyCommand extends ServiceCommand {
                     ? root.serviceAt(where.addresses)
                     : root.serviceOf(ContextFile.read(ContextFile.location(System.getenv()))
                             .get(Objects.requireNonNull(where.context)));
-        } catch (ContextException | IllegalArgumentException cannot) {
-            throw usageError((where.addresses != null ? "--to: " : "--to-context: ") + cannot.getMessage());
+        } catch (ContextException | IllegalArgumentException failure) {
+            throw usageError((where.addresses != null ? "--to: " : "--to-context: ") + failure.getMessage());
         }
     }
 

@@ -133,7 +133,8 @@ final class CreateCommand extends ServiceCommand {
         try {
             return service.awaitWrite(client.raw().create(wanted.withParents()));
         } catch (BadRequestException tooOld) {
-            // The server is too old, or the parents do not fit in one transaction: create them one by one.
+            // Either the server is too old to create parents, or they do not fit in one transaction. Fall back to
+            // creating the parents one by one.
         }
         try {
             return service.awaitWrite(client.raw().create(wanted));
@@ -152,7 +153,7 @@ final class CreateCommand extends ServiceCommand {
             try {
                 service.awaitWrite(
                         client.raw().create(path.substring(0, end), null, CreateMode.PERSISTENT, aclOrNull()));
-            } catch (NodeExistsException there) {
+            } catch (NodeExistsException alreadyExists) {
                 // this parent already exists; continue with the next level
             }
         }

@@ -45,7 +45,11 @@ class DataOptions {
         return file != null || typed != null;
     }
 
-    /** @param typed the DATA argument, if any */
+    /**
+     * Returns the data to write, or null if the user gave none.
+     *
+     * @param typed the DATA argument, if any
+     */
     byte @Nullable [] bytes(@Nullable String typed, CommandEnvironment environment) throws InterruptedException {
         if (file != null && typed != null) {
             throw usageError("give either DATA or --file, not both");
@@ -107,8 +111,8 @@ class DataOptions {
         try {
             Console console = environment.console();
             return bounded(InterruptibleInput.bytes(console.in(), BYTES_MAX, console), "standard input");
-        } catch (IOException cannot) {
-            throw usageError("standard input cannot be read: " + cannot.getMessage());
+        } catch (IOException failure) {
+            throw usageError("standard input cannot be read: " + failure.getMessage());
         }
     }
 
@@ -125,8 +129,8 @@ class DataOptions {
             throw usageError("--file: not a valid file name: " + name);
         } catch (NoSuchFileException missing) {
             throw usageError("--file: there is no file " + name + (name.startsWith("~") ? TILDE : ""));
-        } catch (IOException cannot) {
-            throw usageError("--file: " + FileErrors.unreadable(name, cannot));
+        } catch (IOException failure) {
+            throw usageError("--file: " + FileErrors.unreadable(name, failure));
         }
     }
 

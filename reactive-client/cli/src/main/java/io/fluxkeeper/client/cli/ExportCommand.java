@@ -71,8 +71,8 @@ final class ExportCommand extends ServiceCommand {
                     .<IOException>handle((seen, failures) -> {
                         try {
                             spool(seen, lines);
-                        } catch (IOException cannot) {
-                            failures.next(cannot);
+                        } catch (IOException error) {
+                            failures.next(error);
                         }
                     })
                     .next()
@@ -86,8 +86,8 @@ final class ExportCommand extends ServiceCommand {
                     .printError("SYSTEM_ERROR: " + each
                             + " is exported without its data, which is damaged at all reachable peers"));
             return lost.isEmpty() ? Cli.OK : Cli.REFUSED;
-        } catch (IOException cannot) {
-            environment().console().printError("cannot write the export to a temporary file: " + cannot.getMessage());
+        } catch (IOException error) {
+            environment().console().printError("cannot write the export to a temporary file: " + error.getMessage());
             return Cli.REFUSED;
         }
     }

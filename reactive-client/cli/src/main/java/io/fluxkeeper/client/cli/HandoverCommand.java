@@ -49,7 +49,7 @@ final class HandoverCommand extends ServiceCommand {
             return before.stream().allMatch(peer -> peer.status() == null) ? Cli.NOT_REACHABLE : Cli.REFUSED;
         }
         ServerReply.Status oldLeaderStatus = Objects.requireNonNull(old.status());
-        long begun = System.nanoTime();
+        long startNanos = System.nanoTime();
         PeerResponse<ServerReply.HandedOver> answer = service.awaitEnd(
                 service.query(old.address(), client -> client.admin().peer().handOver(to)));
         if (answer.failure() != null) {
@@ -58,7 +58,7 @@ final class HandoverCommand extends ServiceCommand {
                     : Exceptions.propagate(answer.failure());
         }
         PeerId leader = awaitLeader(service, oldLeaderStatus.epoch());
-        long millis = (System.nanoTime() - begun) / 1_000_000;
+        long millis = (System.nanoTime() - startNanos) / 1_000_000;
         print(
                 () -> "peer " + leader + " leads",
                 () -> new JsonLine()
@@ -91,8 +91,8 @@ final class HandoverCommand extends ServiceCommand {
      * @param epoch the old leader's epoch; the new leader has a higher one
      */
     private PeerId awaitLeader(BlockingClient service, long epoch) throws InterruptedException {
-        long begun = System.nanoTime();
-        while (System.nanoTime() - begun < service.timeout().toNanos()) {
+        long startNanos = System.nanoTime();
+        while (System.nanoTime() - startNanos < service.timeout().toNanos()) {
             Optional<PeerStatus> reporter = find(
                     service.statusOfAllPeers(),
                     status -> status.serving() && status.leader() != null && status.epoch() > epoch);

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "history",
         sortOptions = false,
-        description = {"Lists the values that a znode has had, newest first, as far as they are kept.", ""},
+        description = {"Lists a znode's current value and its retained past values, newest first.", ""},
         footer = {
             "",
             "To restore a value:",
@@ -86,7 +86,9 @@ final class HistoryCommand extends ServiceCommand {
                 data == null ? "-" : OutputFormat.preview(data));
     }
 
-    /** Omits data that is cut, so that a script cannot mistake it for the value. */
+    /**
+     * Formats a revision as JSON. Truncated data is omitted, so that a script cannot mistake it for the whole value.
+     */
     private JsonLine json(ZnodeHistory.Revision revision, Zxid keptFrom) {
         JsonLine line = new JsonLine()
                 .put("path", path.value())

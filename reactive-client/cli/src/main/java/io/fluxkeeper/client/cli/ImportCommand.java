@@ -88,10 +88,10 @@ final class ImportCommand extends ServiceCommand {
      * One parsed line of the file.
      *
      * @param acl null for the open ACL
-     * @param namesAcl whether the line has an ACL; if not, an existing znode keeps its ACL
+     * @param hasAcl whether the line has an ACL; if not, an existing znode keeps its ACL
      */
     private record ImportedLine(
-            String path, byte @Nullable [] data, @Nullable List<Acl> acl, boolean namesAcl) {
+            String path, byte @Nullable [] data, @Nullable List<Acl> acl, boolean hasAcl) {
         boolean isRoot() {
             return path.equals("/");
         }
@@ -136,12 +136,12 @@ final class ImportCommand extends ServiceCommand {
             }
             print(() -> written + " znodes", () -> new JsonLine().put("znodes", written.get()));
             return Cli.OK;
-        } catch (IOException cannot) {
-            throw usageError(FileErrors.unreadable(file, cannot));
-        } catch (NodeExistsException there) {
+        } catch (IOException failure) {
+            throw usageError(FileErrors.unreadable(file, failure));
+        } catch (NodeExistsException existing) {
             environment()
                     .console()
-                    .printError(there.getMessage() + "; " + written
+                    .printError(existing.getMessage() + "; " + written
                             + " znodes were already imported. Rerun with --overwrite to continue");
             return Cli.REFUSED;
         } catch (RefusedException refused) {
@@ -241,7 +241,7 @@ final class ImportCommand extends ServiceCommand {
             return oneByOne;
         }
         return Flux.fromIterable(batch)
-                .flatMapSequential(znode -> isToBeReplaced(client, znode).map(there -> Map.entry(znode, there)))
+                .flatMapSequential(znode -> isToBeReplaced(client, znode).map(existing -> Map.entry(znode, existing)))
                 .reduceWith(
                         client::multi,
                         (multi, line) -> line.getValue()
@@ -262,21 +262,23 @@ final class ImportCommand extends ServiceCommand {
             return overwrite ? replace(client, znode) : Mono.empty();
         }
         Mono<Void> created = client.raw().create(znode.spec()).then();
-        return overwrite ? created.onErrorResume(NodeExistsException.class, there -> replace(client, znode)) : created;
+        return overwrite
+                ? created.onErrorResume(NodeExistsException.class, existing -> replace(client, znode))
+                : created;
     }
 
     private static Mono<Void> replace(FluxkeeperClient client, ImportedLine znode) {
         if (znode.isRoot() && znode.data == null) {
-            return znode.namesAcl ? client.raw().setAcl(znode.path, znode.acl).then() : Mono.empty();
+            return znode.hasAcl ? client.raw().setAcl(znode.path, znode.acl).then() : Mono.empty();
         }
-        return znode.namesAcl
+        return znode.hasAcl
                 ? replace(client.multi(), znode).run().then()
                 : client.raw().set(znode.path, znode.data).then();
     }
 
     private static MultiBuilder replace(MultiBuilder multi, ImportedLine znode) {
         MultiBuilder set = multi.set(znode.path, znode.data, Operation.ANY_VERSION);
-        return znode.namesAcl ? set.setAcl(znode.path, znode.acl, Operation.ANY_VERSION) : set;
+        return znode.hasAcl ? set.setAcl(znode.path, znode.acl, Operation.ANY_VERSION) : set;
     }
 
     private ParameterException usageError(String message) {

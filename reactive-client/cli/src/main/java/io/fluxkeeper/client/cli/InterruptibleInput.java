@@ -26,25 +26,25 @@ final class InterruptibleInput {
             return all.get(console.noticeDelay().toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException nothingYet) {
             console.printError("reading the data from standard input (press Ctrl-D to end the input)");
-        } catch (ExecutionException cannot) {
-            throw failure(cannot);
+        } catch (ExecutionException error) {
+            throw failure(error);
         }
         try {
             return all.get();
-        } catch (ExecutionException cannot) {
-            throw failure(cannot);
+        } catch (ExecutionException error) {
+            throw failure(error);
         }
     }
 
     private static void read(InputStream in, int length, CompletableFuture<byte[]> all) {
         try {
             all.complete(in.readNBytes(length));
-        } catch (IOException | OutOfMemoryError cannot) {
-            all.completeExceptionally(cannot);
+        } catch (IOException | OutOfMemoryError error) {
+            all.completeExceptionally(error);
         }
     }
 
-    private static IOException failure(ExecutionException cannot) {
-        return cannot.getCause() instanceof IOException known ? known : new IOException(cannot.getCause());
+    private static IOException failure(ExecutionException error) {
+        return error.getCause() instanceof IOException known ? known : new IOException(error.getCause());
     }
 }

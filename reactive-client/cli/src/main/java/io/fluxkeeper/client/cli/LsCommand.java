@@ -141,8 +141,8 @@ final class LsCommand extends ServiceCommand {
     }
 
     /**
-     * Lists the children of a znode. Concurrent requests check whether each child has children of its own. Most have
-     * none, so the caller can skip listing them one by one. Children that are deleted in the meantime are omitted.
+     * Lists the children of a znode, and checks concurrently whether each child has children of its own. Most are
+     * leaves, which the caller then does not have to list. Children that are deleted in the meantime are omitted.
      */
     private static Iterator<Found> children(FluxkeeperClient client, ChildrenSpec spec) {
         return new BlockingFluxIterator<>(

@@ -52,8 +52,8 @@ final class PasswordPrompt {
         byte[] bytes;
         try {
             bytes = InterruptibleInput.bytes(console.in(), BYTES_MAX, console);
-        } catch (IOException cannot) {
-            throw new IllegalArgumentException("standard input cannot be read: " + cannot.getMessage(), cannot);
+        } catch (IOException failure) {
+            throw new IllegalArgumentException("standard input cannot be read: " + failure.getMessage(), failure);
         }
         if (bytes.length > BYTES_MAX) {
             throw new IllegalArgumentException("a password must have at most " + BYTES_MAX + " bytes");

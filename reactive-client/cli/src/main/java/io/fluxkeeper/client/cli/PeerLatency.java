@@ -25,7 +25,9 @@ record PeerLatency(PeerStatus status, Map<Measure, Long> times) {
 
         final String field;
 
-        /** Values up to this threshold never count as slow, however fast the other peers are. */
+        /**
+         * A peer is never reported as slow for a value at or below this threshold, however fast the other peers are.
+         */
         private final long slowThreshold;
 
         private final String what;

@@ -25,7 +25,7 @@ final class PipedLines {
 
     private boolean ended;
 
-    /** Confined to the reader thread. */
+    /** Whether the next line is the first line of the input. Only the reader thread uses this field. */
     private boolean first = true;
 
     PipedLines(InputStream in) {
@@ -44,9 +44,9 @@ final class PipedLines {
             Optional<String> line = handOver.take().get();
             ended = line.isEmpty();
             return line.orElse(null);
-        } catch (ExecutionException cannot) {
+        } catch (ExecutionException failure) {
             ended = true;
-            throw new IOException(String.valueOf(cannot.getCause()), cannot);
+            throw new IOException(String.valueOf(failure.getCause()), failure);
         }
     }
 
@@ -69,8 +69,8 @@ final class PipedLines {
             boolean marked = first && line != null && line.startsWith(BYTE_ORDER_MARK);
             first = false;
             return CompletableFuture.completedFuture(Optional.ofNullable(marked ? line.substring(1) : line));
-        } catch (IOException cannot) {
-            return CompletableFuture.failedFuture(cannot);
+        } catch (IOException failure) {
+            return CompletableFuture.failedFuture(failure);
         }
     }
 }

@@ -29,7 +29,7 @@ final class RecursiveDelete {
     /** Znodes per transaction. */
     private static final int BATCH_COUNT = ClientRequest.MULTI_OPERATIONS_MAX;
 
-    /** Total path length per transaction, well below the maximum request size. */
+    /** The limit on the total length of the paths in one transaction. It is well below the maximum request size. */
     private static final int BATCH_CHARACTERS = 256 << 10;
 
     /** The maximum number of passes if new znodes keep appearing. */

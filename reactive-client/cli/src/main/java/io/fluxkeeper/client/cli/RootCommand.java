@@ -38,7 +38,10 @@ import picocli.CommandLine.Spec;
             "3 no peer reachable within --timeout."
         })
 final class RootCommand extends CommandEnvironment implements AutoCloseable {
-    /** Not in the annotation, so that {@link Subcommands} can load only the one that runs. */
+    /**
+     * All subcommands. They are listed here rather than in the {@code @Command} annotation, so that {@link Subcommands}
+     * can register only the one that the user runs.
+     */
     static final List<Class<?>> SUBCOMMANDS = List.of(
             CreateCommand.class,
             GetCommand.class,

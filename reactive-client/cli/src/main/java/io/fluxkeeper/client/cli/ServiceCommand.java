@@ -22,9 +22,9 @@ abstract class ServiceCommand implements Callable<Integer> {
         int code;
         try {
             code = run(service);
-        } catch (SessionExpiredException over) {
+        } catch (SessionExpiredException expired) {
             service.forgetClient();
-            throw over;
+            throw expired;
         }
         environment().console().out().flush();
         return code;

@@ -75,20 +75,20 @@ final class ShellCompleter implements Completer {
         int slash = word.lastIndexOf('/');
         String parent = slash <= 1 ? word.substring(0, slash + 1) : word.substring(0, slash);
         String prefix = word.substring(0, slash + 1);
-        String begun = word.substring(slash + 1);
+        String typedPrefix = word.substring(slash + 1);
         try {
             BlockingClient service = root.service();
             FluxkeeperClient client = service.forReads();
             List<String> names = new ArrayList<>();
-            if (!begun.isEmpty() && service.awaitNullable(client.raw().exists(word)) != null) {
-                names.add(begun);
+            if (!typedPrefix.isEmpty() && service.awaitNullable(client.raw().exists(word)) != null) {
+                names.add(typedPrefix);
             }
             // Names are sorted, so listing from the typed prefix onwards returns the matches first.
-            String after = begun.isEmpty() ? null : begun;
+            String after = typedPrefix.isEmpty() ? null : typedPrefix;
             names.addAll(service.await(client.raw().children(parent, after, NAMES_MAX))
                     .names());
             return names.stream()
-                    .filter(name -> name.startsWith(begun))
+                    .filter(name -> name.startsWith(typedPrefix))
                     .map(name -> prefix + name)
                     .toList();
         } catch (FluxkeeperException noAnswer) {

@@ -47,9 +47,10 @@ import picocli.CommandLine.ScopeType;
             VersionCommand.class
         })
 final class ShellLine extends CommandEnvironment {
-    private static final String NEEDS_SESSION = "its program needs the terminal, and its lock a separate session";
+    private static final String NEEDS_SESSION =
+            "it needs the terminal for its program and a separate session for its lock";
 
-    /** The commands that the shell lacks, each with the reason. */
+    /** Maps each command that is unavailable in the shell to the reason shown to the user. */
     static final Map<String, String> UNAVAILABLE = Map.of(
             "lock", NEEDS_SESSION,
             "lead", NEEDS_SESSION,

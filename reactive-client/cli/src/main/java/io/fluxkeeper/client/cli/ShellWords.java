@@ -25,13 +25,13 @@ final class ShellWords {
             return words;
         }
         StringBuilder word = new StringBuilder();
-        boolean begun = false;
+        boolean inWord = false;
         char quote = NONE;
         for (int i = 0; i < line.length(); i++) {
             char c = line.charAt(i);
-            if (c == '\\' && i + 1 < line.length() && takesNext(quote, line.charAt(i + 1))) {
+            if (c == '\\' && i + 1 < line.length() && isEscapable(quote, line.charAt(i + 1))) {
                 word.append(line.charAt(++i));
-                begun = true;
+                inWord = true;
             } else if (quote != NONE) {
                 if (c == quote) {
                     quote = NONE;
@@ -40,26 +40,26 @@ final class ShellWords {
                 }
             } else if (c == '"' || c == '\'') {
                 quote = c;
-                begun = true;
+                inWord = true;
             } else if (!Character.isWhitespace(c)) {
                 word.append(c);
-                begun = true;
-            } else if (begun) {
+                inWord = true;
+            } else if (inWord) {
                 words.add(word.toString());
                 word.setLength(0);
-                begun = false;
+                inWord = false;
             }
         }
         if (quote != NONE) {
             throw new IllegalArgumentException("missing closing quote in command: " + line);
         }
-        if (begun) {
+        if (inWord) {
             words.add(word.toString());
         }
         return words;
     }
 
-    private static boolean takesNext(char quote, char next) {
+    private static boolean isEscapable(char quote, char next) {
         return quote == NONE || quote == '"' && ESCAPED.indexOf(next) >= 0;
     }
 }

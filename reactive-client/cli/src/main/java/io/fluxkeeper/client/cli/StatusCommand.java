@@ -43,7 +43,10 @@ final class StatusCommand extends ServiceCommand {
         return peers.stream().anyMatch(StatusCommand::serves) ? Cli.OK : Cli.NOT_REACHABLE;
     }
 
-    /** The peers cannot report this themselves if the two sides never connect to each other. */
+    /**
+     * Prints a warning if the peers report different leaders (split brain). The peers cannot detect this themselves if
+     * the two groups never connect to each other.
+     */
     private void warnOfSeveralLeaders(List<PeerStatus> peers) {
         List<PeerId> leaders = peers.stream()
                 .map(PeerStatus::status)
@@ -58,7 +61,7 @@ final class StatusCommand extends ServiceCommand {
             environment()
                     .console()
                     .printError("warning: these peers serve under different leaders " + leaders
-                            + ". If this lasts, they are separate ensembles that each accept writes:"
+                            + ". If this persists, they form separate ensembles that each accept writes:"
                             + " back up both, and stop the one that clients must not use");
         }
     }

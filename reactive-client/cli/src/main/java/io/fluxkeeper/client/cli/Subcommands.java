@@ -6,11 +6,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Selects the subcommands to load. Building picocli's model of all of them takes a quarter of a command's CPU time. */
+/**
+ * Selects the subcommands to load. Loading all subcommands into picocli would take a quarter of a command's CPU time.
+ */
 final class Subcommands {
     private Subcommands() {}
 
-    /** Returns the subcommand that the arguments name, or all of them if help or an error message may list them. */
+    /**
+     * Returns only the subcommand named in the arguments. If the arguments ask for general help or name no known
+     * subcommand, returns all subcommands so that the output can list them.
+     */
     static List<Class<?>> neededFor(CommandSpec root, String... args) {
         int next = 0;
         while (next < args.length) {

@@ -83,7 +83,7 @@ final class SubtreeCopy {
     private final List<Operation> batch = new ArrayList<>();
     private final List<ZnodePath> sources = new ArrayList<>();
     private long batchBytes;
-    private boolean begun;
+    private boolean incomplete;
     private boolean topExists;
     private int starts;
     private long copied;
@@ -104,7 +104,7 @@ final class SubtreeCopy {
 
     /** Whether a partial copy and its marker exist at the destination. */
     boolean isIncomplete() {
-        return begun;
+        return incomplete;
     }
 
     long copied() {
@@ -155,7 +155,7 @@ final class SubtreeCopy {
         copied = 0;
         ephemerals = 0;
         topExists = false;
-        if (begun) {
+        if (incomplete) {
             removeOld();
         }
     }
@@ -204,14 +204,14 @@ final class SubtreeCopy {
      * ephemeral and was never copied, so only the count of skipped znodes changes.
      */
     private void delete(ZnodePath path) throws InterruptedException {
-        boolean waits = batch.stream()
+        boolean inBatch = batch.stream()
                 .anyMatch(operation -> operation instanceof Operation.Create
                         && operation.target().equals(path.value()));
-        if (waits) {
+        if (inBatch) {
             batch.removeIf(operation -> operation.target().equals(path.value()));
             sources.removeIf(znode -> plan.target(znode).equals(path));
             copied--;
-        } else if (begun) {
+        } else if (incomplete) {
             flush();
             copied -= isDeleted(path) ? 1 : 0;
         } else {
@@ -224,7 +224,7 @@ final class SubtreeCopy {
         try {
             targetService.awaitWrite(target.raw().delete(path.value()));
             return true;
-        } catch (NoNodeException leftOut) {
+        } catch (NoNodeException neverCopied) {
             ephemerals--;
             return false;
         }
@@ -235,12 +235,12 @@ final class SubtreeCopy {
             throw new NoNodeException(ServerReply.Refused.at(
                     snapshotZxid, ErrorCode.NO_NODE, plan.from.value(), plan.from + " does not exist"));
         }
-        if (!begun && copyAtomically()) {
+        if (!incomplete && copyAtomically()) {
             return;
         }
         flush();
         deleteMarker();
-        begun = false;
+        incomplete = false;
     }
 
     /**
@@ -269,9 +269,9 @@ final class SubtreeCopy {
     }
 
     private void flush() throws InterruptedException {
-        if (!begun) {
+        if (!incomplete) {
             createMarker();
-            begun = true;
+            incomplete = true;
             if (plan.replace) {
                 removeOld();
             }
@@ -309,7 +309,7 @@ final class SubtreeCopy {
                                 .acl(znode.value())
                                 .map(found -> requireUnmaskedAcl(znode, found.acl()))
                                 .onErrorReturn(
-                                        NoNodeException.class, new AclText(List.of(Acl.OPEN))), // deleted meanwhile
+                                        NoNodeException.class, new AclText(List.of(Acl.OPEN))), // the znode was deleted
                         ACLS_AT_ONCE)
                 .collectList());
         List<Operation> all = new ArrayList<>();
@@ -359,7 +359,7 @@ final class SubtreeCopy {
             try {
                 return targetService.awaitWrite(
                         target.raw().create(plan.marker().value(), why));
-            } catch (NodeExistsException left) {
+            } catch (NodeExistsException staleMarker) {
                 if (!plan.replace) {
                     throw refused(
                             ErrorCode.NODE_EXISTS,

@@ -45,7 +45,7 @@ final class SubtreeWalker {
         /**
          * Called for each znode.
          *
-         * @param branch the first-level branch that contains the znode
+         * @param branch the branch (a child of the subtree's root, with its descendants) that contains the znode
          * @param stat null if this client may not read the znode; its descendants are then skipped
          */
         void onZnode(Branch branch, ZnodePath path, @Nullable Stat stat);

@@ -15,13 +15,13 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Turns a usage error into a one-line message that suggests a fix. */
 final class UsageErrors {
-    private static final String SERVICE = "use -c HOST:PORT";
+    private static final String CONNECT_HINT = "use -c HOST:PORT";
 
     /**
      * Matches the long prefixes of picocli's error messages, such as "Invalid value for option '--timeout'".
      * {@link #describe} keeps only the option or parameter name from such a prefix.
      */
-    private static final Pattern LENGTHY = Pattern.compile("^(?:Error: |"
+    private static final Pattern PICOCLI_PREFIX = Pattern.compile("^(?:Error: |"
             + "Invalid value for positional parameter at index [0-9]+ \\(([A-Z]+)\\)(?=: )|"
             + "Invalid value for option '([^']+)'(?=: ))");
 
@@ -53,13 +53,13 @@ final class UsageErrors {
 
     /** Maps the options of other tools to a hint on the equivalent here. */
     private static final Map<String, String> OPTIONS = Map.ofEntries(
-            Map.entry("-server", SERVICE),
-            Map.entry("--server", SERVICE),
-            Map.entry("--host", SERVICE),
-            Map.entry("-H", SERVICE),
-            Map.entry("-p", SERVICE),
-            Map.entry("--port", SERVICE),
-            Map.entry("--endpoints", SERVICE),
+            Map.entry("-server", CONNECT_HINT),
+            Map.entry("--server", CONNECT_HINT),
+            Map.entry("--host", CONNECT_HINT),
+            Map.entry("-H", CONNECT_HINT),
+            Map.entry("-p", CONNECT_HINT),
+            Map.entry("--port", CONNECT_HINT),
+            Map.entry("--endpoints", CONNECT_HINT),
             Map.entry("-w", "use the watch command"),
             Map.entry("-s", "use the stat command"),
             Map.entry("-t", "use --timeout TIME"),
@@ -96,7 +96,7 @@ final class UsageErrors {
             }
             return at.getSubcommands().isEmpty() ? tooMany(first, at) : noSuchCommand(first, at);
         }
-        return LENGTHY.matcher(String.valueOf(wrong.getMessage())).replaceFirst("$1$2");
+        return PICOCLI_PREFIX.matcher(String.valueOf(wrong.getMessage())).replaceFirst("$1$2");
     }
 
     static String noSuchCommand(@Nullable String typed, CommandLine at) {
@@ -124,7 +124,9 @@ final class UsageErrors {
                 && ShellLine.UNAVAILABLE.containsKey(command);
     }
 
-    /** Whether the arguments name a program to run, whose options would be mistaken for those of the command. */
+    /**
+     * Whether the arguments include an external program to run. If so, an unknown option may be meant for that program.
+     */
     private static boolean hasProgram(CommandLine at) {
         return at.getCommandSpec().positionalParameters().stream()
                 .anyMatch(parameter -> parameter.paramLabel().equals("COMMAND")

@@ -5,7 +5,10 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The source of a znode's value. Adds the handling of the newline that {@code echo} and editors append. */
+/**
+ * The options that supply a znode's value. This subclass can also strip, or warn about, the trailing newline that
+ * {@code echo} and editors append.
+ */
 final class ValueOptions extends DataOptions {
     @Option(
             names = {"-n", "--strip-newline"},
@@ -13,7 +16,7 @@ final class ValueOptions extends DataOptions {
             description = "Remove one trailing newline from the data, such as the one that echo adds.")
     private boolean stripNewline;
 
-    /** Like {@link #bytes}, for a command that needs data. */
+    /** Returns the data to write, or throws a usage error if the user gave neither DATA nor {@code --file}. */
     byte @Nullable [] requiredBytes(@Nullable String typed, CommandEnvironment environment)
             throws InterruptedException {
         if (!isGiven(typed)) {

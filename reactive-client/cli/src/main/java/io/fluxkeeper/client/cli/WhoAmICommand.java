@@ -49,7 +49,7 @@ final class WhoAmICommand extends ServiceCommand {
             return root == null || root.contains(Acl.OPEN)
                     ? "anyone can create znodes under / and has full access to znodes without an ACL"
                     : null;
-        } catch (RefusedException closed) {
+        } catch (RefusedException denied) {
             return null;
         }
     }

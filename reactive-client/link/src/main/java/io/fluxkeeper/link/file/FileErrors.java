@@ -7,7 +7,10 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
-/** For the most common file errors, Java's message is only the file name. This class supplies the reason. */
+/**
+ * Describes why a file operation failed. For the most common errors, Java's exception message contains only the file
+ * name.
+ */
 public final class FileErrors {
 
     private FileErrors() {}

@@ -1,4 +1,4 @@
-/** Error texts for the files that users name, shared by the server and the command line. */
+/** Error messages about user-supplied files. Both the server and the command-line client use them. */
 @NullMarked
 package io.fluxkeeper.link.file;
 

@@ -16,7 +16,12 @@ final class CertificateChains {
     /** Test data that is signed to check that a key matches its certificate. */
     private static final byte[] PROBE = {1, 2, 3};
 
-    /** A bundle may still contain the predecessor of a renewed certificate. A cross-signed root extends the chain. */
+    /**
+     * Ranks the candidates for a position in the chain; the greatest wins. A currently valid certificate is preferred,
+     * because a bundle may still contain an expired one next to its renewal. Next, a cross-signed certificate is
+     * preferred to a self-signed one, because it lets the chain continue to another root. The latest expiry breaks
+     * ties.
+     */
     private static final Comparator<X509Certificate> PREFERENCE = Comparator.comparing(CertificateChains::isCurrent)
             .thenComparing(certificate -> !isIssuedBy(certificate, certificate))
             .thenComparing(X509Certificate::getNotAfter);
@@ -45,7 +50,7 @@ final class CertificateChains {
         try {
             certificate.checkValidity();
             return true;
-        } catch (CertificateException outsideItsPeriod) {
+        } catch (CertificateException notValidNow) {
             return false;
         }
     }
@@ -76,7 +81,7 @@ final class CertificateChains {
             signature.initVerify(certified);
             signature.update(PROBE);
             return signature.verify(signed);
-        } catch (GeneralSecurityException ofAnotherKind) {
+        } catch (GeneralSecurityException wrongKeyType) {
             return false;
         }
     }

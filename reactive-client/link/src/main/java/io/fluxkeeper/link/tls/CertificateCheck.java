@@ -9,30 +9,33 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds a reason for which the other end of a connection would reject this end's certificate. */
+/** Checks the local certificate for a problem that would make the remote end reject it. */
 @FunctionalInterface
 public interface CertificateCheck {
-    /** The certificate is within its validity period. */
+    /** Checks that the local certificate is within its validity period. */
     CertificateCheck CURRENT = material -> outOfDate(material.chain().stream().limit(1));
 
-    /** Separate from {@link #CURRENT}, because a chain that ends in an expired root can still work. */
+    /**
+     * Checks that the issuers' certificates are within their validity periods. This check is separate from
+     * {@link #CURRENT}, because a chain that ends in an expired root can still work.
+     */
     CertificateCheck ISSUERS_CURRENT =
             material -> outOfDate(material.chain().stream().skip(1));
 
     CertificateCheck SERVER_AUTH = material -> missingUsage(material, "serverAuth", "1.3.6.1.5.5.7.3.1");
     CertificateCheck CLIENT_AUTH = material -> missingUsage(material, "clientAuth", "1.3.6.1.5.5.7.3.2");
 
-    /** The chain leads to a certificate in this end's CA file. */
+    /** Checks that the certificate chain leads to a certificate in the local CA file. */
     CertificateCheck TRUSTED = material -> material.chain().stream()
                     .anyMatch(own -> material.authorities().stream()
                             .anyMatch(ca -> own.equals(ca) || CertificateChains.isIssuedBy(own, ca)))
             ? null
             : material + " is not issued by a CA in the CA file, or an intermediate certificate is missing";
 
-    /** Returns the reason, or null if the check passes. */
+    /** Returns a description of the problem, or null if the check passes. */
     @Nullable String problem(TlsMaterial material);
 
-    /** Returns the reason of the first check that fails, or null. */
+    /** Runs the checks in order, and returns a description of the first problem found; null if all checks pass. */
     static @Nullable String firstProblem(List<CertificateCheck> checks, TlsMaterial material) {
         return checks.stream()
                 .map(check -> check.problem(material))

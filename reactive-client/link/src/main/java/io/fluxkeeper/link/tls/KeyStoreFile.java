@@ -38,18 +38,21 @@ final class KeyStoreFile {
         }
     }
 
-    /** Returns null if the file is not a key store. */
+    /** Opens the file as a key store. Returns null if the file is in neither JKS nor PKCS#12 format. */
     static @Nullable KeyStoreFile open(Path file, Password password) {
         byte[] bytes = TlsFiles.read(file);
         if (bytes.length < Integer.BYTES) {
             return null;
         }
         boolean jks = ByteBuffer.wrap(bytes).getInt() == JKS_MAGIC;
-        boolean pkcs12 = bytes[0] == DER_SEQUENCE && bytes[1] < 0; // a long length, which is not ASCII
+        boolean pkcs12 = bytes[0] == DER_SEQUENCE && bytes[1] < 0; // a long-form DER length rules out ASCII text
         return jks || pkcs12 ? new KeyStoreFile(file, jks ? "JKS" : "PKCS12", bytes, password.read()) : null;
     }
 
-    /** The certificates that Java trusts in a trust store: one per entry, without the issuers of a key's certificate. */
+    /**
+     * Returns one certificate per entry, as Java does when it uses the file as a trust store. For a private key entry,
+     * this is the key's own certificate, without its issuers.
+     */
     List<X509Certificate> trusted() {
         return certificates(false);
     }
@@ -78,7 +81,10 @@ final class KeyStoreFile {
         return certificates;
     }
 
-    /** The only private key, or the only one whose certificate is valid now. */
+    /**
+     * Returns the store's private key. If the store has several keys, exactly one must have a currently valid
+     * certificate, and that key is returned.
+     */
     PrivateKey privateKey() {
         try {
             SortedSet<String> keys = new TreeSet<>();

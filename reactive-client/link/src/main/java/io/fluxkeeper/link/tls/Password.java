@@ -21,7 +21,10 @@ public record Password(String text, @Nullable Path file) {
                 : new Password(text.startsWith(LITERAL) ? text.substring(LITERAL.length()) : text, null);
     }
 
-    /** Reads the file each time, because a key store and its password may be replaced together. */
+    /**
+     * Returns the password. A password file is read again on every call, because a key store and its password may be
+     * replaced together.
+     */
     char[] read() {
         if (file == null) {
             return text.toCharArray();

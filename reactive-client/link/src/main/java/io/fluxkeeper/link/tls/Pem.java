@@ -78,7 +78,7 @@ final class Pem {
     private static byte[] decrypt(Path file, byte[] content, char[] password) {
         try {
             EncryptedPrivateKeyInfo info = new EncryptedPrivateKeyInfo(content);
-            // Java 17 names the cipher of a PBES2 key only in its parameters.
+            // For a PBES2 key, Java 17 reports only "PBES2" as the algorithm. The cipher's name is in the parameters.
             String algorithm =
                     info.getAlgName().equals("PBES2") ? String.valueOf(info.getAlgParameters()) : info.getAlgName();
             Cipher cipher = Cipher.getInstance(algorithm);
@@ -113,8 +113,8 @@ final class Pem {
         for (String algorithm : List.of("RSA", "EC", "EdDSA", "RSASSA-PSS")) {
             try {
                 return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
-            } catch (GeneralSecurityException another) {
-                first = first == null ? another : first;
+            } catch (GeneralSecurityException wrongAlgorithm) {
+                first = first == null ? wrongAlgorithm : first;
             }
         }
         throw new TlsFileException(

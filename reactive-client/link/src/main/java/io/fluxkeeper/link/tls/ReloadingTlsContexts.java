@@ -15,8 +15,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The TLS contexts of one set of files, rebuilt together when the files change. A change is detected by hashing the
- * files' contents, because Kubernetes updates mounted files by swapping a symlink. The previous contexts stay in use
- * while key and certificate do not match, or the new files fail a check that the previous ones pass. A reload affects
+ * files' contents, because Kubernetes updates mounted files by swapping a symlink. The previous contexts stay in use if
+ * the new key does not match the new certificate. They also stay in use if the new files fail a certificate check that
+ * the previous files pass. A reload affects
  * only new connections. Thread-safe.
  */
 public final class ReloadingTlsContexts {
@@ -46,12 +47,15 @@ public final class ReloadingTlsContexts {
         return material;
     }
 
-    /** Describes the first check that the certificates in use fail; null if they pass all. */
+    /** Checks the certificates in use, and returns a description of the first problem found; null if there is none. */
     public @Nullable String problem() {
         return CertificateCheck.firstProblem(checks, material);
     }
 
-    /** Builds a context now and at each reload. The returned supplier does not block. */
+    /**
+     * Builds a TLS context, and registers it to be rebuilt at each reload. The returned supplier provides the latest
+     * context without blocking.
+     */
     public synchronized Supplier<SslContext> register(Function<TlsMaterial, SslContext> build) {
         AtomicReference<SslContext> current = new AtomicReference<>(build.apply(material));
         contexts.add(new Registered(build, current));

@@ -13,7 +13,10 @@ public final class TlsFileException extends IllegalArgumentException {
         super(file + " " + why, cause);
     }
 
-    /** The message for users of commands, which read the passwords from environment variables. */
+    /**
+     * Returns the message for command-line users. If a password is missing or wrong, the message also names the
+     * environment variables that supply passwords.
+     */
     public String commandLineMessage() {
         String message = String.valueOf(getMessage());
         return message.contains(WRONG_PASSWORD)

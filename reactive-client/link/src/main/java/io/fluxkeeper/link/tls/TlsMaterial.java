@@ -10,10 +10,10 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of {@link TlsFiles} at one moment.
+ * The key and certificates loaded from a set of {@link TlsFiles}.
  *
- * @param chain the key's certificate, followed by its issuers; empty without a key
- * @param authorities empty without a CA file
+ * @param chain the key's certificate, followed by its issuers; empty if there is no key
+ * @param authorities the trusted CA certificates; empty if there is no CA file
  */
 public record TlsMaterial(@Nullable PrivateKey key, List<X509Certificate> chain, List<X509Certificate> authorities) {
     /** A client context for TLS 1.3. The caller must enable host name verification, as {@link ClientTls} does. */
@@ -25,7 +25,7 @@ public record TlsMaterial(@Nullable PrivateKey key, List<X509Certificate> chain,
     /**
      * Builds a server context.
      *
-     * @param clients whether clients must present a certificate; ignored without authorities
+     * @param clients whether clients must present a certificate; ignored if there are no trusted CA certificates
      */
     public SslContext forServer(ClientAuth clients, String... protocols) {
         if (key == null) {
@@ -45,7 +45,7 @@ public record TlsMaterial(@Nullable PrivateKey key, List<X509Certificate> chain,
         }
     }
 
-    /** Omits the private key. */
+    /** Describes the certificate by its subject. The private key is never included. */
     @Override
     public String toString() {
         return chain.isEmpty()

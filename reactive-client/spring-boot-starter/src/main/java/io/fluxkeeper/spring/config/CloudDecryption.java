@@ -8,21 +8,24 @@ import org.springframework.core.env.MutablePropertySources;
 import org.springframework.core.env.PropertySource;
 
 /**
- * Decrypts <code>{cipher}</code> values again after a change. Spring Cloud keeps their plain text in a property source
- * of the highest precedence, which would otherwise hide the new values.
+ * Decrypts <code>{cipher}</code> values again after a configuration change. Spring Cloud keeps decrypted values in a
+ * property source that has the highest precedence. Without this update, the old decrypted values would hide the new
+ * ones.
  */
 record CloudDecryption(ConfigurableEnvironment environment) {
     private static final String SOURCE = DecryptEnvironmentPostProcessor.DECRYPTED_PROPERTY_SOURCE_NAME;
 
     void update() {
         MutablePropertySources sources = environment.getPropertySources();
-        // In the bootstrap modes, Spring Cloud decrypts by other means, and the post-processor does nothing.
+        // Skip this if nothing is encrypted. Also skip it in Spring Cloud's bootstrap and legacy modes, which do not
+        // decrypt through DecryptEnvironmentPostProcessor.
         if (PropertyUtils.bootstrapEnabled(environment)
                 || PropertyUtils.useLegacyProcessing(environment)
                 || !sources.contains(SOURCE) && !importsEncryptedValue()) {
             return;
         }
-        // Work on a copy, so that readers keep the previous plain text meanwhile, and also if decryption fails.
+        // Decrypt a copy of the property sources. Readers then still see the previous decrypted values while decryption
+        // runs, and keep them if it fails.
         MutablePropertySources copy = new MutablePropertySources(sources);
         copy.remove(SOURCE);
         ConfigurableEnvironment encrypted = new AbstractEnvironment(copy) {};

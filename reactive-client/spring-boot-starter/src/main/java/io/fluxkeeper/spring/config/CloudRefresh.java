@@ -32,7 +32,7 @@ final class CloudRefresh {
         try {
             context.publishEvent(new ForwardedChangeEvent(context, event.keys()));
             context.getBeanProvider(RefreshScope.class).ifAvailable(RefreshScope::refreshAll);
-        } catch (BeansException wrong) { // the application's listeners must still get the event
+        } catch (BeansException wrong) { // only log it, so that the application's listeners still get the event
             LOG.warn(
                     "Spring Cloud cannot refresh its beans after the change of {}: {}",
                     event.keys(),
