@@ -55,7 +55,7 @@ public final class Scrubber {
     }
 
     /**
-     * Checks for deleted data files, which is much cheaper than a pass.
+     * Checks for deleted data files, which is much cheaper than a full scrub pass.
      *
      * @return whether a file has vanished; if so, a pass should start at once to find the missing blobs
      */
@@ -86,7 +86,7 @@ public final class Scrubber {
 
     private final class Rows implements Phase {
         private final StateStore store;
-        private final BlobRefCollector named = new BlobRefCollector();
+        private final BlobRefCollector blobRefs = new BlobRefCollector();
         private final StateDigest digest = new StateDigest();
         private StateStore.@Nullable Pin pin;
         private Iterator<StateChunk> chunks = Collections.emptyIterator();
@@ -106,7 +106,7 @@ public final class Scrubber {
                 return read();
             } catch (DamagedStateException | UncheckedIOException | MalformedBytesException damage) {
                 found(damage instanceof UncheckedIOException wrapper ? wrapper.getCause() : damage);
-                end(named.sortedSoFar());
+                end(blobRefs.sortedSoFar());
                 return 0;
             }
         }
@@ -118,7 +118,7 @@ public final class Scrubber {
             }
             if (chunks.hasNext()) {
                 StateChunk chunk = chunks.next();
-                chunk.forEachRow(named);
+                chunk.forEachRow(blobRefs);
                 digest.accept(chunk);
                 return chunk.values().stream().mapToLong(row -> row.length).sum();
             }
@@ -126,7 +126,7 @@ public final class Scrubber {
             if (!applied.equals(Zxid.ZERO) && digest.value() != pin.meta().digest()) {
                 throw new DamagedStateException("its rows do not match its digest");
             }
-            List<BlobRef> needed = named.sorted();
+            List<BlobRef> needed = blobRefs.sorted();
             stateDamaged = false;
             values.damage()
                     .retain(name -> name.zxid() > applied.value() || Collections.binarySearch(needed, name) >= 0);
@@ -138,7 +138,8 @@ public final class Scrubber {
             if (!stateDamaged) {
                 findings.accept("The state file " + store.fileName() + " is damaged ("
                         + (damage == null ? "" : damage.getMessage())
-                        + "). Ensemble members restart to repair it. If standalone, do not stop this peer before"
+                        + "). In an ensemble, this peer restarts to repair the file."
+                        + " If this peer is standalone, do not stop it before"
                         + " running `fluxkeeper export`");
             }
             stateDamaged = true;

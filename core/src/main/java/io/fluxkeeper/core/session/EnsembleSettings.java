@@ -8,21 +8,21 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits that all peers must apply identically, and that are therefore part of the replicated state.
- * {@link SettingDefinition} defines their allowed ranges.
+ * Limits that all peers must apply identically, and that are therefore part of the replicated state. {@link
+ * SettingDefinition} defines their allowed ranges.
  *
  * @param semanticsVersion the version of the rules that {@code apply} follows; a release that does not support it must
  *     not apply entries
  * @param sessionTimeoutMillisMin a shorter requested timeout is raised to this
  * @param sessionTimeoutMillisMax a longer requested timeout is lowered to this
- * @param sessionsMax the most live sessions; another one fails with {@code LIMIT_REACHED}
- * @param windowWritesMax the most unacknowledged writes per session; more fail with {@code WINDOW_FULL}
- * @param replyTableBytesMax the size of a session's unacknowledged replies at which writes fail with
- *     {@code WINDOW_FULL}
- * @param ephemeralsMax the most ephemeral znodes per session; more fail with {@code TOO_MANY_EPHEMERALS}
+ * @param sessionsMax the maximum number of live sessions; opening more fails with {@code LIMIT_REACHED}
+ * @param windowWritesMax the maximum number of unacknowledged writes per session; more fail with {@code WINDOW_FULL}
+ * @param replyTableBytesMax the size of a session's unacknowledged replies at which writes fail with {@code
+ *     WINDOW_FULL}
+ * @param ephemeralsMax the maximum number of ephemeral znodes per session; more fail with {@code TOO_MANY_EPHEMERALS}
  * @param endedSessionsMax how many ended sessions keep their last replies; the oldest is dropped first
  * @param changeLogCountMax how many changes are kept for resuming watches; the oldest are dropped first
- * @param changeLogBytesMax the limit on the stored size of those changes
+ * @param changeLogBytesMax the limit on the stored size of the change log
  * @param added the settings introduced after {@link SemanticsVersion#FOUNDING}, by name
  */
 public record EnsembleSettings(
@@ -41,11 +41,12 @@ public record EnsembleSettings(
      * The settings of a new ensemble. These values must never change between releases: a peer that replays a complete
      * journal starts from them, and must reach the same state as the original run.
      */
-    public static final EnsembleSettings DEFAULT = founding();
+    public static final EnsembleSettings DEFAULT = initialSettings();
 
-    /** ZooKeeper's defaults, which its clients expect. */
+    /** ZooKeeper's default minimum session timeout, which its clients expect. */
     private static final int ZOOKEEPER_TIMEOUT_MILLIS_MIN = 4_000;
 
+    /** ZooKeeper's default maximum session timeout, which its clients expect. */
     private static final int ZOOKEEPER_TIMEOUT_MILLIS_MAX = 40_000;
 
     public EnsembleSettings {
@@ -201,7 +202,7 @@ public record EnsembleSettings(
         return unknown.isEmpty() ? null : "has settings that this release does not support: " + unknown;
     }
 
-    private static EnsembleSettings founding() {
+    private static EnsembleSettings initialSettings() {
         Map<String, Long> rows = new TreeMap<>();
         SettingDefinition.of(SemanticsVersion.FOUNDING).forEach(setting -> rows.put(setting.name(), setting.initial()));
         return ofNames(rows);

@@ -4,7 +4,7 @@ package io.fluxkeeper.core.session;
 public final class LiveSession {
     final ReplyTable replies = new ReplyTable();
 
-    /** The hash of the session's row; 0 until it has one. */
+    /** The hash of the session's stored row; 0 until the hash is first computed. */
     long hash;
 
     /** Whether the replies have changed since the last flush to the store. */

@@ -27,15 +27,15 @@ public final class RecordedReplies {
 
     private static final int UNCHARGED_BYTES_MAX = 512;
 
-    /** Recorded in the state, so it must not change. */
+    /** The message of an eviction marker. It is part of the replicated state, so the text must not change. */
     private static final String EVICTED = "This write was executed, but its reply was evicted (replyBytesTotalMax)";
 
     private static final byte[] MARKER = evictionMarker(Zxid.ZERO);
 
-    /** A reply starts with its kind and its zxid. */
+    /** The size of a reply's header, which holds the reply's kind and zxid. */
     private static final int HEAD_BYTES = 1 + Long.BYTES;
 
-    /** A packed reply has the same header, then the unpacked length, then the deflated reply. */
+    /** The offset of the compressed data in a packed reply. The data follows the header and the unpacked length. */
     private static final int DEFLATED_AT = HEAD_BYTES + Integer.BYTES;
 
     /** The kind byte of a packed reply. No real reply uses it. */

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 final class ReplyTable {
     private static final int CAPACITY_MIN = 8;
 
-    /** A ring of this capacity never shrinks, so that ordinary pipelining allocates nothing. */
+    /** The ring buffer never shrinks below this capacity, so that ordinary pipelining causes no reallocation. */
     private static final int CAPACITY_KEPT = 32;
 
-    /** A larger ring shrinks when at most 1/SPARSE_DIVISOR of it is used. */
+    /** The ring buffer shrinks when less than 1/SPARSE_DIVISOR of its capacity is used. */
     private static final int SPARSE_DIVISOR = 8;
 
     private byte[] @Nullable [] ring = new byte[CAPACITY_MIN] @Nullable [];
@@ -45,7 +45,7 @@ final class ReplyTable {
         return last;
     }
 
-    /** Replies up to this cxid have been acknowledged and are not kept; 0 for none. */
+    /** The highest cxid whose reply has been acknowledged and dropped; 0 for none. */
     long acked() {
         return first - 1;
     }
@@ -55,7 +55,7 @@ final class ReplyTable {
         return RecordedReplies.zxidOf(at(last));
     }
 
-    /** See {@link RecordedReplies#charge}. */
+    /** The bytes that this table counts against the reply limit; see {@link RecordedReplies#charge}. */
     long charge() {
         return RecordedReplies.charge(count(), bytes);
     }
@@ -128,7 +128,7 @@ final class ReplyTable {
         first++;
     }
 
-    /** Replaces the only kept reply, and flushes the row change at once. */
+    /** Replaces the table's reply and flushes the changed row at once. The table must hold exactly one reply. */
     void replaceOnly(SessionId id, byte[] reply, SessionTable.Sink sink) {
         Invariant.check(count() == 1, "the reply table of session %s must hold exactly one reply", id);
         long cxid = last;

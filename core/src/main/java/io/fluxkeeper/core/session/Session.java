@@ -17,7 +17,7 @@ import java.util.Arrays;
  *     rejected
  * @param passwordHash a hash of the password. Only the client knows the password itself, and the client's peer sees it
  *     briefly
- * @param windowMax the most unacknowledged writes, fixed when the session is opened
+ * @param windowMax the maximum number of unacknowledged writes, fixed when the session is opened
  * @param replyBytesMax the size of unacknowledged replies at which writes fail with {@code WINDOW_FULL}, fixed when the
  *     session is opened
  */

@@ -95,7 +95,7 @@ public final class SessionTable {
         return enforcesAcls;
     }
 
-    /** Switches to new settings. Existing sessions keep their timeout and window. */
+    /** Switches to new settings. Existing sessions keep their timeout and their limits on unacknowledged writes. */
     public void change(EnsembleSettings next) {
         settings = next;
         enforcesAcls = next.enforcesAcls();
@@ -422,7 +422,10 @@ public final class SessionTable {
         return encoded == null ? null : WriteReplyCodec.decode(encoded);
     }
 
-    /** A wrong password gets this error too, so that a client cannot find out which sessions exist by guessing. */
+    /**
+     * Builds the {@code SESSION_EXPIRED} error. A wrong password gets the same error, so that a client cannot find out
+     * which sessions exist by guessing.
+     */
     private static Refused sessionExpired(Zxid zxid, SessionId id) {
         return Refused.of(
                 zxid,

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * The result of applying one transaction.
  *
  * @param transaction null if the entry was a no-op or undecodable, in which case nobody waits for a reply
- * @param reply the reply for the origin; {@code SessionOpened} has an empty password, which only the origin knows
+ * @param reply the reply for the client. The password in a {@code SessionOpened} is empty, because only the peer that
+ *     received the request knows it
  * @param changes the changes to the tree, in order; empty for a rejected transaction
  * @param attached the session that was opened or attached; null for none
  * @param ended the session that was closed or expired; null for none

@@ -18,9 +18,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state and log entries that {@code --accept-loss} can salvage from a standalone peer's damaged state file and
- * journal. Members of an ensemble do not use this class. They salvage their data after startup ({@code LossyRepair}),
- * when they can also use the other peers' copies.
+ * The data salvaged from a standalone peer's damaged state file and journal, for {@code --accept-loss}. Members of an
+ * ensemble do not use this class. They salvage their data after startup ({@code LossyRepair}), when they can also use
+ * the other peers' copies.
  *
  * @param entries the log entries after the state; their chain hashes are not valid
  */
@@ -29,8 +29,8 @@ record DamagedHistory(PartialState.Written state, List<ReplicatedEntry> entries)
     /**
      * Salvages the intact rows, and the log entries that follow them.
      *
-     * @param abandonedFile the state file that this startup found damaged; empty if there is none, or if the damage was
-     *     found in an earlier run as part of an ensemble
+     * @param abandonedFile the state file that this startup found damaged, or empty if there is none. Also empty if an
+     *     earlier run found the damage while this peer was still a member of an ensemble
      * @return null if nothing can be salvaged
      */
     static @Nullable DamagedHistory salvage(

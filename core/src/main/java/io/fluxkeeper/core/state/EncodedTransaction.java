@@ -35,7 +35,7 @@ public final class EncodedTransaction {
         return bytes.length;
     }
 
-    /** See {@link TransactionCodec#isNew}. */
+    /** Whether the transaction needs more than the initial semantics version; see {@link TransactionCodec#isNew}. */
     public boolean isNew() {
         return TransactionCodec.isNew(bytes);
     }

@@ -57,7 +57,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
     private final ChecksummedBytes entry;
     private final long timeMillis;
 
-    /** Collects the entry's blobs; null if none of its data stays in the journal. */
+    /** Creates the blob references for this log entry; null if all of the entry's data is kept on the heap. */
     private @Nullable EntryBlobs values;
 
     /**
@@ -123,7 +123,9 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
         return new Applied(null, new ServerReply.Synced(zxid), List.of(), null, null, null, null);
     }
 
-    /** An exception here leaves the state partly modified, and the peer must stop. */
+    /**
+     * Applies the computed outcome to the state. If this throws, the state is partly modified and the peer must stop.
+     */
     private Applied install(Transaction transaction, Outcome outcome) {
         List<Change> changes = List.of();
         if (outcome.plan != null) {
@@ -192,7 +194,7 @@ final class Execution implements Transaction.Handler<Execution.Outcome> {
                 return new Outcome(refused, null, stamp, null, null, null, null);
             }
             return new Outcome(new ServerReply.Chosen(zxid, hold, plan.results()), plan, stamp, null, null, null, null);
-        } catch (RuntimeException e) { // must still consume the cxid
+        } catch (RuntimeException e) { // must still consume the cxid, or the session would be stuck
             return new Outcome(systemError(), null, stamp, null, null, null, e);
         }
     }

@@ -18,12 +18,12 @@ final class IdentityCache {
     /** Identity lists longer than this many bytes are not cached. */
     private static final int BYTES_MAX = 256;
 
-    private record Seen(byte[] bytes, List<Identity> who) {}
+    private record Seen(byte[] bytes, List<Identity> identities) {}
 
     /** Shared between threads without locking. Entries are immutable, and a lost update is only a cache miss. */
     private final @Nullable Seen[] slots = new Seen[SLOT_COUNT];
 
-    /** Decodes a list of identities, which must be all that remains in the reader. */
+    /** Decodes a list of identities. The list must extend to the end of the reader's input. */
     List<Identity> read(BinaryReader in) {
         int length = in.remaining();
         if (length > BYTES_MAX) {
@@ -34,7 +34,7 @@ final class IdentityCache {
         Seen seen = slots[slot];
         if (seen != null && in.remainingEquals(seen.bytes)) {
             in.skip(length);
-            return seen.who;
+            return seen.identities;
         }
         byte[] bytes = in.readRaw(length);
         BinaryReader copy = new BinaryReader(bytes);

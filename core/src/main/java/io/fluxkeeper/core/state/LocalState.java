@@ -5,15 +5,17 @@ import io.fluxkeeper.core.memory.MemoryBudgets;
 import java.util.Set;
 
 /**
- * The facts about a peer's own state that it needs while it receives a snapshot.
+ * A summary of this peer's current state, used while it receives a snapshot.
  *
- * @param lastChange the zxid of the last change. The snapshot's change log is searched for it, to check that the
- *     snapshot continues this peer's history
- * @param recentPaths the znodes to compare instead, if that change log begins too late
- * @param freeBytes the heap that the snapshot's tree may take beside this peer's. A larger tree is only verified
+ * @param lastChange the zxid of this peer's last change. The loader looks for this zxid in the snapshot's change log,
+ *     to check that the snapshot continues this peer's history
+ * @param recentPaths the paths that this peer changed recently. These znodes are compared with the snapshot if its
+ *     change log starts after {@code lastChange}
+ * @param freeBytes the heap available for the snapshot's tree while this peer's tree is still loaded. A larger tree is
+ *     verified but not kept in memory
  */
 public record LocalState(Zxid lastChange, Set<String> recentPaths, long freeBytes) {
-    /** For loading a whole state when there is no other. */
+    /** Used when no state is loaded yet, so there is no history to compare with and no heap limit. */
     public static final LocalState NONE = new LocalState(Zxid.ZERO, Set.of(), Long.MAX_VALUE);
 
     public static LocalState of(StateMachine own) {

@@ -8,7 +8,9 @@ import io.fluxkeeper.core.SemanticsVersion;
  * from a wrong clock, and timestamps jump back to the current clock.
  */
 public final class LogTime {
-    /** How far the leader's clock may be behind the log before the log's time is considered wrong. */
+    /**
+     * If the leader's clock is more than this far behind the last logged timestamp, that timestamp is considered wrong.
+     */
     public static final long BEHIND_MILLIS_MAX = 60_000;
 
     private LogTime() {}

@@ -38,12 +38,12 @@ public final class PartialState {
     private static final int PAGE_BYTES = 256 << 10;
     private static final int LOSSES_NAMED_MAX = 10;
     /**
-     * The salvaged state gets a new change log, whose first entry must name some znode. This znode is used because it
-     * always exists and never holds a blob.
+     * The znode named by the first entry of the salvaged state's new change log. That entry must name some znode, and
+     * this one always exists and never holds a blob.
      */
     private static final ZnodePath MARKER = ZnodePath.of("/zookeeper/config");
 
-    private static final List<StateTable> OF_SESSIONS =
+    private static final List<StateTable> SESSION_TABLES =
             List.of(StateTable.SESSIONS, StateTable.REPLIES, StateTable.ENDED);
 
     private final Rows damaged;
@@ -110,7 +110,7 @@ public final class PartialState {
     private Written writeTo(StateStores.StateReceiver file, StateMeta meta, int version) throws IOException {
         Map<StateTable, TreeMap<String, byte[]>> sessions = new TreeMap<>();
         boolean hasSessions = true;
-        for (StateTable table : OF_SESSIONS) {
+        for (StateTable table : SESSION_TABLES) {
             TreeMap<String, byte[]> rows = new TreeMap<>();
             hasSessions &= read(table, rows::put).isEmpty();
             sessions.put(table, rows);
@@ -176,7 +176,7 @@ public final class PartialState {
         }
     }
 
-    /** Visits each parent's path once per child. */
+    /** For each znode except the root, passes the path of its parent to the visitor. */
     private void forEachParent(Consumer<String> visitor) {
         for (String path = znodes.after("/"); path != null; path = znodes.after(path)) {
             visitor.accept(parentOf(path));

@@ -44,7 +44,7 @@ public final class PeerRecovery {
     public static final String LOCK_FILE = "peer.lock";
     /** During replay, a checkpoint is committed whenever the dirty rows exceed this size. */
     private static final long UNCOMMITTED_BYTES_MAX = MemoryBudgets.ofThisJvm().dirtyRows();
-    /** How much of the change log stays in memory after such a checkpoint. */
+    /** The bytes of change log kept in memory after a checkpoint during replay. */
     private static final long CHANGE_LOG_BYTES_KEPT = 4 << 20;
 
     private final FileSystemPort files;
@@ -221,16 +221,15 @@ public final class PeerRecovery {
     /**
      * Whether this peer knows the addresses of a quorum.
      *
-     * @param written whether the state has a member list with addresses
+     * @param hasMemberList whether the state has a member list with addresses
      */
-    private static boolean canReachQuorum(JointConfig members, SortedSet<PeerId> configured, boolean written) {
-        return written || members.quorum().isReachedBy(configured);
+    private static boolean canReachQuorum(JointConfig members, SortedSet<PeerId> configured, boolean hasMemberList) {
+        return hasMemberList || members.quorum().isReachedBy(configured);
     }
 
     /**
      * Refuses to start if the directory was restored from a backup and is damaged. Starting would bootstrap a new
-     * ensemble without the backup's data. A restored directory is recognized by having an accepted epoch but no
-     * membership, which no other directory has.
+     * ensemble without the backup's data. Only a restored directory has an accepted epoch but no membership.
      */
     private void refuseDamagedRestore() throws DataDirectoryException {
         if (journal.membership() == Membership.NONE

@@ -6,7 +6,10 @@ import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Identity;
 import java.util.List;
 
-/** Executes the reads of one request under a shared limit on the size of their results, which also bounds the work. */
+/**
+ * Executes the reads of one request and limits the total size of their results. The limit also bounds the work that one
+ * request can cause.
+ */
 public final class ReadAllowance {
     /** A result up to this size is always returned, because the error that would replace it is no smaller. */
     private static final int ALWAYS_RETURNED_BYTES = 128;

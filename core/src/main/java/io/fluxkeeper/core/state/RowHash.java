@@ -56,7 +56,7 @@ final class RowHash {
         return with ^ with >>> 29;
     }
 
-    /** The seed for each table. Digests are stored, so this must not depend on {@code ordinal()}. */
+    /** Returns the table's hash seed. Digests are stored on disk, so the seed must not depend on {@code ordinal()}. */
     static long seed(StateTable table) {
         return switch (table) {
             case ZNODES -> 1;

@@ -37,19 +37,20 @@ final class StateLoader implements StateMachine.Loader {
     private final Set<SessionId> owners = new TreeSet<>();
     private final TreeMap<String, Long> settings = new TreeMap<>();
 
-    /** Buffered until the settings are known, since those are loaded after the sessions. */
+    /** The loaded sessions. They are buffered because the session table needs the settings, which are loaded later. */
     private final List<StoredSession> sessions = new ArrayList<>();
 
     private final List<Reply> replies = new ArrayList<>();
     private final List<EndedSession> ended = new ArrayList<>();
 
     /** The settings to use if the store is empty. */
-    private final EnsembleSettings founding;
+    private final EnsembleSettings initialSettings;
 
     private final int supportedVersion;
 
     /**
-     * Null until the first change log row is loaded. The log's limits come from the settings, which are loaded earlier.
+     * The change log; null until its first row is loaded. It cannot be created up front, because its limits come from
+     * the stored settings.
      */
     private @Nullable ChangeLog changes;
 
@@ -57,7 +58,10 @@ final class StateLoader implements StateMachine.Loader {
     private boolean empty = true;
     private @Nullable String firstError;
 
-    /** Describes the first row in an unknown format. Later rows only contribute to the digest. */
+    /**
+     * Describes the first row with an unknown format; null if there is none. Once it is set, later rows are hashed for
+     * the digest, but only settings are still decoded.
+     */
     private @Nullable String unknown;
 
     private record StoredSession(Session session, long hash) {}
@@ -66,8 +70,8 @@ final class StateLoader implements StateMachine.Loader {
 
     private final LocalState local;
 
-    StateLoader(EnsembleSettings founding, int supportedVersion, LocalState local) {
-        this.founding = founding;
+    StateLoader(EnsembleSettings initialSettings, int supportedVersion, LocalState local) {
+        this.initialSettings = initialSettings;
         this.supportedVersion = supportedVersion;
         this.local = local;
     }
@@ -89,7 +93,8 @@ final class StateLoader implements StateMachine.Loader {
         digest += hash;
         boolean readable = firstError == null && unknown == null;
         try {
-            if (readable || table == StateTable.SETTINGS) { // the settings identify the version
+            if (readable || table == StateTable.SETTINGS) {
+                // Settings are decoded even after an error, because they contain the semantics version.
                 String problem = restore(table, key, value, hash);
                 firstError = firstError != null || problem == null ? firstError : where(table, key) + problem;
             } else if (table == StateTable.CHANGES) {
@@ -120,7 +125,7 @@ final class StateLoader implements StateMachine.Loader {
                     + StateRows.hex(meta.digest()) + " at zxid " + meta.applied());
         }
         if (empty) {
-            StateMachine emptyState = new StateMachine(founding, meta.applied(), supportedVersion);
+            StateMachine emptyState = new StateMachine(initialSettings, meta.applied(), supportedVersion);
             emptyState.changes().mark(local.lastChange());
             return emptyState;
         }

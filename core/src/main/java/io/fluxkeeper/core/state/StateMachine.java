@@ -191,7 +191,8 @@ public final class StateMachine {
         ServerReply denied = path == null ? null : checkRead(path, request.permission(), identities);
         String used = path == null ? null : QuotaPaths.usedIn(path.value());
         if (denied == null && used != null) {
-            denied = checkRead(new ZnodePath(used), Acl.ADMIN, identities); // quota usage includes unreadable znodes
+            // Reading quota usage needs ADMIN, because the usage includes znodes that the client may not read.
+            denied = checkRead(new ZnodePath(used), Acl.ADMIN, identities);
         }
         ServerReply reply = denied == null ? request.readBy(new Reader(identities), replyBytesMax) : denied;
         return reply instanceof ServerReply.Access access && sessions.enforcesAcls()
@@ -200,16 +201,16 @@ public final class StateMachine {
     }
 
     private final class Reader implements ClientRequest.Reader<ServerReply> {
-        private final List<Identity> who;
+        private final List<Identity> readerIdentities;
 
-        /** @param who the reader's authenticated identities, for reads whose result depends on them */
-        Reader(List<Identity> who) {
-            this.who = who;
+        /** @param readerIdentities the reader's authenticated identities, for reads whose result depends on them */
+        Reader(List<Identity> readerIdentities) {
+            this.readerIdentities = readerIdentities;
         }
 
         @Override
         public ServerReply onMultiRead(ClientRequest.MultiRead request, int bytesMax) {
-            return new CombinedReads(StateMachine.this, who).all(request, bytesMax);
+            return new CombinedReads(StateMachine.this, readerIdentities).all(request, bytesMax);
         }
 
         @Override
@@ -217,7 +218,7 @@ public final class StateMachine {
             Znode parent = tree.get(request.path().value());
             return parent == null
                     ? missing(request.path())
-                    : new CombinedReads(StateMachine.this, who).list(request, parent.stat(), bytesMax);
+                    : new CombinedReads(StateMachine.this, readerIdentities).list(request, parent.stat(), bytesMax);
         }
 
         @Override
@@ -244,7 +245,7 @@ public final class StateMachine {
 
         @Override
         public ServerReply onListOwned(ClientRequest.ListOwned request, int bytesMax) {
-            return new CombinedReads(StateMachine.this, who).owned(request, bytesMax);
+            return new CombinedReads(StateMachine.this, readerIdentities).owned(request, bytesMax);
         }
 
         @Override
@@ -267,7 +268,7 @@ public final class StateMachine {
         return semanticsVersion() >= SemanticsVersion.QUOTAS;
     }
 
-    /** Whether any user exists. Once one does, administrative actions are reserved for operators. */
+    /** Whether any user account exists. If so, only operators may perform administrative actions. */
     public boolean hasUsers() {
         Znode users = semanticsVersion() < SemanticsVersion.USERS ? null : tree.get(Users.PATH);
         return users != null && users.numChildren() > 0;
@@ -315,10 +316,10 @@ public final class StateMachine {
     }
 
     /**
-     * Lists the children that a znode had earlier, even if it has since been deleted.
+     * Lists a znode's children as they were at an earlier time, even if the znode has since been deleted.
      *
-     * @param created the children created since then
-     * @param deleted the children deleted since then
+     * @param created the children created since that time
+     * @param deleted the children deleted since that time
      */
     public ZnodeTree.Listing childrenBefore(
             ZnodePath path,
@@ -354,7 +355,7 @@ public final class StateMachine {
         return rows.count() + tree.dirtyRowCount();
     }
 
-    /** See {@link MemoryBudgets#checkpointRowsMax}. */
+    /** The maximum number of znode rows that one checkpoint may change; see {@link MemoryBudgets#checkpointRowsMax}. */
     public int checkpointRowsMax() {
         return MemoryBudgets.ofThisJvm().checkpointRowsMax(tree.heapBytes(), tree.rowBytes());
     }
@@ -371,7 +372,10 @@ public final class StateMachine {
         return rows.takeChanges();
     }
 
-    /** The part of {@link #dirtyBytes} in full change log blocks, which can be flushed ahead of the other rows. */
+    /**
+     * The size of the full change log blocks, which can be flushed before the other rows. Included in {@link
+     * #dirtyBytes}.
+     */
     public long fullBlockBytes() {
         return rows.fullBlockBytes();
     }
@@ -447,7 +451,7 @@ public final class StateMachine {
         return consistent ? Lineage.CONSISTENT : byLog;
     }
 
-    /** Frees the heap of the tree. This state must not be read, changed or flushed afterwards. */
+    /** Drops the tree to free memory. This state must not be read, changed or flushed afterwards. */
     public void unloadTree() {
         tree = tree.excerpt(Set.of());
     }
@@ -502,8 +506,9 @@ public final class StateMachine {
     }
 
     /**
-     * Returns a loader for a snapshot from another peer. If its tree does not fit beside the local one, the loader
-     * verifies all rows but keeps only the {@link ZnodeTree#excerpt} that {@link #lineageSince} needs.
+     * Returns a loader for a snapshot from another peer. The heap may be too small for both the snapshot's tree and the
+     * local tree. In that case the loader verifies all rows but keeps only the {@link ZnodeTree#excerpt} that {@link
+     * #lineageSince} needs.
      */
     public static Loader loader(EnsembleSettings initialSettings, LocalState local) {
         return loader(initialSettings, SemanticsVersion.known(), local);

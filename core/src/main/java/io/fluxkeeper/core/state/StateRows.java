@@ -50,7 +50,7 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
 
     private boolean growingIsNew;
 
-    /** Blocks that were both started and filled since the last flush. They are not in {@link #changes}. */
+    /** Change log blocks that were both started and filled since the last flush. They are not in {@link #changes}. */
     private final List<FullBlock> full = new ArrayList<>();
 
     private long fullBytes;
@@ -190,7 +190,10 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
         put(StateTable.SETTINGS, name, before == null, hashBefore, out -> out.writeLong(after));
     }
 
-    /** A block grows with nearly every transaction, so its additions are combined into one row change. */
+    /**
+     * Records an append to a change log block. The newest block grows with nearly every transaction, so consecutive
+     * appends are combined into one row change.
+     */
     @Override
     public void blockGrew(ChangeBlock block, int from, long hash) {
         digest += hash;
@@ -252,7 +255,7 @@ final class StateRows implements ZnodeTree.Sink, SessionTable.Sink, ChangeLog.Si
         return hash;
     }
 
-    /** Pads to 16 digits, so that keys sort in numeric order. */
+    /** Formats the value as 16 hexadecimal digits, so that keys sort in numeric order. */
     static String hex(long value) {
         return HEX.toHexDigits(value);
     }

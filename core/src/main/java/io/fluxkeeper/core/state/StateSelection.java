@@ -37,7 +37,7 @@ final class StateSelection {
     private final JournalRecovery journal;
     private final BlobFiles values;
     private final PeerId self;
-    private final EnsembleSettings founding;
+    private final EnsembleSettings initialSettings;
     private final Algorithm consensus;
     private final int supportedVersion;
     private final boolean acceptLoss;
@@ -48,9 +48,9 @@ final class StateSelection {
     private StateMachine state;
     /** The blob references in the most recently loaded rows. */
     private BlobRefCollector blobRefs = new BlobRefCollector();
-    /** False once a problem is found that cannot be fixed by copying rows and log entries from other peers. */
+    /** Whether the local data can still be repaired by copying rows and log entries from other peers. */
     private boolean repairable = true;
-    /** Whether this startup has discarded the history. */
+    /** Whether this startup has discarded the peer's data and continued with an empty state. */
     private boolean emptied;
 
     StateSelection(
@@ -65,7 +65,7 @@ final class StateSelection {
         this.journal = journal;
         this.values = values;
         this.self = options.self();
-        this.founding = options.founding();
+        this.initialSettings = options.founding();
         this.consensus = options.consensus();
         this.supportedVersion = options.supportedVersion();
         this.acceptLoss = acceptLoss;
@@ -73,7 +73,7 @@ final class StateSelection {
         this.state = emptyStateMachine();
     }
 
-    /** Returns the chosen store, open. If startup fails, {@link #closeStore} closes it. */
+    /** Chooses a state file and opens it. If startup fails later, {@link #closeStore} closes the store. */
     StateStore select() throws IOException {
         StateStore selected = salvageIfEmpty(chooseState());
         store = selected;
@@ -90,13 +90,14 @@ final class StateSelection {
         return !selected.fileName().equals(listed);
     }
 
-    /** Notes that the peer has lost its vote for a reason that repairing the state and journal would not fix. */
+    /** Records that repairing the state and the journal would not be enough to restore this peer's vote. */
     void ruleOutRepair() {
         repairable = false;
     }
 
     /**
-     * Opens the state file that the journal names, if it is intact and matches. Otherwise rebuilds or resets the state.
+     * Opens the state file that the journal names, if that file is intact and consistent with the journal. Otherwise
+     * rebuilds or resets the state.
      */
     private StateStore chooseState() throws IOException {
         if (journal.isNew()) {
@@ -124,7 +125,10 @@ final class StateSelection {
         }
     }
 
-    /** With {@code --accept-loss}, the intact rows of a damaged state are better than an empty tree. */
+    /**
+     * Returns the store to start from. If {@code --accept-loss} would leave a standalone peer with an empty tree, tries
+     * to salvage the intact rows of the damaged state into a new store. Otherwise returns {@code chosen}.
+     */
     private StateStore salvageIfEmpty(StateStore chosen) throws IOException {
         store = chosen;
         if (!acceptLoss || !repairable || !journal.last().equals(Zxid.ZERO)) {
@@ -187,22 +191,25 @@ final class StateSelection {
     private void restartLogAt(String file, StateMeta checkpoint) {
         journal.restartAt(file, checkpoint.applied(), checkpoint.chain());
         if (consensus == Algorithm.ZAB) {
-            // A Zab log never ends in a later epoch than the peer's own, which a rolled-back journal may have lost.
+            // Under Zab, the peer's epochs must be at least the epoch of its last transaction. A journal that was
+            // rolled back may have recorded only older epochs.
             journal.raiseEpochsTo(checkpoint.applied().epoch());
         }
     }
 
     /**
+     * Loads and verifies the state in the store.
+     *
      * @throws DamagedStateException if a CRC or the digest does not match
      * @throws DataDirectoryException if the state is intact but was written by a newer release
      */
     private StateMachine read(StateStore opened) throws IOException {
         blobRefs = new BlobRefCollector();
-        state = emptyStateMachine(); // the heap may not hold a second tree
+        state = emptyStateMachine(); // release the previous tree first: two trees may not fit in the heap
         if (opened.meta().applied().equals(Zxid.ZERO)) {
             return emptyStateMachine();
         }
-        StateMachine.Loader loader = StateMachine.loader(founding, supportedVersion);
+        StateMachine.Loader loader = StateMachine.loader(initialSettings, supportedVersion);
         opened.load((table, key, row) -> {
             loader.accept(table, key, row);
             blobRefs.accept(table, key, row);
@@ -222,7 +229,7 @@ final class StateSelection {
             return;
         }
         if (journal.isAlone()) {
-            journal.loseVote(check.describe()); // refuses to start unless the loss is accepted
+            journal.loseVote(check.describe()); // on a standalone peer, this fails startup without --accept-loss
         } else {
             journal.note(check.describe() + ". Fetching the missing data from the other peers.");
         }
@@ -337,7 +344,7 @@ final class StateSelection {
     }
 
     private StateMachine emptyStateMachine() {
-        return new StateMachine(founding, Zxid.ZERO, supportedVersion);
+        return new StateMachine(initialSettings, Zxid.ZERO, supportedVersion);
     }
 
     private String emptyState() throws IOException {

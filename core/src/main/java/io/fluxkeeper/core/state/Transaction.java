@@ -45,12 +45,15 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
             return null;
         }
 
-        /** The session's generation at the origin; 0 without a session. */
+        /** The session's generation on the peer that received the request; 0 without a session. */
         default long generation() {
             return 0;
         }
 
-        /** The client's identities, as resolved by the origin; empty unless this is a client's write to the tree. */
+        /**
+         * The client's identities, as resolved by the peer that received the request; empty unless this is a client's
+         * write to the tree.
+         */
         default List<Identity> identities() {
             return List.of();
         }
@@ -61,7 +64,7 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
         }
     }
 
-    /** A visitor for transactions. A new kind does not compile until it is handled. */
+    /** A visitor with one method per kind of transaction, so that the compiler reports any kind that is not handled. */
     public interface Handler<R> {
         R onWrite(Write body);
 
@@ -90,8 +93,8 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
      * Operations on the tree, applied atomically.
      *
      * @param stamp null for a write outside any session
-     * @param generation the session's generation at the origin; 0 without a stamp
-     * @param multi whether the client sent a multi, even of one operation
+     * @param generation the session's generation on the peer that received the request; 0 without a stamp
+     * @param multi whether the client sent a multi request, which may contain just one operation
      * @param identities the client's identities, as resolved by the origin
      */
     public record Write(
@@ -132,10 +135,11 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
     }
 
     /**
-     * A conditional write that atomically applies one of two lists of operations. Requires
-     * {@link SemanticsVersion#CONDITIONS}.
+     * A conditional write that atomically applies one of two lists of operations. Requires {@link
+     * SemanticsVersion#CONDITIONS}.
      *
-     * @param when the conditions; {@code then} is applied if all hold before the transaction
+     * @param when the conditions, evaluated before any operation runs. If all are true, {@code then} is applied; if
+     *     not, {@code otherwise} is applied
      */
     public record When(
             @Nullable WriteStamp stamp,
@@ -171,8 +175,8 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
     /**
      * Attaches an existing session to a connection.
      *
-     * @param passwordHash the hash of the client's password; since {@link SemanticsVersion#USERS}, followed by one hash
-     *     for each user or certificate that the client has authenticated as
+     * @param passwordHash the hash of the client's password. From {@link SemanticsVersion#USERS} on, one more hash
+     *     follows for each of the client's authenticated users and certificates
      */
     public record AttachSession(SessionId session, byte[] passwordHash) implements Body {
         @Override
@@ -197,8 +201,8 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
     }
 
     /**
-     * Proposed by the leader for a container that has lost its last child. Has no effect if the container has since had
-     * a child or been recreated. Requires {@link SemanticsVersion#CONTAINERS}.
+     * Deletes a container whose last child was removed. Proposed by the leader. Has no effect if a child was created or
+     * the container was recreated in the meantime. Requires {@link SemanticsVersion#CONTAINERS}.
      *
      * @param pzxid the container's pzxid when the leader checked it
      */
@@ -210,8 +214,8 @@ public record Transaction(long timeMillis, Origin origin, Body body) {
     }
 
     /**
-     * Proposed by the leader for a znode whose TTL has expired. Has no effect if the znode was set since, or has
-     * children. Requires {@link SemanticsVersion#TTL}.
+     * Deletes a znode whose TTL has expired. Proposed by the leader. Has no effect if the znode has children or its
+     * data was written in the meantime. Requires {@link SemanticsVersion#TTL}.
      *
      * @param atMillis the expiry time that the leader saw
      */

@@ -13,13 +13,13 @@ final class ZnodeKeyDecoder {
     private char[] previous = new char[0];
     private char[] path = new char[0];
 
-    /** The state of the hash before each character, and after the last. */
+    /** The intermediate hashes of the current key: element {@code i} covers the first {@code i} characters. */
     private long[] hashes = {RowHash.seed(StateTable.ZNODES)};
 
     private int length;
     private int shared;
 
-    /** Moves to the next key, and returns its {@link RowHash#ofKey}. */
+    /** Moves to the next key and returns its hash, as {@link RowHash#ofKey} would compute it. */
     long next(String storedKey) {
         int nextLength = storedKey.length();
         if (nextLength > key.length) {
@@ -43,13 +43,15 @@ final class ZnodeKeyDecoder {
     }
 
     /**
-     * Returns the current key's path. The previous key's path must have been valid.
+     * Returns the current key's path. The prefix shared with the previous key is not validated again, so the previous
+     * path must have been valid.
      *
      * @throws IllegalArgumentException if the path is invalid
      */
     String path() {
         String whole = new String(path, 0, length);
-        // A final slash must not start the rest, where it would pass for the root.
+        // Validate only from the last slash of the shared prefix onwards. Never start at a trailing slash, because "/"
+        // alone would be accepted as the root path.
         int rest = Math.max(0, whole.lastIndexOf('/', Math.min(shared, length - 1) - 1));
         ZnodePath unused = new ZnodePath(whole.substring(rest));
         return whole;

@@ -48,7 +48,7 @@ final class CheckedTypes {
         }
     }
 
-    /** Values; opaque and never compared. */
+    /** The MVStore type for values, which are opaque bytes and are never compared. */
     static final class Values extends BasicDataType<byte[]> {
         @Override
         public int getMemory(byte[] value) {

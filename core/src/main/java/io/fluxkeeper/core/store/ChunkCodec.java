@@ -8,7 +8,7 @@ import java.util.List;
 
 /** Encodes a {@link StateChunk} for snapshot transfers and backups. */
 public final class ChunkCodec {
-    /** The two length prefixes of a row's key and value. */
+    /** The minimum encoded size of a row: the length prefixes of its key and its value. */
     private static final int ROW_BYTES_MIN = 8;
 
     private ChunkCodec() {}

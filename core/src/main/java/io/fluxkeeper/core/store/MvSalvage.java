@@ -8,10 +8,13 @@ import org.h2.mvstore.MVStore;
 import org.h2.mvstore.Page;
 import org.jspecify.annotations.Nullable;
 
-/** Walks MVStore's pages directly, because a cursor cannot skip a corrupt page. */
+/**
+ * Reads the intact rows of a damaged MVStore file. It walks the pages directly, because a cursor cannot skip a corrupt
+ * page.
+ */
 final class MvSalvage implements StateSalvage {
 
-    /** A corrupt pointer can form a cycle; no real B-tree is this deep. */
+    /** The depth limit for the walk, in case a corrupt pointer forms a cycle. No valid B-tree is this deep. */
     private static final int DEPTH_MAX = 32;
 
     private final String name;

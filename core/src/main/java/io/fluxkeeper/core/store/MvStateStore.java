@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class MvStateStore implements StateStore {
     /**
-     * The number of the state file format that the first semantics version uses. Each later semantics version adds one
-     * to this number, so that an older server can report that a file is too new. Format 1 was never released and is not
+     * The state file format number for the first semantics version. Each later semantics version adds one to this
+     * number, so that an older server can report that a file is too new. Format 1 was never released and is not
      * supported.
      */
     static final int FIRST_FORMAT = 2;
@@ -188,7 +188,10 @@ final class MvStateStore implements StateStore {
         }
     }
 
-    /** The maps only change during a commit, so this always reads the last committed version. */
+    /**
+     * Reads rows from the last checkpoint. Staged changes are not visible, because the maps change only during a
+     * commit.
+     */
     @Override
     public StateChunk read(StateTable table, String fromKey, int bytesMax) throws IOException {
         try {
@@ -260,10 +263,13 @@ final class MvStateStore implements StateStore {
         }
     }
 
-    /** Reports the root cause: MVStore's message only gives a file position, which does not help the operator. */
+    /**
+     * Converts a write failure to an {@code IOException} that names the root cause. MVStore's own message gives only a
+     * file position, which does not help the operator.
+     */
     private IOException writeError(RuntimeException failure) {
         if (failure instanceof MVStoreException corrupt && corrupt.getErrorCode() == DataUtils.ERROR_FILE_CORRUPT) {
-            return readError(fileName, corrupt); // a commit reads the pages that it changes
+            return readError(fileName, corrupt); // a commit also reads pages, so it can find corruption
         }
         Throwable reason = failure;
         while (reason.getCause() != null) {

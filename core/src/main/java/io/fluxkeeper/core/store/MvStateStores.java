@@ -22,7 +22,7 @@ public final class MvStateStores implements StateDirectory {
     private final FileSystemPort files;
     private final PeerId peer;
     private final int supportedVersion;
-    /** A repair and a snapshot transfer may choose names at the same time. */
+    /** Guards the choice of file names, because a repair and a snapshot transfer can create files concurrently. */
     private final Object namingLock = new Object();
 
     public MvStateStores(FileSystemPort files, PeerId peer) {
@@ -195,7 +195,7 @@ public final class MvStateStores implements StateDirectory {
             try {
                 store.close();
                 files.delete(name);
-            } catch (IOException left) {
+            } catch (IOException ignored) {
                 // The file still has its temporary name, so the next startup deletes it.
             }
         }

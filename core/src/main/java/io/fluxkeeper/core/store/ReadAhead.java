@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.util.Arrays;
 
 /**
- * Reads a file that does not change, in ever larger pieces while the reads are sequential. This saves two system calls
- * per page.
+ * A read-ahead buffer for a file that does not change. The buffer grows while reads are sequential, which saves two
+ * system calls per page.
  */
 final class ReadAhead {
     private static final int WINDOW_BYTES_MAX = 64 << 10;
@@ -19,7 +19,7 @@ final class ReadAhead {
         this.file = file;
     }
 
-    /** Returns fewer bytes at the end of the file. */
+    /** Reads {@code length} bytes at the position, or fewer if the file ends first. */
     byte[] read(long position, int length) throws IOException {
         long offset = position - windowStart;
         if (offset >= 0 && offset + length <= window.length) {
@@ -30,7 +30,7 @@ final class ReadAhead {
             window = file.read(
                     position, Math.max(length, sequential ? (int) Math.min(2L * window.length, WINDOW_BYTES_MAX) : 0));
         } catch (IOException unreadable) {
-            window = file.read(position, length); // the bad sector may lie beyond the requested bytes
+            window = file.read(position, length); // retry without read-ahead, which may have hit a bad sector
         }
         windowStart = position;
         return window.length <= length ? window : Arrays.copyOf(window, length);

@@ -106,7 +106,7 @@ public record RowPage(
         private void intactRow(String key, byte[] value) {
             lastKey = key;
             int toStart = key.compareTo(range.from());
-            if (toStart <= 0) { // earlier damage lies outside the range
+            if (toStart <= 0) { // any damage seen so far lies before the requested range
                 gap = false;
                 onlyRows = true;
                 damaged.clear();

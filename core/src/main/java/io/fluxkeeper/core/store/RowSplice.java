@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RowSplice {
 
-    /** Bounds the search, which tries every combination of the differing ranges. */
+    /**
+     * The maximum number of byte ranges in which the two copies may differ. A limit is needed because the repair tries
+     * every combination of these ranges.
+     */
     private static final int DIFFERENCES_MAX = 10;
 
     private record Difference(int from, int to) {}

@@ -11,10 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param chain the chain hash at that transaction
  * @param digest the digest of the whole state after that transaction
  * @param loggedBytes the journal size of these transactions, which a restart must replay until they are checkpointed
- * @param rowsMax the most znode rows that a checkpoint may change together with these, to bound its heap
- * @param ahead usually null. If set, this delta only writes full change log blocks up to this zxid early, to free heap,
- *     and {@code applied} is the same as in the previous delta. Such blocks are readable at once, but become part of
- *     the state only when a later checkpoint covers them
+ * @param rowsMax the maximum number of changed znode rows in a checkpoint that combines this delta with earlier ones;
+ *     limits the checkpoint's heap use
+ * @param ahead usually null. If set, the delta contains only full change log blocks up to this zxid, which are written
+ *     early to free heap. In that case {@code applied} is the same as in the previous delta. Such blocks are readable
+ *     at once, but become part of the state only when a later checkpoint covers them
  */
 public record StateDelta(
         Zxid applied,

@@ -16,7 +16,9 @@ public interface StateDirectory extends StateStores {
     /** Whether a corrupt state file is being kept until the peer is repaired. */
     boolean hasDamaged() throws IOException;
 
-    /** Renames or deletes every other state file, so that recovery ignores them. Those files must not be open. */
+    /**
+     * Renames or deletes all state files except the given one, so that recovery ignores them. They must not be open.
+     */
     void keepAllBut(String fileName) throws IOException;
 
     /**
@@ -26,7 +28,7 @@ public interface StateDirectory extends StateStores {
      */
     void keepDamaged(String fileName) throws IOException;
 
-    /** Deletes every other state file and the remains of interrupted transfers. Those files must not be open. */
+    /** Deletes all state files except the given one, and any incomplete snapshot files. They must not be open. */
     void deleteAllBut(String fileName) throws IOException;
 
     /**

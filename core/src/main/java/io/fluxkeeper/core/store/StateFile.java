@@ -48,7 +48,10 @@ final class StateFile extends RandomAccessStore {
      */
     private static final int CACHE_MIB = 4;
 
-    /** MVStore's smallest cache. A scan reads each page once, so cached pages only burden the garbage collector. */
+    /**
+     * The page cache size during a full scan, which is MVStore's minimum. A scan reads each page once, so caching pages
+     * would only add work for the garbage collector.
+     */
     private static final int SCAN_CACHE_MIB = 1;
 
     /**
@@ -76,11 +79,11 @@ final class StateFile extends RandomAccessStore {
         init(name, false);
         setSize(file.size());
         if (size() > SMALL_BYTES_MAX && !(file instanceof ReadOnlyFile)) {
-            reusableBuffer = largestBuffer(); // allocate before loading the state fills the heap
+            reusableBuffer = largestBuffer(); // allocate now, while the heap is still mostly free
         }
     }
 
-    /** Nothing may be written while reading ahead. */
+    /** Turns read-ahead on or off. The file must not be written while read-ahead is on. */
     void readAhead(boolean enabled) {
         readAhead = enabled ? new ReadAhead(file) : null;
         setCacheSize(enabled ? SCAN_CACHE_MIB : CACHE_MIB);
@@ -114,7 +117,10 @@ final class StateFile extends RandomAccessStore {
         storeHeader.put(CLEAN_MARK, 1);
     }
 
-    /** Syncs before writing the header, which must not become durable before the chunk that it points to. */
+    /**
+     * Writes bytes to the file. A header write is preceded by an fsync, because the header must not become durable
+     * before the chunk that it points to.
+     */
     @Override
     protected void writeFully(@Nullable SFChunk chunk, long position, ByteBuffer source) {
         int length = source.remaining();
@@ -139,7 +145,7 @@ final class StateFile extends RandomAccessStore {
         super.readStoreHeader(recoveryMode || !isNewestChunkValid());
     }
 
-    /** Whether both header copies point to a valid chunk. The header of a new file points to none. */
+    /** Whether both header copies point to a valid chunk. Also true for a new file, which has no chunks yet. */
     private boolean isNewestChunkValid() {
         String header = new String(readFully((SFChunk) null, 0, 2 * BLOCK_BYTES).array(), StandardCharsets.ISO_8859_1);
         return isNewestChunkValid(header.substring(0, BLOCK_BYTES))
@@ -162,7 +168,7 @@ final class StateFile extends RandomAccessStore {
 
     /**
      * Computes the file's space usage by visiting every chunk. The number of chunks is bounded: each commit adds one,
-     * and the file holds only as many commits as it takes to write the whole state about three times.
+     * and all chunks together are at most about three times the size of the state.
      */
     StateFileUsage usage() {
         Map<Integer, SFChunk> chunks = getChunks();

@@ -24,7 +24,10 @@ final class StateFileCompactor {
      */
     private static final int MOVED_BYTES_MIN = 256 << 10;
 
-    /** The maximum rewrite budget, chosen so that a commit with its regular changes fits the reused write buffer. */
+    /**
+     * The maximum bytes that compaction rewrites per commit. The rewritten rows and the commit's regular changes should
+     * fit in the reusable write buffer together.
+     */
     private static final int MOVED_BYTES_MAX = 8 << 20;
 
     /** Compaction gives up after this many consecutive compaction-only commits that do not change the file size. */
@@ -46,7 +49,7 @@ final class StateFileCompactor {
         this.tables = tables;
     }
 
-    /** Called after all changes of the commit have been written to the maps. */
+    /** Performs one compaction step if needed. Call after the commit's changes have been written to the maps. */
     void beforeCommit() {
         StateFileUsage use = file.usage();
         if (!use.isLarge()) {

@@ -9,13 +9,19 @@ import java.util.function.Predicate;
 final class StateFileNames {
     static final String PREFIX = "state-";
     static final String SUFFIX = ".mv";
-    /** An incomplete snapshot transfer; discarded on restart. */
+    /** The file name prefix of a snapshot that is still being received. A restart deletes such files. */
     static final String RECEIVING_PREFIX = "receiving-";
 
-    /** A replaced state that may hold data no other peer has. Kept for the operator to inspect and delete. */
+    /**
+     * The file name prefix of a replaced state file. The file may hold data that no other peer has, so it is kept for
+     * the operator to inspect and delete.
+     */
     static final String KEPT_PREFIX = "kept-";
 
-    /** A state found corrupt at startup, kept until the peer is repaired. There is at most one. */
+    /**
+     * The file name prefix of a state file that was found corrupt at startup. At most one such file is kept, until the
+     * peer is repaired.
+     */
     static final String DAMAGED_PREFIX = "damaged-";
 
     private StateFileNames() {}

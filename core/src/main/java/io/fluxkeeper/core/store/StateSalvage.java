@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the intact rows of the newest checkpoint from a possibly corrupt state file. Never writes. */
 public interface StateSalvage extends Closeable {
 
-    /** Returns null if the meta record is unreadable. Rows may still be intact in that case. */
+    /** Returns the checkpoint's metadata; null if it is unreadable. Rows may be intact even if the metadata is not. */
     @Nullable StateMeta meta();
 
     /** Reads the first rows of the range, stopping at a gap or after about {@code bytesMax} bytes. */

@@ -63,7 +63,7 @@ public interface StateStore extends AutoCloseable {
         return pin();
     }
 
-    /** Opens a reader for the last checkpoint that skips corrupt rows. It must be closed before the next commit. */
+    /** Opens the last checkpoint for reading, skipping corrupt rows. Close the reader before the next commit. */
     StateSalvage salvage();
 
     /**

@@ -3,7 +3,10 @@ package io.fluxkeeper.core.store;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** The state files of a data directory. Used by the store thread, except for {@link StateReceiver}s. */
+/**
+ * The state files of a data directory. Only the store thread uses them, but a {@link StateReceiver} may run on another
+ * thread.
+ */
 public interface StateStores {
     /** Opens an existing file, after verifying that it belongs to this peer and ensemble and has a supported format. */
     StateStore open(String fileName) throws IOException;

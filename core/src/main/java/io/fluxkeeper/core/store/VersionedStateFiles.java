@@ -33,7 +33,7 @@ public final class VersionedStateFiles implements StateDirectory {
     }
 
     private static final class SimulatedStateFile {
-        /** The first version is durable; a crash may lose the others. */
+        /** The committed versions, oldest first. The first one is durable; a crash may lose the others. */
         final List<Version> versions = new ArrayList<>();
 
         boolean unreadable;

@@ -8,7 +8,10 @@ public enum ChangeType {
     CREATED(EventType.CREATED),
     DATA_CHANGED(EventType.DATA_CHANGED),
     DELETED(EventType.DELETED),
-    /** Has no event type: clients that gain read access see a create, and clients that lose it see a delete. */
+    /**
+     * A change of the ACL. It has no event type of its own: clients that gain read access see a create, and clients
+     * that lose it see a delete.
+     */
     ACL_CHANGED(null);
 
     private final @Nullable EventType event;

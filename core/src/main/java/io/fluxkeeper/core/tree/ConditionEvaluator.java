@@ -54,7 +54,7 @@ public final class ConditionEvaluator {
     }
 
     /**
-     * Checks that the writer may read the znode of every condition, including those after a false condition.
+     * Checks that the writer may read every znode that the conditions refer to, even if an earlier condition is false.
      *
      * @return the rejection, or null if all reads are allowed
      */

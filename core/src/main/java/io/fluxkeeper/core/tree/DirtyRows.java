@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 
 /** Tracks the znodes changed since the last flush to the store. Repeated changes to a znode yield one row. */
 final class DirtyRows {
-    /** May include entries that have since been removed. */
+    /** The entries marked dirty since the last flush. Some may have been removed from the tree in the meantime. */
     private final List<ZnodeEntry> entries = new ArrayList<>();
 
     private long bytes;
@@ -38,7 +38,11 @@ final class DirtyRows {
         }
     }
 
-    /** @param flushed receives each entry that is no longer dirty */
+    /**
+     * Reports all dirty rows to the sink.
+     *
+     * @param flushed receives each entry after it has been marked clean
+     */
     void flush(ZnodeTree.Sink sink, Consumer<ZnodeEntry> flushed) {
         for (ZnodeEntry entry : entries) {
             if (entry.dirty) {

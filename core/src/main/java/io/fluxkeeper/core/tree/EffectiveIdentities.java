@@ -5,7 +5,7 @@ import io.fluxkeeper.core.znode.Users;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Drops the identities of deleted users. A connection can briefly outlive the account that it authenticated as. */
+/** Drops the identities of deleted users. A connection can stay open briefly after its user has been deleted. */
 public final class EffectiveIdentities {
     private EffectiveIdentities() {}
 

@@ -34,12 +34,15 @@ public final class EntryBlobs implements ObjIntConsumer<byte[]> {
         }
     }
 
-    /** Whether this data of the znode is kept on disk instead of the heap. */
+    /** Whether data written to this path is stored as a blob on disk instead of on the heap. */
     public static boolean isBlob(String path, byte[] data) {
         return data.length >= BlobRef.LENGTH_MIN && !path.startsWith(SYSTEM_PREFIX);
     }
 
-    /** Replaces the data that this entry wrote to the znode with a blob reference, if the data qualifies as a blob. */
+    /**
+     * Returns the znode with its newly written data replaced by a blob reference. Returns the znode unchanged if the
+     * data does not qualify as a blob.
+     */
     Znode withBlobRef(String path, Znode znode) {
         byte[] data = znode.data();
         if (data == null || !isBlob(path, data)) {

@@ -9,18 +9,24 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The recently used znodes, unpacked, with second-chance (CLOCK) eviction. Dirty entries are never evicted; the
- * checkpointer bounds their number.
+ * A cache of recently used znodes in unpacked form, with second-chance (CLOCK) eviction. Dirty entries are never
+ * evicted; the checkpointer limits their number.
  */
 final class EntryCache {
-    /** The entry, the znode, the map node, the queue slot, the path's string object and the data's array header. */
+    /**
+     * The fixed heap cost of a cached znode: the entry and znode objects, the map node, the queue slot, the path's
+     * string object and the data's array header.
+     */
     private static final int ENTRY_BYTES = 256;
 
     private final LongSupplier bytesMax;
     private final Consumer<ZnodeEntry> beforeEviction;
     private final Map<String, ZnodeEntry> byPath = new HashMap<>();
 
-    /** The candidates for eviction, oldest first. Removed entries stay here, and are charged, until a purge. */
+    /**
+     * The eviction queue, oldest first. An entry that was removed from the cache still counts towards the cache's size
+     * until it leaves this queue.
+     */
     private final ArrayDeque<ZnodeEntry> queue = new ArrayDeque<>();
 
     private long bytes;
@@ -39,7 +45,7 @@ final class EntryCache {
     }
 
     /**
-     * Adds an entry. It stays cached at least until the next call that adds or flushes one.
+     * Adds an entry. The entry is not evicted before the next call of this method or {@link #flushed}.
      *
      * @param created whether the znode is new; the caller must then make the entry dirty
      */
@@ -55,13 +61,16 @@ final class EntryCache {
     void remove(ZnodeEntry entry) {
         byPath.remove(entry.path);
         entry.cached = false;
-        entry.parent = null; // or a cached child would keep all its evicted ancestors alive
+        entry.parent = null; // otherwise a cached child would keep all its evicted ancestors in memory
         if (queue.size() > 2 * byPath.size()) {
             purge();
         }
     }
 
-    /** Drops the removed entries, which would otherwise fill the whole budget when znodes come and go. */
+    /**
+     * Drops removed entries from the eviction queue. They would otherwise fill the cache's budget when many znodes are
+     * created and deleted.
+     */
     private void purge() {
         for (int left = queue.size(); left > 0; left--) {
             ZnodeEntry oldest = dequeue();
@@ -83,8 +92,8 @@ final class EntryCache {
     }
 
     /**
-     * Makes an entry evictable again after its row was flushed, and charges its new size. A new znode that nobody has
-     * used since is evicted at once, so that loading many znodes does not fill the cache.
+     * Makes an entry evictable after its row was flushed, and updates the cache's size. A znode that has not been used
+     * since its creation is evicted at once, so that a bulk load does not fill the cache.
      */
     void flushed(ZnodeEntry entry) {
         if (entry.weight == 0 && !entry.used) {

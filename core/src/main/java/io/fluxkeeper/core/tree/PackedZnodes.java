@@ -3,7 +3,10 @@ package io.fluxkeeper.core.tree;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Znodes by path, as compact as in a {@link ZnodeTree}, which need not form a tree. For salvaging a damaged state. */
+/**
+ * A map from paths to znodes, used to salvage a damaged state. It stores znodes as compactly as a {@link ZnodeTree},
+ * but allows znodes whose parent is missing.
+ */
 public final class PackedZnodes {
     private final ZnodeMap znodes = new ZnodeMap(() -> 0);
 

@@ -5,12 +5,14 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leaf of {@link Pages}: sorted records in one byte array. A record consists of three varints (the length of the
- * prefix that its key shares with the previous key, the length of the remaining suffix, and the length of the value),
- * the suffix and the value. For the first record, the previous key is {@link #low}.
+ * A leaf of {@link Pages} that holds sorted records in one byte array. Each key omits the prefix that it shares with
+ * the previous key; the first key is relative to {@link #low}.
+ *
+ * <p>A record starts with three varints: the lengths of the shared prefix, the key's suffix and the value. The suffix
+ * and the value follow.
  */
 final class Page {
-    /** No key in this page is lower, and every key in the previous page is. */
+    /** The inclusive lower bound of this page's keys. All keys in the previous page are below this bound. */
     final byte[] low;
 
     byte[] bytes = new byte[0];
@@ -27,7 +29,9 @@ final class Page {
         this.low = low;
     }
 
-    /** Returns an unlinked page with the current records, which later changes to this page do not affect. */
+    /**
+     * Returns a copy-on-write copy of this page, without links to other pages. Later changes do not affect the copy.
+     */
     Page snapshot() {
         copyOnWrite = true;
         Page copy = new Page(low);
@@ -43,7 +47,7 @@ final class Page {
     /**
      * Replaces a range of the page with the bytes in the writer.
      *
-     * @param capacityMin the smallest array to allocate, if the current one has the wrong size
+     * @param capacityMin the minimum capacity if the page's array has to be reallocated
      */
     void splice(int from, int to, BinaryWriter replacement, int capacityMin) {
         int added = replacement.size();

@@ -18,10 +18,10 @@ final class PageCursor {
     int valueStart;
     int end;
 
-    /** After {@link #locate}: the length of the prefix that the sought key shares with the previous key. */
+    /** Set by {@link #locate}: the length of the common prefix of the search key and the previous record's key. */
     int sharedWithPrevious;
 
-    /** After {@link #locate}: the length of the prefix that the sought key shares with the current key. */
+    /** Set by {@link #locate}: the length of the common prefix of the search key and the current record's key. */
     int sharedWithCurrent;
 
     /** Holds the current key in its first {@link #keyLength} bytes. Not maintained by {@link #locate}. */
@@ -35,11 +35,11 @@ final class PageCursor {
     }
 
     /**
-     * Moves to the first record of the page whose key is at least the sought one, or else past the page's last record.
-     * The shared prefix lengths decide most comparisons, so no key is rebuilt.
+     * Moves to the page's first record with a key at or above {@code sought}. If there is none, moves past the last
+     * record. The search uses the stored prefix lengths and suffixes, so it never has to rebuild a full key.
      *
-     * @param in the page that covers the key
-     * @return whether the current key equals the sought one
+     * @param in the page whose key range contains {@code sought}
+     * @return whether the page has a record with exactly that key
      */
     boolean locate(Page in, byte[] sought) {
         page = in;
@@ -70,14 +70,21 @@ final class PageCursor {
         return equal;
     }
 
-    /** Like {@link #locate}, for a key that is higher than the page's last. */
+    /**
+     * Moves past the page's last record without searching. This is a shortcut for {@link #locate} when {@code sought}
+     * is known to be above the page's last key.
+     */
     void pastEndOf(Page in, byte[] last, byte[] sought) {
         page = in;
         start = in.length;
         sharedWithPrevious = commonPrefix(last, 0, last.length, sought, 0);
     }
 
-    /** Moves to the first record of the map whose key is at least the sought one, starting in the covering page. */
+    /**
+     * Moves to the map's first record with a key at or above {@code sought}, which may be on a later page.
+     *
+     * @param in the page whose key range contains {@code sought}
+     */
     void seek(Page in, byte[] sought) {
         locate(in, sought);
         setKey(sought);
@@ -95,7 +102,10 @@ final class PageCursor {
         moveTo(0);
     }
 
-    /** Moves to the next record of the same page, or past its last record, where the key stays that of the last. */
+    /**
+     * Moves to the next record of the same page. If there is none, the cursor moves past the end of the page and keeps
+     * the last record's key.
+     */
     void nextInPage() {
         moveTo(end);
     }
@@ -110,7 +120,7 @@ final class PageCursor {
         return start < page.length;
     }
 
-    /** Holds the current key in its first {@link #keyLength} bytes, until the cursor moves. */
+    /** Returns a buffer whose first {@link #keyLength} bytes are the current key. Valid until the cursor moves. */
     byte[] key() {
         return key;
     }
@@ -144,7 +154,7 @@ final class PageCursor {
         end = valueStart + valueLength;
     }
 
-    /** The length of the common prefix of a range of bytes and the key from the given offset on. */
+    /** Returns the length of the common prefix of {@code bytes[from..to)} and {@code key[keyFrom..]}. */
     static int commonPrefix(byte[] bytes, int from, int to, byte[] key, int keyFrom) {
         int mismatch = Arrays.mismatch(bytes, from, to, key, keyFrom, key.length);
         return mismatch < 0 ? to - from : mismatch;

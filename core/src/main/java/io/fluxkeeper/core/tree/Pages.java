@@ -14,21 +14,25 @@ final class Pages {
     /** A page splits above this size. A lookup scans half a page on average. */
     static final int PAGE_BYTES_MAX = 2_048;
 
-    /** The page object, its node in the index, and the headers of its two arrays. */
+    /** The fixed heap cost of a page: the page object, its node in the index, and the headers of its two arrays. */
     private static final int PAGE_OVERHEAD_BYTES = 112;
 
     private static final int SCRATCH_BYTES_MAX = 4 * PAGE_BYTES_MAX;
 
-    /** The pages by their lower bound. The first page has the empty bound and is never removed. */
+    /** The pages by their lower bound. The first page has the empty key as its bound and is never removed. */
     private final TreeMap<byte[], Page> index = new TreeMap<>(Arrays::compareUnsigned);
 
     private final BinaryWriter scratch = new BinaryWriter(PAGE_BYTES_MAX);
 
-    /** Stays on the page used last, which is tried first: consecutive operations often use neighbouring keys. */
+    /**
+     * A shared cursor that stays on the most recently used page. Lookups try that page first, because consecutive
+     * operations often use neighbouring keys.
+     */
     private final PageCursor at;
 
     /**
-     * The highest key, unless a key was removed since it was added. It saves the search when keys are loaded in order.
+     * The highest key in the map; null if unknown, as after a removal. It lets {@link #put} skip the search when keys
+     * are added in ascending order.
      */
     private byte @Nullable [] highest;
 
@@ -58,7 +62,10 @@ final class Pages {
         return withSlack(recordBytes - valueBytes) + pageOverhead;
     }
 
-    /** The heap that this many bytes take in a page, whose array has up to a quarter of unused capacity. */
+    /**
+     * Estimates the heap needed to store this many bytes in a page. A page's array has up to 25% spare capacity, so the
+     * estimate adds half of that.
+     */
     static long withSlack(long bytes) {
         return bytes + bytes / 8;
     }
@@ -67,7 +74,10 @@ final class Pages {
         return withSlack(page.length) + PAGE_OVERHEAD_BYTES + page.low.length;
     }
 
-    /** Returns a cursor whose value is that of the key, valid until the next call; null if the key is absent. */
+    /**
+     * Returns a cursor on the key's record; null if the key is absent. The cursor is valid only until the next
+     * operation on this map.
+     */
     @Nullable PageCursor find(byte[] key) {
         return at.locate(pageOf(key), key) ? at : null;
     }
@@ -115,8 +125,9 @@ final class Pages {
         scratch.writeRaw(key, shared, key.length - shared).writeRaw(value.array(), 0, value.size());
         boolean appends = page.next == null && !at.isOnRecord();
         if (appends && page.length > 0 && page.length + scratch.size() > PAGE_BYTES_MAX) {
-            // Keys are probably being loaded in order, so leave the page full. Only at the end of the map: elsewhere,
-            // descending keys would get a page each.
+            // Keys are probably being loaded in ascending order, so start a new page instead of splitting the full one.
+            // This is done only for the last page. On other pages, inserting keys in descending order would create one
+            // page per key.
             page.truncate(page.length);
             link(new Page(key), page);
             return put(key, value);
@@ -160,11 +171,12 @@ final class Pages {
     }
 
     /**
-     * Appends a new header for the current record to the scratch buffer, because the key before it changes.
+     * Appends a new header for the current record to the scratch buffer. A new header is needed when the preceding key
+     * changes, because keys are prefix-compressed.
      *
-     * @param shared the length of the prefix that the record will share with the key before it
-     * @param prefix starts with the prefix that the record has shared so far
-     * @return the offset from which the record's bytes stay as they are
+     * @param shared the length of the prefix that the record's key shares with its new predecessor
+     * @param prefix a key that starts with the bytes that the record currently omits
+     * @return the page offset of the record's first unchanged byte
      */
     private int rewriteHeader(int shared, byte[] prefix) {
         int keyLength = at.shared + at.valueStart - at.suffixStart;
@@ -183,7 +195,10 @@ final class Pages {
         }
     }
 
-    /** The last page merges only once it is empty, because it starts small when keys are appended. */
+    /**
+     * Merges a small page into the previous page if there is room. The last page is merged only when it is empty,
+     * because it is expected to be small while keys are being appended.
+     */
     private void mergeIfSmall(Page page) {
         Page previous = page.previous;
         if (previous == null || page.length >= PAGE_BYTES_MAX / 4) {
@@ -207,7 +222,8 @@ final class Pages {
             appendRest(page, upper.low.length, upper);
             recordBytes -= page.length - from;
             page.truncate(from);
-            if (upper.next != null) { // repeated splits after one long record would otherwise leave tiny pages
+            if (upper.next != null) {
+                // Without this merge, repeatedly splitting a page that has one long record would leave many tiny pages.
                 mergeIfSmall(upper.next);
             }
         }
@@ -243,7 +259,8 @@ final class Pages {
     private void splice(Page page, int from, int to) {
         recordBytes += scratch.size() - (to - from);
         copiedBytes += page.copyOnWrite ? heapBytesOf(page) : 0;
-        page.splice(from, to, scratch, page.next == null ? PAGE_BYTES_MAX : 0); // the last page is about to fill
+        // Allocate the last page at full size, because appended keys will probably fill it.
+        page.splice(from, to, scratch, page.next == null ? PAGE_BYTES_MAX : 0);
     }
 
     Page pageOf(byte[] key) {

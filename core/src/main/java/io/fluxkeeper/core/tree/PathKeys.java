@@ -12,10 +12,16 @@ import java.util.Arrays;
 final class PathKeys {
     static final byte SLASH = 1;
 
-    /** Sorts after a slash and before every character of a name. */
+    /**
+     * Appending this byte to a key gives the upper bound of its subtree: the byte sorts after {@link #SLASH} and before
+     * every character that is valid in a name.
+     */
     static final byte END = 2;
 
-    /** Translates a path's bytes. Comparing instead would cost a mispredicted branch for each slash. */
+    /**
+     * A lookup table from path bytes to key bytes. Testing each byte for '/' instead would cost a mispredicted branch
+     * per slash.
+     */
     private static final byte[] KEY_BYTES = keyBytes();
 
     private PathKeys() {}
@@ -30,7 +36,7 @@ final class PathKeys {
         return table;
     }
 
-    /** Returns the key. The key of an invalid path equals that of no valid path. */
+    /** Converts a path to its key. An invalid path never produces the key of a valid path. */
     static byte[] of(String path) {
         byte[] key = path.getBytes(StandardCharsets.UTF_8);
         for (int i = 0; i < key.length; i++) {
@@ -43,19 +49,22 @@ final class PathKeys {
         return new String(key, 0, length, StandardCharsets.UTF_8).replace((char) SLASH, '/');
     }
 
-    /** The prefix that the keys of all descendants of the path share. */
+    /** Returns the key prefix that is common to all descendants of the path. */
     static byte[] prefixBelow(String path) {
         return path.length() == 1 ? new byte[] {SLASH} : of(path + '/');
     }
 
-    /** The exclusive upper bound of the keys at and below the path. */
+    /** Returns the exclusive upper bound of the keys in the path's subtree. */
     static byte[] endOf(String path) {
         byte[] end = prefixBelow(path);
         end[end.length - 1] = END;
         return end;
     }
 
-    /** The exclusive upper bound of the keys at and below a znode other than the root, given as a prefix of a key. */
+    /**
+     * Returns the exclusive upper bound of the keys in a znode's subtree. The first {@code length} bytes of {@code key}
+     * identify the znode, which must not be the root.
+     */
     static byte[] endOf(byte[] key, int length) {
         byte[] end = Arrays.copyOf(key, length + 1);
         end[length] = END;
@@ -63,8 +72,9 @@ final class PathKeys {
     }
 
     /**
-     * The inclusive lower bound of the children whose names sort after the text. A client supplies the text, so it need
-     * not be a valid name: each character is encoded separately, which keeps the order of {@link String#compareTo}.
+     * Returns the key at which to start listing the children whose names sort after {@code text}. The text comes from a
+     * client and may not be a valid name. Each character is therefore encoded separately, which preserves the order of
+     * {@link String#compareTo}.
      */
     static byte[] afterName(byte[] prefix, String text) {
         ByteArrayOutputStream bound = new ByteArrayOutputStream(prefix.length + text.length() + 1);
@@ -73,7 +83,9 @@ final class PathKeys {
             char c = text.charAt(i);
             if (c < 0x80) {
                 bound.write(c);
-            } else { // names skip from U+D7FF to U+F900, so any character in that gap can stand for a surrogate
+            } else {
+                // A lone surrogate has no UTF-8 encoding, so use U+E000 instead. It sorts the same way, because valid
+                // names contain no characters from U+D800 to U+F8FF.
                 bound.writeBytes(
                         String.valueOf(Character.isSurrogate(c) ? '\ue000' : c).getBytes(StandardCharsets.UTF_8));
             }

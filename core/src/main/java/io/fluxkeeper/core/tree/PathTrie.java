@@ -8,7 +8,7 @@ import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A radix tree from paths to values that finds the values of all ancestors of a path in one pass. A hash map would need
+ * A radix tree from paths to values. It finds the values of all ancestors of a path in one pass. A hash map would need
  * one lookup per level, which is quadratic in the length of a deep path.
  */
 public final class PathTrie<V> {
@@ -107,7 +107,10 @@ public final class PathTrie<V> {
         }
     }
 
-    /** Visits the value and the path length of each entry at or above a valid path, from the root down. */
+    /**
+     * Visits the entries for the path and its ancestors, from the root down. The visitor receives each entry's value
+     * and the length of the entry's path. The given path must be valid.
+     */
     public void forEachAlong(String path, ObjIntConsumer<V> visitor) {
         int end = 0;
         for (Node<V> node = root.child(path, 0); node != null; node = node.child(path, end)) {
@@ -119,7 +122,7 @@ public final class PathTrie<V> {
         }
     }
 
-    /** Returns the values at a valid path and its ancestors, from the root down. */
+    /** Returns the values for the path and its ancestors, from the root down. The path must be valid. */
     List<V> along(String path) {
         List<V> found = new ArrayList<>(1);
         forEachAlong(path, (value, pathLength) -> found.add(value));

@@ -16,10 +16,12 @@ final class PlannedSubtrees {
     private final TreeScans scans;
     private final TreePlan plan;
 
-    /** The paths that the plan has and the tree lacks. Some may have been deleted again. */
+    /**
+     * The paths that the plan creates and that are not in the tree yet. The plan may since have deleted some of them.
+     */
     private final TreeSet<ZnodePath> created = new TreeSet<>();
 
-    /** The path before each visited path of the tree, in path order. */
+    /** Caches the predecessor, in path order, of each visited path of the tree. */
     private final Map<String, String> predecessors = new HashMap<>();
 
     private int indexed;
@@ -30,16 +32,17 @@ final class PlannedSubtrees {
     }
 
     /**
-     * Starts a walk. Until it ends, the plan may only delete znodes that the walk has returned.
+     * Starts a walk over a subtree. During the walk, the only allowed change to the plan is deleting znodes that the
+     * walk has already returned.
      *
-     * @param top must exist, and must not be the root
+     * @param top the top of the subtree; it must exist and must not be {@code /}
      */
     Walk walk(ZnodePath top) {
         indexed = plan.forEachNewPath(indexed, path -> created.add(new ZnodePath(path)));
         return new Walk(top);
     }
 
-    /** Merges the subtree's paths in the tree with those that the plan has created. */
+    /** A walk over one subtree that returns both its existing znodes and the znodes that the plan creates. */
     final class Walk {
         private final ZnodePath top;
         private @Nullable String nextInTree;
@@ -47,7 +50,7 @@ final class PlannedSubtrees {
 
         private Walk(ZnodePath top) {
             this.top = top;
-            // A space is the lowest character of a name, so this is the first path after the subtree.
+            // A space is the lowest valid character in a name, so top + ' ' is the first path after the subtree.
             nextCreated = created.lower(new ZnodePath(top.value() + ' '));
             nextInTree = scans.lastBefore(PathKeys.endOf(top.value()));
         }

@@ -12,14 +12,15 @@ import org.jspecify.annotations.Nullable;
 final class PreviousValue {
     private PreviousValue() {}
 
-    /** Returns null unless the operation requested the previous value. */
+    /** Returns the znode's data and stat if the operation requested the previous value; otherwise null. */
     static @Nullable Previous of(Operation operation, Znode znode) {
         return operation.returnsPrevious() ? new Previous(znode.data(), znode.stat()) : null;
     }
 
     /**
-     * Rejects an operation that asks for the znode's previous value if that value is too large to return or the writer
-     * may not read it. If the operation went ahead, it would destroy the value without the client ever receiving it.
+     * Checks that the znode's previous value can be returned, if the operation asks for it. The operation is rejected
+     * if the value is too large or the writer may not read it. Otherwise the operation would destroy the value without
+     * the client ever receiving it.
      *
      * @param znode null if the znode does not exist
      * @return the rejection, or null if the operation may proceed

@@ -27,7 +27,10 @@ final class QuotaPlan {
 
     private final Quotas quotas;
 
-    /** The limits that the transaction sets, by limited path; an empty value means that it removes them. */
+    /**
+     * The quota limits that the transaction sets, keyed by the path they apply to. An empty value means that the
+     * transaction removes the quota.
+     */
     private final Map<String, Optional<QuotaLimits>> limits = new HashMap<>();
 
     /** The keys of {@link #limits}, indexed for ancestor lookups. */
@@ -36,7 +39,7 @@ final class QuotaPlan {
     /** The planned changes that affect quota usage, in order. */
     private final List<Delta> deltas = new ArrayList<>(1);
 
-    /** The usage of each limited path checked so far, including planned changes. */
+    /** The usage of each quota checked so far, including planned changes. Keyed by the path that has the quota. */
     private final Map<String, Use> uses = new HashMap<>();
 
     private record Delta(String path, int count, long bytes) {}
@@ -45,7 +48,7 @@ final class QuotaPlan {
         private long count;
         private long bytes;
 
-        /** The number of deltas already included. */
+        /** How many of the plan's deltas have already been added to this usage. */
         private int deltas;
 
         Use(QuotaUse before) {

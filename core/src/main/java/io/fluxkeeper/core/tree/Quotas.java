@@ -18,7 +18,7 @@ public final class Quotas {
     /** Keyed by the path that has the quota. */
     private final Map<String, Quota> byPath = new HashMap<>();
 
-    /** The same quotas, indexed for ancestor lookups. */
+    /** All quotas, indexed for finding those on a path and its ancestors. */
     private final PathTrie<Quota> byPrefix = new PathTrie<>();
 
     /** The quotas whose soft limit is exceeded, by path. */

@@ -13,12 +13,15 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps one reference-counted copy of each ACL, under a number that packed znodes store instead of the ACL. */
+/** Stores one reference-counted copy of each distinct ACL and assigns it an id. Packed znodes store only the id. */
 final class SharedAcls {
-    /** The number of the open ACL, which is null. */
+    /** The id of the open ACL, which allows everything. Znodes represent this ACL as null. */
     static final int OPEN = 0;
 
-    /** The holder, its map node and list slot, and the key's string object. */
+    /**
+     * The fixed heap cost of a shared ACL: the {@link Shared} object, its map node, its list slot and its key's string
+     * object.
+     */
     private static final int SHARED_BYTES = 120;
 
     private static final class Shared {
@@ -34,7 +37,10 @@ final class SharedAcls {
         }
     }
 
-    /** The keys are strings because those are comparable, so hash collisions that a client provokes stay cheap. */
+    /**
+     * The ACLs by their encoded form. The keys are strings because {@code HashMap} stays fast with comparable keys,
+     * even if a client deliberately causes hash collisions.
+     */
     private final Map<String, Shared> byEncoding = new HashMap<>();
 
     /** Indexed by id minus 1. */
@@ -47,7 +53,7 @@ final class SharedAcls {
         return heapBytes;
     }
 
-    /** The heap that the ACL takes, however many znodes have it. */
+    /** The heap that the shared copy of the ACL takes. It does not depend on how many znodes use the ACL. */
     static long heapBytes(@Nullable List<Acl> acl) {
         return acl == null ? 0 : SHARED_BYTES + PackedAcl.encodedBytes(acl) + PackedAcl.heapBytes(acl);
     }
@@ -95,7 +101,7 @@ final class SharedAcls {
         return new Snapshot(new ArrayList<>(byId), heapBytes);
     }
 
-    /** The ACLs at one moment. */
+    /** A point-in-time copy of the mapping from ids to ACLs. */
     static final class Snapshot {
         private final List<@Nullable Shared> byId;
         private final long listBytes;
@@ -109,7 +115,7 @@ final class SharedAcls {
             this.heapBytes = listBytes + aclBytes;
         }
 
-        /** Returns an ACL other than {@link SharedAcls#OPEN}, on any thread. */
+        /** Returns the ACL with this id, which must not be {@link SharedAcls#OPEN}. May be called from any thread. */
         List<Acl> get(int id) {
             return Objects.requireNonNull(byId.get(id - 1)).acl;
         }

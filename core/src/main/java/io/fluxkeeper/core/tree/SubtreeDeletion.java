@@ -61,7 +61,10 @@ final class SubtreeDeletion {
         return new OperationResult.SubtreeDeleted(visibleCount - before, false);
     }
 
-    /** The first znode always fits, so that every transaction makes progress. */
+    /**
+     * Whether the transaction's limits allow deleting this znode too. The first znode is always allowed, so that every
+     * transaction makes progress.
+     */
     private boolean fitsInTransaction(String path) {
         return znodes == 0
                 || znodes < Operation.DeleteSubtree.ZNODES_MAX

@@ -12,12 +12,12 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * A scan below one znode that another thread can run while the tree changes. The snapshot shares the tree's pages,
- * copy-on-write, so taking it reads no records.
+ * A snapshot of a subtree, which another thread can scan while the tree changes. The snapshot shares the tree's pages
+ * by copy-on-write, so creating it does not read any records.
  *
- * @param results scans the snapshot; each element takes about one page of work
- * @param heapBytes the heap that the snapshot retains if the tree replaces all of its pages and ACLs
- * @param retainedBytes measures how much of that the tree has replaced so far; only for the tree's thread
+ * @param results the scan's results, computed lazily; producing one element reads about one page
+ * @param heapBytes the maximum heap that the snapshot can retain, reached if writes replace all shared pages and ACLs
+ * @param retainedBytes measures the heap that only the snapshot retains now; call it only on the tree's thread
  */
 public record SubtreeSnapshot<T>(Iterable<T> results, long heapBytes, LongSupplier retainedBytes) {
 
@@ -35,10 +35,19 @@ public record SubtreeSnapshot<T>(Iterable<T> results, long heapBytes, LongSuppli
                 () -> range.retainedBytes() + acls.retainedBytes());
     }
 
-    /** A chain of page snapshots for the keys that start with the prefix, and the tree's pages that they copy. */
+    /**
+     * The pages that hold the keys starting with {@code prefix}.
+     *
+     * @param first the head of a linked list of page snapshots
+     * @param originals the tree's pages from which the snapshots were taken, in the same order
+     */
     private record Range(Page first, List<Page> originals, byte[] prefix, byte[] end, long heapBytes) {
 
-        /** @param childrenOnly whether to skip the pages that lie entirely below one child */
+        /**
+         * Takes a snapshot of the pages that hold the path's descendants.
+         *
+         * @param childrenOnly whether to skip pages that hold only deeper descendants and no direct child
+         */
         static Range below(Pages pages, String path, boolean childrenOnly) {
             byte[] prefix = PathKeys.prefixBelow(path);
             byte[] end = PathKeys.endOf(path);
@@ -105,16 +114,21 @@ public record SubtreeSnapshot<T>(Iterable<T> results, long heapBytes, LongSuppli
         }
     }
 
-    /** Returns, page by page, the number of znodes that are not below an unreadable one. */
+    /**
+     * Counts descendants and returns one count per page. Skips the descendants of znodes that the client may not read.
+     */
     private static final class Counts implements Iterator<Integer> {
         private final byte[] end;
         private final PageCursor cursor;
         private final IntPredicate readable;
 
-        /** The upper bound of the last unreadable subtree. */
+        /** The key at which the most recent unreadable subtree ends. Keys before it are not counted. */
         private byte[] hiddenEnd = {};
 
-        /** Neighbouring znodes mostly share an ACL, which then needs only one check. */
+        /**
+         * The id of the last ACL that allowed reading. Neighbouring znodes usually share an ACL, so this saves most
+         * checks.
+         */
         private int lastReadable = SharedAcls.OPEN;
 
         Counts(Range range, IntPredicate readable) {

@@ -42,7 +42,7 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
 
     /**
      * @param pendingEphemerals the number of ephemeral znodes that pending writes will create
-     * @param pendingPerEphemeralChild the highest heap cost per ephemeral child among pending writes, in bytes
+     * @param pendingPerEphemeralChild the highest {@link #perEphemeralChild()} of any pending write
      */
     public TreeGrowth(ZnodeTree tree, boolean valuesInJournal, long pendingEphemerals, long pendingPerEphemeralChild) {
         this.tree = tree;
@@ -178,7 +178,10 @@ public final class TreeGrowth implements Operation.Handler<ZnodeTree, Boolean> {
         return bytes > 0 && parts.add(new Part(operation, bytes, znodes, Math.max(0, excess)));
     }
 
-    /** Stops counting at {@link TreePlan#PARENTS_MAX}, since a write with more missing parents is rejected anyway. */
+    /**
+     * Returns whether the path is a missing parent that has not been counted yet, and remembers it. Counting stops
+     * above {@link TreePlan#PARENTS_MAX}, since a write with more missing parents is rejected anyway.
+     */
     private boolean isNewParent(String path) {
         return parents.size() <= TreePlan.PARENTS_MAX && tree.get(path) == null && parents.add(path);
     }

@@ -75,7 +75,10 @@ public final class TreePlan {
     private final SessionId session;
     private final int ephemeralsMax;
 
-    /** In order of first modification, so a parent comes before the znodes created below it. */
+    /**
+     * The znodes that this plan changes, in order of first change. A parent therefore comes before the znodes created
+     * below it.
+     */
     private final List<Planned> planned = new ArrayList<>(1);
 
     /** An index of {@link #planned}, built once it has more than {@link #LINEAR_SEARCH_MAX} elements. */
@@ -142,7 +145,7 @@ public final class TreePlan {
         this.ephemeralsMax = ephemeralsMax;
     }
 
-    /** Checks the writer's permissions for all later operations. */
+    /** Sets the authorizer that checks the writer's permissions for operations planned after this call. */
     public TreePlan withAuthorizer(WriteAuthorizer writer) {
         access = writer;
         return this;
@@ -207,7 +210,8 @@ public final class TreePlan {
     /**
      * Plans to delete a znode whose TTL has expired.
      *
-     * @param expiry the expiry when the znode was selected; the znode stays if it has since been set or has children
+     * @param expiry the znode and its expiry time, as seen when it was selected for deletion. The znode is not deleted
+     *     if it has children or its data was written in the meantime
      * @return the rejection, or null if the delete was planned
      */
     public @Nullable Refused deleteExpired(ZnodeTree.Expiry expiry) {
@@ -343,8 +347,8 @@ public final class TreePlan {
                         create.path() + " cannot be created: a transaction creates at most " + PARENTS_MAX
                                 + " missing parents");
             }
-            // The caller has checked the nearest existing ancestor's ACL. A null ACL here leaves only the extra checks
-            // for paths under /zookeeper.
+            // The caller has already checked the ACL of the nearest existing ancestor. Pass a null ACL, so that only
+            // the extra checks for paths under /zookeeper run.
             Refused refused = checkAccess(create, path, above, null);
             refused = refused == null ? checkQuota(path, 1, 0) : refused;
             if (refused != null) {

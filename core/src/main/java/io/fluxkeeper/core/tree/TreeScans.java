@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Lists, walks and counts subtrees, each of which is a range of keys in the pages. */
 final class TreeScans {
-    /** A znode with the open ACL and a key of at most this length has no {@link ZnodeEntry#excess}. */
+    /** Keys up to this length are too short to cause any {@link ZnodeEntry#excess} by themselves. */
     private static final int SHORT_KEY_BYTES = 256;
 
     private final ZnodeMap znodes;
@@ -68,7 +68,7 @@ final class TreeScans {
         return cursor.isBelow(PathKeys.endOf(top)) ? PathKeys.pathOf(cursor.key(), cursor.keyLength()) : null;
     }
 
-    /** Returns the last path below the bound, or null if there is none. */
+    /** Returns the last path whose key sorts before the bound, or null if there is none. */
     @Nullable String lastBefore(byte[] bound) {
         byte[] key = pages.lowerKey(bound);
         return key == null ? null : PathKeys.pathOf(key, key.length);
@@ -90,13 +90,17 @@ final class TreeScans {
                 if (shown.test(znode)) {
                     next[next.length - 1] = PathKeys.SLASH;
                 }
-                pages.seek(cursor, next); // also because the predicate may read the tree, which invalidates cursors
+                // Always seek here: the predicate may have read the tree, which invalidates the cursor.
+                pages.seek(cursor, next);
             }
         }
         return found;
     }
 
-    /** Counts a subtree. This blocks execution on all peers, so it unpacks as few znodes as possible. */
+    /**
+     * Computes a subtree's quota usage. The scan delays later transactions on every peer, so it unpacks as few znodes
+     * as possible.
+     */
     Usage usage(String top) {
         znodes.writeBackAll();
         byte[] end = PathKeys.endOf(top);

@@ -41,7 +41,10 @@ public final class WriteAuthorizer {
         this.configReadOnly = configReadOnly;
     }
 
-    /** Describes the first tolerated violation for a log line, such as {@code WRITE on /a}; null if there was none. */
+    /**
+     * Describes the first missing permission that was ignored because ACLs are not enforced, such as {@code WRITE on
+     * /a}; null if there was none. Used for logging.
+     */
     public @Nullable String denied() {
         return denied;
     }

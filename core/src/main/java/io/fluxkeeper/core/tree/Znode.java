@@ -35,7 +35,7 @@ public final class Znode {
     /** Either the data bytes or the {@link BlobRef} of a blob. One field serves both, to keep znodes small. */
     private final @Nullable Object data;
 
-    /** Cached so that replacing the znode does not have to touch its data array. */
+    /** The length of the data, cached so that replacing the znode does not have to access the data array. */
     private final int dataLength;
 
     /** Null means open to all. */
@@ -201,7 +201,7 @@ public final class Znode {
         return new Znode(new byte[0], acl, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
     }
 
-    /** Returns a copy whose child count matches the children that remain after rows were lost. */
+    /** Returns a copy with the given child count. Used to correct the count when a damaged state has lost children. */
     public Znode withNumChildren(int left) {
         return withChildren(pzxid(), Math.max(creates, left), left);
     }
@@ -282,7 +282,10 @@ public final class Znode {
         return ephemeralOwner > 0;
     }
 
-    /** The log time at which the TTL expires; null if the znode has no TTL or has children. */
+    /**
+     * The time at which the TTL expires, measured by transaction timestamps; null if the znode has no TTL or has
+     * children.
+     */
     @Nullable Long expiresAt() {
         return ephemeralOwner >= 0 || isContainer() || numChildren != 0 ? null : mtime - ephemeralOwner;
     }
@@ -375,7 +378,8 @@ public final class Znode {
     }
 
     /**
-     * Returns the blob reference of an encoded znode, or null. Most rows need no decoding, since the data comes last.
+     * Returns the blob reference of an encoded znode; null if it has none. A reference is always at the end of the row,
+     * so most rows can be ruled out without decoding them.
      */
     public static @Nullable BlobRef blobRefOf(byte[] encoded) {
         int mark = encoded.length - BlobRef.BYTES - Integer.BYTES;

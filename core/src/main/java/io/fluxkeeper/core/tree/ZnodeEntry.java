@@ -3,8 +3,8 @@ package io.fluxkeeper.core.tree;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An unpacked znode, with the tree's bookkeeping about it. While an entry is cached, it is the current version of its
- * path, and the packed record may be older. An evicted entry is still correct until the tree next changes.
+ * An unpacked znode and the tree's bookkeeping for it. A cached entry always holds the znode's current state, while the
+ * packed record may be out of date. An evicted entry is valid only until the next change to the tree.
  */
 final class ZnodeEntry {
     final String path;
@@ -19,20 +19,22 @@ final class ZnodeEntry {
 
     int ephemeralChildren;
 
-    /** Saves a lookup, as long as that entry is still cached. */
+    /** A shortcut to the parent's entry that saves a lookup. Valid only while the parent's entry is cached. */
     @Nullable ZnodeEntry parent;
 
     /** Maintained by {@link ZnodeMap}: whether the packed record is out of date. */
     boolean stale;
 
-    /** Maintained by {@link DirtyRows}: whether the stored row is out of date, and whether there is no row yet. */
+    /** Maintained by {@link DirtyRows}: whether the stored row is out of date. */
     boolean dirty;
 
+    /** Maintained by {@link DirtyRows}: whether the store has no row for this znode yet. */
     boolean neverStored;
 
-    /** Maintained by {@link EntryCache}: whether it holds this entry, and whether the entry was used recently. */
+    /** Maintained by {@link EntryCache}: whether this entry is in the cache. */
     boolean cached;
 
+    /** Maintained by {@link EntryCache}: whether this entry was used recently. */
     boolean used;
 
     /** The bytes charged to the cache; 0 while the entry is not in the eviction queue. */

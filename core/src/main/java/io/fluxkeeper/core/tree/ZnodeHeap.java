@@ -10,31 +10,34 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Estimates the heap that a znode needs. The figures assume compressed references, which the JVM uses for heaps up to
- * 32 GiB. They only ever decide whether a write is admitted, never its result, so peers need not agree on them.
+ * 32 GiB. The estimates affect whether a write is admitted but not how it is applied, so they may differ between peers.
  */
 final class ZnodeHeap {
-    /** A packed stat and row hash, after the znode has been set a few times. */
+    /** The typical size of a packed stat and row hash, for a znode that has been updated a few times. */
     static final int RECORD_BYTES = 40;
 
-    /** A record's header, and its share of the page's objects. */
+    /** The fixed heap cost of a key: the record's header and a share of the page's overhead. */
     private static final int KEY_BYTES = 24;
 
-    /** A blob reference, its index entry, and its copies in the lists of the scrubber, compaction and a snapshot. */
+    /**
+     * The heap cost of a blob: its reference, its index entry, and the copies of the reference that scrubbing,
+     * compaction and a snapshot hold.
+     */
     private static final int BLOB_REF_BYTES = 180;
 
-    /** An entry in a map or set of paths, with the path's string object but without its characters. */
+    /** The heap cost of an entry in a map or set of paths. Includes the path's string object but not its characters. */
     private static final int INDEX_ENTRY_BYTES = 104;
 
-    /** The key's string, the stored stat and checksum, and their array headers and slots in a page of the store. */
+    /**
+     * The fixed heap cost of a row in a page of the store: the key's string object, the stat, the checksum, and their
+     * array headers and slots.
+     */
     private static final int ROW_BYTES = 144;
 
-    /**
-     * The overhead (the heap for a znode's path and ACL) that every znode may have for free. Only overhead beyond this
-     * size counts against quotas.
-     */
+    /** The heap that a znode's path and ACL may use without counting against quotas. */
     private static final int ORDINARY_OVERHEAD_BYTES = 2_048;
 
-    /** An ephemeral znode's entry in the index by session. */
+    /** The heap cost of an ephemeral znode's entry in the index of ephemeral znodes by session. */
     private static final int OWNER_INDEX_BYTES = 64;
 
     /**
@@ -49,7 +52,10 @@ final class ZnodeHeap {
 
     private ZnodeHeap() {}
 
-    /** Estimates what the key of a new znode adds. It shares at least the parent's path with the key before it. */
+    /**
+     * Estimates the heap that a new znode's key adds. Keys are prefix-compressed, and a key always shares at least its
+     * parent's path with the preceding key.
+     */
     static long keyBytes(String path) {
         int pathBytes = BinaryWriter.utf8Length(path);
         return KEY_BYTES + Pages.withSlack(pathBytes - path.lastIndexOf('/')) + pathBytes / 8;
@@ -64,8 +70,8 @@ final class ZnodeHeap {
     }
 
     /**
-     * An unusually long path or ACL is charged although znodes share it here, because each stored row and each change
-     * has its own copy.
+     * Estimates a znode's heap use, excluding its data. An unusually long path or ACL adds to the estimate. The tree
+     * shares path prefixes and ACLs between znodes, but each stored row and each change has its own copy.
      *
      * @param indexed whether the znode is ephemeral, a container, or has a TTL
      */
@@ -80,7 +86,11 @@ final class ZnodeHeap {
         return dataBytes(path, znode.dataLength(), znode.heldBytes() != znode.dataLength());
     }
 
-    /** @param blobIfLarge whether large data stays in the journal */
+    /**
+     * Estimates the heap that data of this length takes in the tree.
+     *
+     * @param blobIfLarge whether large data is stored as a blob in the journal
+     */
     static long dataBytes(String path, int length, boolean blobIfLarge) {
         if (length < BlobRef.LENGTH_MIN) {
             return Pages.withSlack(length);
@@ -97,7 +107,10 @@ final class ZnodeHeap {
         return INDEX_ENTRY_BYTES + (BinaryWriter.utf8Length(path) == path.length() ? 1L : 2L) * path.length();
     }
 
-    /** The heap that a znode's path and ACL take when nothing is shared, as in a change on its way to a watch. */
+    /**
+     * Estimates a znode's overhead: the heap that unshared copies of its path and ACL take. For example, a change that
+     * is being sent to a watcher holds such copies.
+     */
     static long overhead(String path, @Nullable List<Acl> acl, boolean ephemeral, long ephemeralChildren) {
         int pathBytes = BinaryWriter.utf8Length(path);
         long bytes = (pathBytes == path.length() ? 2L : 4L) * path.length() + PackedAcl.heapBytes(acl);
@@ -107,7 +120,10 @@ final class ZnodeHeap {
         return bytes + ephemeralChildren * perEphemeralChild(acl);
     }
 
-    /** An ephemeral znode has children only while a transaction that replaces it is half installed. */
+    /**
+     * The heap that each ephemeral child adds to this parent's overhead; 0 if the parent is ephemeral. An ephemeral
+     * parent occurs only briefly, while a transaction that replaces the parent is being installed.
+     */
     static long perEphemeralChild(Znode parent) {
         return parent.isEphemeral() ? 0 : perEphemeralChild(parent.acl());
     }
@@ -117,7 +133,7 @@ final class ZnodeHeap {
         return deletionBytes(PackedAcl.encodedBytes(parentAcl));
     }
 
-    /** The part of an overhead that counts against quotas. */
+    /** Returns how much of a znode's path and ACL overhead counts against quotas. */
     static long excess(long overhead) {
         return Math.max(0, overhead - ORDINARY_OVERHEAD_BYTES);
     }

@@ -27,7 +27,7 @@ final class ZnodeMap {
     /** The cached entries whose packed record is out of date. */
     private final Set<ZnodeEntry> stale = new LinkedHashSet<>();
 
-    /** The path that was last found to be absent. A create looks its path up several times. */
+    /** The most recent path that a lookup did not find. Cached because a create looks up its path several times. */
     private @Nullable String lastAbsent;
 
     ZnodeMap(LongSupplier cacheBytes) {
@@ -38,7 +38,7 @@ final class ZnodeMap {
         return pages.size();
     }
 
-    /** The heap that the keys and the ACLs take. {@link ZnodeEntry#ownBytes} has the rest. */
+    /** The heap used by the keys and the shared ACLs. {@link ZnodeEntry#ownBytes} counts the rest of each znode. */
     long sharedBytes() {
         return pages.keyHeapBytes() + acls.heapBytes();
     }
@@ -55,7 +55,7 @@ final class ZnodeMap {
         return acls;
     }
 
-    /** The pages, for reading keys. Call {@link #writeBackAll} before reading values. */
+    /** Returns the pages. Their keys are always current, but call {@link #writeBackAll} before reading their values. */
     Pages pages() {
         return pages;
     }
@@ -76,12 +76,18 @@ final class ZnodeMap {
         return entry;
     }
 
-    /** Returns the entry itself, or its replacement if it has been evicted. Only a cached entry may be changed. */
+    /**
+     * Returns the cached entry for the same znode, reloading it if the given entry was evicted. Only a cached entry may
+     * be changed.
+     */
     ZnodeEntry cached(ZnodeEntry entry) {
         return entry.cached ? entry : Invariant.present(get(entry.path), "%s is not in the tree", entry.path);
     }
 
-    /** Returns null for the root, and while a transaction that has already removed the parent is being installed. */
+    /**
+     * Returns the parent's entry; null for the root. Also null if the transaction being installed has already removed
+     * the parent.
+     */
     @Nullable ZnodeEntry parentOf(ZnodeEntry entry) {
         ZnodeEntry parent = entry.parent;
         if ((parent == null || !parent.cached) && entry.path.length() > 1) {
@@ -106,7 +112,7 @@ final class ZnodeMap {
         return entry;
     }
 
-    @SuppressWarnings("ReferenceEquality") // a znode keeps its ACL instance unless the ACL is set
+    @SuppressWarnings("ReferenceEquality") // an unchanged ACL is always the same instance
     void replace(ZnodeEntry entry, Znode znode, long hash) {
         int before = entry.aclId;
         if (znode.acl() != entry.znode.acl()) {
@@ -150,7 +156,10 @@ final class ZnodeMap {
         }
     }
 
-    /** Unpacks the record at the cursor without caching it, so the pages do not change. */
+    /**
+     * Returns the entry at the cursor without adding it to the cache. Adding it could evict another entry, which could
+     * change the pages and invalidate the cursor.
+     */
     ZnodeEntry unpack(PageCursor record) {
         String path = PathKeys.pathOf(record.key(), record.keyLength());
         ZnodeEntry entry = cache.get(path);
@@ -167,7 +176,7 @@ final class ZnodeMap {
         return all;
     }
 
-    /** Throws if the ACLs or the large values include any that no znode has. */
+    /** Throws if a shared ACL or a large value is still stored although no znode uses it. */
     void audit(Map<String, ZnodeEntry> all) {
         SharedAcls inUse = new SharedAcls();
         int large = 0;
@@ -177,8 +186,8 @@ final class ZnodeMap {
             inUse.acquire(entry.znode.acl());
             large += ZnodeRecord.isLarge(entry.znode) ? 1 : 0;
         }
-        Invariant.check(inUse.heapBytes() == acls.heapBytes(), "an ACL that no znode has was not released");
-        Invariant.check(large == largeValues.size(), "a large value that no znode has was not released");
+        Invariant.check(inUse.heapBytes() == acls.heapBytes(), "an unused ACL was not released");
+        Invariant.check(large == largeValues.size(), "an unused large value was not released");
     }
 
     private void writeBack(ZnodeEntry entry) {

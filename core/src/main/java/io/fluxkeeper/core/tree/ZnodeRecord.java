@@ -10,8 +10,8 @@ import java.util.Objects;
  * Packs znodes into the values of {@link Pages}. The format exists only in memory, so it has no version.
  *
  * <p>A record has these varints: the data length and kind, a bit mask of the {@link #OPTIONAL_FIELDS} that are not
- * zero, those fields, the czxid and the ctime. The row hash and the data follow. Later zxids and times are stored as
- * differences from the first.
+ * zero, those fields, the czxid and the ctime. The row hash and the data follow. The mzxid and pzxid are stored
+ * relative to the czxid, and the mtime relative to the ctime.
  */
 final class ZnodeRecord {
     /** The data follows in the record. */
@@ -22,7 +22,7 @@ final class ZnodeRecord {
     /** A {@link BlobRef} follows in the record. */
     private static final int BLOB = 2;
 
-    /** The data is too large for a page, and is in a map by path. */
+    /** The data is too large for a page and is kept in {@link #largeValues}. */
     private static final int LARGE = 3;
 
     private static final int KIND_BITS = 2;
@@ -51,7 +51,10 @@ final class ZnodeRecord {
         this.largeValues = largeValues;
     }
 
-    /** Whether the data is on the heap but too large for a page. That is so if it was imported or predates blobs. */
+    /**
+     * Whether the data is on the heap but too large for a page. This applies to large data that is not a blob, such as
+     * imported data or data written before blobs were introduced.
+     */
     static boolean isLarge(Znode znode) {
         return znode.heldBytes() >= BlobRef.LENGTH_MIN;
     }

@@ -57,7 +57,9 @@ public final class ZnodeTree {
     private final DirtyRows dirty = new DirtyRows();
     private final ShapeCheck restored;
 
-    /** The paths that an {@link #excerpt} holds, besides their ancestors; null for a whole tree. */
+    /**
+     * The paths to keep if this tree is an {@link #excerpt}; null for a complete tree. Their ancestors are kept too.
+     */
     private final @Nullable NavigableSet<String> excerptPaths;
 
     private final Quotas quotas;
@@ -66,8 +68,8 @@ public final class ZnodeTree {
     /**
      * Receives the changes that {@link #install} makes, and computes the hash that the tree keeps for each znode. The
      * tree reports a written znode twice. It calls {@link #znodePut} immediately, so that the sink can update the
-     * digest. Later, {@link #flushRows} calls {@link #znodeRowPut} for the store, only once however often the znode has
-     * changed.
+     * digest. Later, {@link #flushRows} calls {@link #znodeRowPut} to update the store. That call happens once per
+     * flush, even if the znode changed several times.
      */
     public interface Sink {
         /**
@@ -120,8 +122,9 @@ public final class ZnodeTree {
     }
 
     /**
-     * Returns a tree with only these znodes, their ancestors and the built-in ones. It can take over from a tree that
-     * is being restored: it still checks every znode, but keeps no others. An excerpt must not serve clients.
+     * Returns a partial copy of the tree with only the given znodes, their ancestors and the built-in znodes. If this
+     * tree is still being loaded, loading can continue on the copy: {@link #restore} then validates every znode but
+     * discards those outside the excerpt. An excerpt must not serve clients.
      */
     public ZnodeTree excerpt(Set<String> paths) {
         NavigableSet<String> kept = new TreeSet<>(paths);
@@ -159,12 +162,12 @@ public final class ZnodeTree {
         return znodes.get(path);
     }
 
-    /** Returns null for the root. */
+    /** Returns the parent's entry; null for the root. */
     @Nullable ZnodeEntry parentOf(ZnodeEntry entry) {
         return znodes.parentOf(entry);
     }
 
-    /** The heap that using this ACL adds: nothing if a znode already has it. */
+    /** Returns the extra heap needed to store this ACL; 0 if some znode already uses it. */
     long growthByAcl(@Nullable List<Acl> acl) {
         return znodes.hasAcl(acl) ? 0 : SharedAcls.heapBytes(acl);
     }
@@ -210,7 +213,9 @@ public final class ZnodeTree {
         return rowBytes;
     }
 
-    /** Estimates the amount that one znode adds to {@link #heapBytes}, if another znode already has its ACL. */
+    /**
+     * Estimates how much one znode adds to {@link #heapBytes}, assuming that its ACL is shared with an existing znode.
+     */
     public static long heapBytesOf(String path, Znode znode) {
         return ZnodeHeap.keyBytes(path) + ZnodeHeap.ownBytes(path, znode, 0);
     }
@@ -295,10 +300,10 @@ public final class ZnodeTree {
         count(entry, 1);
     }
 
-    @SuppressWarnings("ReferenceEquality") // a znode keeps its ACL instance unless the ACL is set
+    @SuppressWarnings("ReferenceEquality") // an unchanged ACL is always the same instance
     private void replace(ZnodeEntry entry, Znode znode, Sink sink) {
         Znode before = entry.znode;
-        dirty.put(entry, false, znode); // also keeps the entry cached
+        dirty.put(entry, false, znode); // marking the entry dirty also prevents its eviction
         long hash = sink.znodePut(entry.path, entry.hash, znode);
         if (before.acl() == znode.acl() && before.ephemeralOwner == znode.ephemeralOwner) {
             ownBytes += ZnodeHeap.dataBytes(entry.path, znode) - ZnodeHeap.dataBytes(entry.path, before);
@@ -332,7 +337,7 @@ public final class ZnodeTree {
         if (!quotas.isEmpty()) {
             quotas.count(entry, sign, (long) sign * znode.dataLength(), sign * entry.excess());
         }
-        // A transaction that deletes both the child and its parent may remove the parent first.
+        // The parent can be null: a transaction that deletes both child and parent may remove the parent first.
         ZnodeEntry parent = znode.isEphemeral() ? znodes.parentOf(entry) : null;
         if (parent != null) {
             long excessBefore = parent.excess();
@@ -448,7 +453,7 @@ public final class ZnodeTree {
     }
 
     /**
-     * Returns a snapshot of numbers that add up to the number of descendants.
+     * Returns a snapshot for counting the znode's descendants. It yields partial counts, which the caller adds up.
      *
      * @param readable tests whether the children of a znode with this ACL are counted; runs on the scanning thread
      */
@@ -456,7 +461,9 @@ public final class ZnodeTree {
         return SubtreeSnapshot.descendants(znodes, path, readable);
     }
 
-    /** The total size of the pages that writes have replaced because a {@link SubtreeSnapshot} may share them. */
+    /**
+     * The total size of the pages that writes have had to copy because a {@link SubtreeSnapshot} might be using them.
+     */
     public long copiedOnWriteBytes() {
         return znodes.pages().copiedBytes();
     }

@@ -18,8 +18,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules history reads. However many are waiting, the replica starts one {@link HistoryScan} per batch and loads one
- * range of blocks at a time. Connections take turns. {@link ReadProcessor} limits the number of waiting reads.
+ * Schedules history reads. The replica starts at most one {@link HistoryScan} per batch and loads one range of change
+ * log blocks at a time, regardless of how many reads are waiting. Connections take turns. {@link ReadProcessor} limits
+ * the number of waiting reads.
  */
 final class HistoryReads {
     private record Pending(Caller from, ClientRequest.GetHistory request) {}
@@ -29,7 +30,7 @@ final class HistoryReads {
     private final ChangeLogReads store;
     private final Map<Long, ArrayDeque<Pending>> byConnection = new HashMap<>();
 
-    /** The connections whose first read waits only for its turn. */
+    /** The connections whose oldest history read is ready to run, in the order in which they will be served. */
     private final Set<Long> ready = new LinkedHashSet<>();
 
     private boolean loading;
@@ -78,7 +79,11 @@ final class HistoryReads {
         }
     }
 
-    /** @param loadedKey the block for which {@code rows} were loaded; null if none were */
+    /**
+     * Runs the connection's oldest history read, loading change log blocks from the store if necessary.
+     *
+     * @param loadedKey the key of the block that {@code rows} were loaded for; null if nothing has been loaded
+     */
     private void serve(long connection, @Nullable String loadedKey, Map<String, byte[]> rows) {
         ArrayDeque<Pending> queue = byConnection.get(connection);
         if (queue == null) {
@@ -131,7 +136,10 @@ final class HistoryReads {
         });
     }
 
-    /** Runs before every scan, because the ACL may have changed while the read was waiting. */
+    /**
+     * Returns why the read is rejected; null if it may proceed. This check runs before every scan, because the ACL may
+     * have changed while the read was waiting.
+     */
     private @Nullable Refused check(Pending read) {
         Zxid applied = context.state.applied();
         if (!context.mayRead()) {

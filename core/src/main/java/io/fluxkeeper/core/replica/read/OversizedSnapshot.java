@@ -3,9 +3,15 @@ package io.fluxkeeper.core.replica.read;
 import io.fluxkeeper.core.replica.context.ReplicaContext;
 import java.util.function.LongSupplier;
 
-/** Tracks the memory retained by an unread snapshot that is larger than the whole response budget. */
+/**
+ * Tracks the memory that a subtree snapshot retains until the client has read the response. Used only for snapshots
+ * that are larger than the whole response budget.
+ */
 final class OversizedSnapshot {
-    /** Measuring visits every page and ACL of the snapshot, so it is not done on every tick. */
+    /**
+     * The interval between regular measurements of the retained memory. A measurement visits every page and ACL of the
+     * snapshot, which is too slow to do on every tick.
+     */
     private static final int MEASURE_INTERVAL_MILLIS = 1_000;
 
     final long connection;
@@ -13,7 +19,7 @@ final class OversizedSnapshot {
     private final LongSupplier retainedBytes;
     private long measuredTick;
 
-    /** The tree's copied-on-write bytes that are known not to be retained by this snapshot. */
+    /** The part of the tree's copy-on-write byte count that this snapshot did not cause, as last measured. */
     private long copiedForOthers;
 
     OversizedSnapshot(ReplicaContext context, long connection, LongSupplier retainedBytes) {

@@ -34,10 +34,10 @@ import java.util.function.Predicate;
  * children, and its memory grows only with later changes.
  */
 public final class PinnedListings {
-    /** The most pinned listings per connection; another one fails with {@code LIMIT_REACHED}. */
+    /** The maximum number of pinned listings per connection. Starting more fails with {@code LIMIT_REACHED}. */
     static final int PINS_MAX = 8;
 
-    /** The most pinned listings on all connections together, shared by {@link FairShare}. */
+    /** The maximum number of pinned listings on this peer. {@link FairShare} divides them among the connections. */
     static final int PEER_PINS_MAX = 128;
 
     /** The heap budget for the names recorded by all pins. When it is exceeded, the largest pin is dropped. */
@@ -46,12 +46,12 @@ public final class PinnedListings {
     /** The heap overhead of a string and its set entry, excluding the characters. */
     private static final int NAME_OVERHEAD_BYTES = 88;
 
-    /** The lifetime of a pin. After that, its next page fails with {@code PIN_ENDED}. */
+    /** The lifetime of a pinned listing. Requesting a page after this time fails with {@code PIN_ENDED}. */
     static final int PIN_MILLIS_MAX = 60_000;
 
     /**
-     * The most created and deleted children that one pin records; a creation and a deletion of the same name cancel
-     * out. Above this limit the pin is dropped, and the listing's next page fails with {@code PIN_ENDED}.
+     * The maximum number of created and deleted children that one pin records; a creation and a deletion of the same
+     * name cancel out. Above this limit the pin is dropped, and the listing's next page fails with {@code PIN_ENDED}.
      */
     static final int PIN_CHANGES_MAX = 50_000;
 
@@ -90,7 +90,7 @@ public final class PinnedListings {
         return byId.size();
     }
 
-    /** Returns the first page of a new pinned listing, or the next page of one that the connection holds. */
+    /** Returns the first page of a new pinned listing, or the next page of an existing listing. */
     ServerReply page(Caller from, ClientRequest.Children request, long wanted) {
         return wanted == ClientRequest.Children.NEW_PIN ? begin(from, request) : next(from, request, wanted);
     }
@@ -142,7 +142,7 @@ public final class PinnedListings {
     private ServerReply begin(Caller from, ClientRequest.Children request) {
         ServerReply first = context.state.read(withLimit(request), replyBytesMax(), from.identities());
         if (!(first instanceof ServerReply.ChildNames names) || !names.more()) {
-            return first; // complete in one page, or rejected
+            return first; // no pin is needed: the listing fits in one page or was rejected
         }
         long held = byId.values().stream()
                 .filter(pin -> pin.connection == from.connection())
@@ -155,7 +155,7 @@ public final class PinnedListings {
                             + PEER_PINS_MAX + " per peer); try again later, or list without a snapshot");
         }
         Pin pin = new Pin(
-                ++pinsMade << 8 | context.config.ensemble().self().value(), // unique across peers
+                ++pinsMade << 8 | context.config.ensemble().self().value(), // the peer id makes it unique across peers
                 from.connection(),
                 request.path(),
                 names.zxid(),
@@ -191,7 +191,7 @@ public final class PinnedListings {
     }
 
     private void changed(Pin pin, String name, boolean created) {
-        // A change that undoes an earlier one cancels it out.
+        // A creation and a deletion of the same name cancel each other out.
         boolean undone = (created ? pin.deleted : pin.created).remove(name);
         if (!undone) {
             (created ? pin.created : pin.deleted).add(name);

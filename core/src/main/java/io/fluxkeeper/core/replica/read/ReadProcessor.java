@@ -52,7 +52,7 @@ public final class ReadProcessor implements ReplicaProcessor {
     private final PinnedListings pins;
     private final HistoryReads history;
     private final WaitingReads waiting = new WaitingReads();
-    private final Map<Long, AwaitingReadIndex> asked = new LinkedHashMap<>();
+    private final Map<Long, AwaitingReadIndex> awaitingReadIndex = new LinkedHashMap<>();
     private final Map<Long, ReadIndexRequester> requesters = new LinkedHashMap<>();
 
     /** On the leader: callbacks that wait for a quorum to confirm its leadership. */
@@ -71,7 +71,7 @@ public final class ReadProcessor implements ReplicaProcessor {
     }
 
     public int size() {
-        return waiting.size() + asked.size() + responseBudget.size() + history.size();
+        return waiting.size() + awaitingReadIndex.size() + responseBudget.size() + history.size();
     }
 
     /** On the leader: the number of read index requests that wait for a quorum. */
@@ -167,7 +167,7 @@ public final class ReadProcessor implements ReplicaProcessor {
         waiting.connectionClosed(connection);
         history.connectionClosed(connection);
         if (awaitingByConnection.remove(connection) != null) {
-            asked.values().removeIf(read -> read.from().connection() == connection);
+            awaitingReadIndex.values().removeIf(read -> read.from().connection() == connection);
         }
     }
 
@@ -175,9 +175,9 @@ public final class ReadProcessor implements ReplicaProcessor {
     public void tick() {
         pins.tick();
         waiting.expire(context.tick, read -> rejectTimedOut(read.from.handle()));
-        while (!asked.isEmpty()) {
+        while (!awaitingReadIndex.isEmpty()) {
             Map.Entry<Long, AwaitingReadIndex> oldest =
-                    asked.entrySet().iterator().next();
+                    awaitingReadIndex.entrySet().iterator().next();
             if (oldest.getValue().deadlineTick() > context.tick) {
                 break;
             }
@@ -186,10 +186,10 @@ public final class ReadProcessor implements ReplicaProcessor {
         }
     }
 
-    /** Resends the pending read index requests to the new leader, or over the new link. */
+    /** Resends the pending read index requests after a leader change or a reconnection to the leader. */
     @Override
     public void leaderFound() {
-        for (Map.Entry<Long, AwaitingReadIndex> entry : List.copyOf(asked.entrySet())) {
+        for (Map.Entry<Long, AwaitingReadIndex> entry : List.copyOf(awaitingReadIndex.entrySet())) {
             requestReadIndex(entry.getKey());
         }
     }
@@ -260,13 +260,13 @@ public final class ReadProcessor implements ReplicaProcessor {
             return;
         }
         long token = ++lastToken;
-        asked.put(token, new AwaitingReadIndex(from, request, deadline()));
+        awaitingReadIndex.put(token, new AwaitingReadIndex(from, request, deadline()));
         awaitingByConnection.merge(from.connection(), 1, Integer::sum);
         requestReadIndex(token);
     }
 
     private @Nullable AwaitingReadIndex removeAwaiting(long token) {
-        AwaitingReadIndex read = asked.remove(token);
+        AwaitingReadIndex read = awaitingReadIndex.remove(token);
         if (read != null) {
             awaitingByConnection.computeIfPresent(
                     read.from().connection(), (connection, count) -> count == 1 ? null : count - 1);

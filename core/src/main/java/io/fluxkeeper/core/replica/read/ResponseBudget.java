@@ -32,13 +32,16 @@ public final class ResponseBudget implements ReplicaProcessor {
     /** A connection with this many unread bytes must read some before it gets another large response. */
     static final int CONNECTION_BYTES_MAX = 512 << 10;
 
-    /** While other connections wait for the budget, a connection that reads nothing for this long is closed. */
+    /** A connection that reads no responses for this long is closed if other connections are waiting for the budget. */
     static final int STALL_MILLIS = 20_000;
 
-    /** Reservations and overdrafts together may take the budget divided by this number. */
+    /** The total of all reservations and overdrafts is limited to the budget divided by this number. */
     private static final int OVERDRAFT_DIVISOR = 2;
 
-    /** One connection's reservations and unread bytes may take the budget divided by this number. */
+    /**
+     * A connection can reserve memory only while its reserved and unread bytes stay within the budget divided by this
+     * number.
+     */
     private static final int CONNECTION_RESERVATION_DIVISOR = 8;
 
     private static final class ConnectionAccount {
@@ -150,7 +153,7 @@ public final class ResponseBudget implements ReplicaProcessor {
         }
     }
 
-    /** Reserves memory for a response that will not be able to wait, if there is room. */
+    /** Tries to reserve memory for a response that cannot be delayed later. Returns false if the budget has no room. */
     public boolean tryReserve(long connection, long size) {
         if (size == 0) {
             return true;
@@ -174,7 +177,10 @@ public final class ResponseBudget implements ReplicaProcessor {
         }
     }
 
-    /** Whether even a response that has outgrown its reservation may overdraw the budget. */
+    /**
+     * Whether the total overdraft is below its limit. If so, a response may be built even if it is larger than its
+     * reservation.
+     */
     public boolean mayOverdraw() {
         return overdraft < max / OVERDRAFT_DIVISOR;
     }
@@ -204,7 +210,7 @@ public final class ResponseBudget implements ReplicaProcessor {
         }
     }
 
-    /** Charges a response that is being sent to its client. */
+    /** Counts an outgoing response against the budget until the client has read it. */
     public void charge(long connection, ServerReply reply) {
         scans.record(connection, reply);
         long size = ResponseSize.counted(reply);
@@ -289,21 +295,25 @@ public final class ResponseBudget implements ReplicaProcessor {
                 .ifPresent(this::closeStalled);
     }
 
-    /** A snapshot takes memory only as writes replace its pages, so it may exceed the budget until they do. */
+    /**
+     * Closes each connection whose subtree snapshot retains more memory than the whole budget. A snapshot initially
+     * shares its pages with the tree, and starts to use extra memory only when writes replace those pages.
+     */
     private void limitRetainedPages() {
         oversizedSnapshots.removeIf(snapshot -> {
             boolean exceeded = snapshot.retainsMoreThan(max);
             if (exceeded) {
                 context.output.closeConnection(
                         snapshot.connection,
-                        "more than " + max + " bytes of znodes changed before the client had read its listing");
+                        "the client is reading a large listing too slowly: more than " + max
+                                + " bytes of the listed znodes changed in the meantime");
             }
             return exceeded;
         });
     }
 
     private void closeStalled(ConnectionAccount account) {
-        account.progressTick = context.tick; // do not pick it again while the close is pending
+        account.progressTick = context.tick; // do not select this connection again while it is closing
         context.output.closeConnection(
                 account.connection,
                 "the client is not reading its " + account.bytes

@@ -15,10 +15,10 @@ import java.util.Map;
  * fast the client reads them.
  */
 final class ScanThrottle {
-    /** A few milliseconds of work. */
+    /** The number of znodes that one connection may scan per tick. Scanning this many takes a few milliseconds. */
     static final int ZNODES_PER_TICK = 20_000;
 
-    /** The charge for a read that was aborted at a size limit. */
+    /** A read that was aborted at a size limit counts as a scan of this many znodes. */
     static final int ABANDONED_SCAN_ZNODES = 10_000;
 
     private final ReplicaContext context;

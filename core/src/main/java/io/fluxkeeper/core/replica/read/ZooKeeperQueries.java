@@ -24,10 +24,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers the ZooKeeper queries that have no equivalent in the native API. */
 public final class ZooKeeperQueries {
-    /** Counting more znodes would block the replica for too long, so the host counts them in a snapshot. */
+    /**
+     * The maximum number of descendants that the replica counts directly. Counting more would block the replica for too
+     * long, so the host counts a larger subtree from a snapshot.
+     */
     static final int COUNTED_MAX = 10_000;
 
-    /** The host streams a longer listing from a snapshot. The response budget's reserve never admits such a listing. */
+    /**
+     * The maximum size of a child listing that is built in memory. The host streams a larger listing from a snapshot. A
+     * streamed listing is always too large to use the response budget's reserve.
+     */
     public static final int LISTED_BYTES_MAX = ResponseBudget.CONNECTION_BYTES_MAX;
 
     private ZooKeeperQueries() {}
@@ -45,7 +51,10 @@ public final class ZooKeeperQueries {
                 state.applied(), names.results(), parent.stat(), chargeFor(names), names.retainedBytes());
     }
 
-    /** The minimum charge limits each connection to one snapshot at a time. */
+    /**
+     * Returns the bytes that a snapshot counts against the response budget. The result is at least the limit per
+     * connection, so that a connection holds only one snapshot at a time.
+     */
     private static long chargeFor(SubtreeSnapshot<?> snapshot) {
         return Math.max(snapshot.heapBytes(), ResponseBudget.CONNECTION_BYTES_MAX);
     }
@@ -62,11 +71,11 @@ public final class ZooKeeperQueries {
      * that total to every client anyway.
      */
     private static ServerReply descendants(StateMachine state, String path, List<Identity> identities) {
-        boolean ofUsers = Users.isWithin(path);
-        if (!ofUsers && state.tree().get(path) == null) {
+        boolean isUserPath = Users.isWithin(path);
+        if (!isUserPath && state.tree().get(path) == null) {
             return noNode(state, path);
         }
-        ServerReply denied = state.checkRead(new ZnodePath(ofUsers ? Users.PATH : path), Acl.READ, identities);
+        ServerReply denied = state.checkRead(new ZnodePath(isUserPath ? Users.PATH : path), Acl.READ, identities);
         if (denied != null) {
             return denied;
         }

@@ -84,7 +84,7 @@ public final class Attachments {
         return bySession.get(session);
     }
 
-    /** The sessions attached on that connection. */
+    /** Returns the sessions that are attached to the given connection. */
     public List<SessionId> on(long connection) {
         return List.copyOf(byConnection.getOrDefault(connection, Set.of()));
     }

@@ -17,7 +17,10 @@ final class SessionExpiry {
     private static final class Lease {
         long timeoutTicks;
 
-        /** When the session was last active, or its expiry was last proposed, whichever is later. */
+        /**
+         * The tick at which the current timeout started. Activity in the session restarts the timeout, and so does a
+         * proposal to expire the session.
+         */
         long beganAtTick;
 
         Lease(long timeoutTicks, long beganAtTick) {
@@ -45,7 +48,7 @@ final class SessionExpiry {
             leases.put(session, new Lease(timeoutTicks, tick));
             schedule(session, tick + timeoutTicks);
         } else {
-            lease.timeoutTicks = timeoutTicks; // rescheduled lazily, when the old deadline comes up
+            lease.timeoutTicks = timeoutTicks; // due() reschedules the session at its old deadline
             lease.beganAtTick = tick;
         }
     }

@@ -65,7 +65,10 @@ public final class SessionKeys {
         return digest("SHA-256").digest(password);
     }
 
-    /** Uses a different algorithm than {@link #ofPassword}, so that no crafted password can produce an owner's key. */
+    /**
+     * Derives the key of a session that has an owner. The hash algorithm differs from that of {@link #ofPassword}, so
+     * that a crafted password cannot produce the same key.
+     */
     private static byte[] ofOwner(byte[] password, Identity owner) {
         MessageDigest digest = digest("SHA-512/256");
         digest.update((owner.scheme() + ":" + owner.id()).getBytes(StandardCharsets.UTF_8));

@@ -83,7 +83,7 @@ public final class SessionProcessor implements ReplicaProcessor {
         this.reads = reads;
     }
 
-    /** Marks a session as active. Every request of an attached session does so. */
+    /** Marks a session as active. Called for every request of an attached session. */
     public void touch(Attachment attachment) {
         if (context.isLeading()) {
             expiry.touch(attachment.session, context.tick);

@@ -7,7 +7,8 @@ import java.util.TreeSet;
 
 /**
  * Closes the connections that have sessions or watches when this peer's disk stalls. A client that only watches sends
- * no request that could be refused, and would otherwise not notice that events have stopped.
+ * no request that could be refused. If its connection stayed open, the client would not notice that events have
+ * stopped.
  */
 public final class StallEvictor implements ReplicaProcessor {
 

@@ -12,7 +12,7 @@ import io.fluxkeeper.core.state.Transaction;
  */
 final class DiskReserve {
 
-    /** The refill rate of each of the two budgets: 320 KiB per second with the default tick. */
+    /** The bytes added per tick to both the delete budget and the session budget (320 KiB/s with the default tick). */
     static final int BYTES_PER_TICK = 16 << 10;
 
     /** The journal's approximate overhead per transaction. */
@@ -45,7 +45,8 @@ final class DiskReserve {
             deleteBytes -= admitted ? cost : 0;
             return admitted;
         }
-        // Other transactions open, attach or close a session, consume a rejected write's cxid, or change settings.
+        // The session budget covers everything except writes to the tree: opening, attaching or closing a session,
+        // logging a rejected write, and changing settings.
         boolean admitted = sessionBytes > 0;
         sessionBytes -= admitted ? cost : 0;
         return admitted;

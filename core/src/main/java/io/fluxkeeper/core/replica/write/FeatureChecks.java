@@ -12,12 +12,12 @@ final class FeatureChecks implements Operation.Handler<Integer, String> {
 
     private FeatureChecks() {}
 
-    /** Returns an error message if that semantics version does not support the operation; otherwise null. */
+    /** Returns an error message if the given semantics version does not support the operation; otherwise null. */
     static @Nullable String checkSupported(Operation operation, int version) {
         return operation.handledBy(INSTANCE, version);
     }
 
-    /** Returns an error message if that semantics version does not support conditional writes; otherwise null. */
+    /** Returns an error message if the given semantics version does not support conditional writes; otherwise null. */
     static @Nullable String checkWhenSupported(int version) {
         return check("a conditional write", SemanticsVersion.CONDITIONS, version);
     }

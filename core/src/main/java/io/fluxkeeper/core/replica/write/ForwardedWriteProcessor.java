@@ -59,7 +59,7 @@ public final class ForwardedWriteProcessor implements ReplicaProcessor {
         }
     }
 
-    /** Rejects the queued writes, so that their followers keep them for the next leader. */
+    /** Rejects the queued writes, so that the followers that forwarded them resubmit them to the next leader. */
     @Override
     public void leaderLost() {
         queued.forEach(each -> sendRejection(each.from, each.link, each.request, NOT_LEADER));

@@ -57,7 +57,8 @@ public final class LeaderSequencer {
             ErrorCode.DISK_FULL,
             0,
             "Free disk space is below half of journal.freeBytesMin on the leader or on too many followers,"
-                    + " so even deletes are rejected. Free disk space or lower journal.freeBytesMin, and try again");
+                    + " so even deletes are rejected. Free up disk space or lower journal.freeBytesMin,"
+                    + " and try again");
 
     private final AtomicBroadcast broadcast;
     private final TreeSizeLimit treeLimit;
@@ -111,8 +112,8 @@ public final class LeaderSequencer {
      * attempt rejected. If the leader dropped the retry as a duplicate, the follower would never get an answer. The
      * state machine executes the write only once in any case.
      *
-     * @return the rejection; null if the request was proposed, or is left to the next leader because this leader is
-     *     stepping down
+     * @return the rejection; null if the request was proposed. Also null if this leader is stepping down, in which case
+     *     the request is left to the next leader
      */
     @Nullable ProposalRejection submit(
             SessionId session,
@@ -169,7 +170,10 @@ public final class LeaderSequencer {
         return null;
     }
 
-    /** A rejected write still consumes its cxid, so that the session's later deletes are not blocked by a gap. */
+    /**
+     * Converts a write into a log entry that records its rejection with {@code TREE_FULL}. A rejected write still
+     * consumes its cxid, so that the session's later deletes are not blocked by a gap.
+     */
     private static EncodedTransaction asRejectedWrite(EncodedTransaction encoded, String treeFull) {
         Transaction transaction = encoded.decode();
         Transaction.Body body = transaction.body();

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class MemberChecks {
     private MemberChecks() {}
 
-    /** Returns null for a valid change, and for an operation on any other znode. */
+    /** Returns why a write to the member list is rejected; null if the write is valid or targets an unrelated znode. */
     static @Nullable WriteRejection check(Operation operation, StateMachine state) {
         String path = operation.target();
         if (!path.startsWith(MemberList.PATH)) {
@@ -21,11 +21,12 @@ public final class MemberChecks {
         }
         if (path.length() > MemberList.PATH.length()) {
             return path.charAt(MemberList.PATH.length()) == '/'
-                    ? new WriteRejection(ErrorCode.BAD_ARGUMENTS, path, MemberList.PATH + " has no children")
+                    ? new WriteRejection(ErrorCode.BAD_ARGUMENTS, path, MemberList.PATH + " cannot have children")
                     : null;
         }
         boolean creates = operation instanceof Operation.Create;
-        if (state.semanticsVersion() < SemanticsVersion.MEMBERS) { // older version: an ordinary znode, so allow deletes
+        if (state.semanticsVersion() < SemanticsVersion.MEMBERS) {
+            // In older versions this path is an ordinary znode, so only creating it is rejected.
             return creates
                     ? new WriteRejection(
                             ErrorCode.UNIMPLEMENTED,
@@ -66,8 +67,8 @@ public final class MemberChecks {
         try {
             MemberList.of(data);
             return null;
-        } catch (IllegalArgumentException impossible) {
-            return String.valueOf(impossible.getMessage());
+        } catch (IllegalArgumentException invalidList) {
+            return String.valueOf(invalidList.getMessage());
         }
     }
 }

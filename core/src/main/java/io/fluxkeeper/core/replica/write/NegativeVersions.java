@@ -13,9 +13,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks expected versions below -1. Only a znode imported from ZooKeeper can have such a version, so for any other
- * znode the native API treats it as the caller's mistake. The check runs before the write is logged, and so cannot make
- * peers diverge.
+ * Validates expected versions below -1. Only a znode imported from ZooKeeper can have a negative version. For any other
+ * znode, the native API rejects an expected version below -1 as a bad argument. The check runs before the write is
+ * logged, so it cannot make peers diverge.
  */
 final class NegativeVersions {
     private NegativeVersions() {}
@@ -52,7 +52,7 @@ final class NegativeVersions {
         }
         String message = "the expected version must be -1 (any) or more, not " + expected;
         String unsupported =
-                FeatureChecks.check("a lower one", SemanticsVersion.NEGATIVE_VERSIONS, state.semanticsVersion());
+                FeatureChecks.check("a value below -1", SemanticsVersion.NEGATIVE_VERSIONS, state.semanticsVersion());
         if (unsupported != null) {
             return new WriteRejection(ErrorCode.BAD_ARGUMENTS, path, message + "; " + unsupported);
         }

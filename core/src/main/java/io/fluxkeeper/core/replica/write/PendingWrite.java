@@ -51,13 +51,14 @@ final class PendingWrite {
     boolean submitted;
 
     /**
-     * How often the request was submitted, excluding the submissions that a leader confirmed it would never propose.
+     * The number of times the request was submitted. A submission stops counting if the leader confirms that it will
+     * never be proposed.
      */
     private int timesSubmitted;
 
     /**
-     * The tick at which the leader first rejected a resubmission as too busy or low on disk space; -1 if the current
-     * leader has not done so.
+     * The tick at which the current leader first rejected a resubmission with {@code TOO_BUSY} or {@code DISK_FULL}; -1
+     * if that has not happened.
      */
     long backPressureSinceTick = -1;
 
@@ -109,7 +110,7 @@ final class PendingWrite {
         return timesSubmitted > 0;
     }
 
-    /** Whether the request may have been proposed before its latest submission. */
+    /** Whether the request was submitted more than once, so that an earlier attempt may already be in the log. */
     boolean wasResubmitted() {
         return timesSubmitted > 1;
     }

@@ -57,7 +57,7 @@ final class PendingWrites {
         return write;
     }
 
-    /** Gives the request a new number and moves it to the end, unless it has already been answered. */
+    /** Gives the request a new number and moves it to the end of the queue. Does nothing if it was already answered. */
     void renumber(PendingWrite write, long number) {
         if (byNumber.remove(write.number) != null) {
             write.renumber(number);
@@ -65,7 +65,7 @@ final class PendingWrites {
         }
     }
 
-    /** Returns null if the request has already been answered. */
+    /** Returns the pending request with this number; null if it has already been answered. */
     @Nullable PendingWrite get(long number) {
         return byNumber.get(number);
     }

@@ -19,7 +19,9 @@ final class QuotaChecks {
 
     private QuotaChecks() {}
 
-    /** Returns null if the operation sets valid limits or none. */
+    /**
+     * Returns why a write of quota limits is rejected; null if the limits are valid or the operation writes no limits.
+     */
     static WriteChecks.@Nullable WriteRejection check(Operation operation, StateMachine state) {
         String path = operation.target();
         if (!QuotaPaths.isLimits(path)) {

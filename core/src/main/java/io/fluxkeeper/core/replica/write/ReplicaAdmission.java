@@ -9,14 +9,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Connects {@link WriteAdmission} to the replica, and logs each limit that is reached at most once a minute. */
+/**
+ * Connects {@link WriteAdmission} to the replica. Logs a message when a limit is reached, at most once a minute per
+ * limit.
+ */
 final class ReplicaAdmission implements WriteAdmission.Peer {
     private static final int LOG_INTERVAL_MILLIS = 60_000;
 
     private final ReplicaContext context;
     private final Attachments attachments;
 
-    /** When each limit may be logged again, by name. There are only four limits. */
+    /**
+     * Maps a limit's name to the tick from which it may be logged again. The map stays small: there are four limits.
+     */
     private final Map<String, Long> quietUntilTick = new HashMap<>();
 
     ReplicaAdmission(ReplicaContext context, Attachments attachments) {

@@ -66,7 +66,7 @@ public final class ReplyResendThrottle {
         } else if (reply instanceof ServerReply.Created created) {
             return created.path().value().length();
         } else if (reply instanceof ServerReply.Refused refused) {
-            return 2L * refused.message().length(); // the path appears twice
+            return 2L * refused.message().length(); // the reply contains the path both in the message and as a field
         }
         return 0;
     }

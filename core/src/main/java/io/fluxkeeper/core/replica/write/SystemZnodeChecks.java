@@ -20,13 +20,13 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Maps an operation at or below {@code /zookeeper} to the administrative action that it amounts to. */
+/** Determines which administrative action an operation at or below {@code /zookeeper} performs. */
 final class SystemZnodeChecks {
     private static final String TOP = "/zookeeper";
 
     private SystemZnodeChecks() {}
 
-    /** Returns null for an operation that is governed by ACLs alone. */
+    /** Returns the administrative action that the operation performs; null if only ACLs restrict the operation. */
     static @Nullable Action actionOf(Operation operation, StateMachine state, List<Identity> identities) {
         String path = operation.target();
         if (!isAtOrBelow(path, TOP)) {
@@ -74,9 +74,9 @@ final class SystemZnodeChecks {
     }
 
     /**
-     * Whether the operation is a step in setting or removing the quota of a znode on which the client has ADMIN
-     * permission. Several quotas can share the same parent znodes, so no client may give those parents an ACL, an
-     * ephemeral owner or a TTL.
+     * Whether the client may perform this step of setting or removing a quota. The client needs ADMIN permission on the
+     * znode that the quota limits. Several quotas can share the same parent znodes, so no client may give those parents
+     * an ACL, an ephemeral owner or a TTL.
      */
     private static boolean managesOwnQuota(Operation operation, StateMachine state, List<Identity> identities) {
         if (operation instanceof Operation.SetAcl || !OperatorPolicy.isOpen(operation.newAcl())) {
@@ -92,7 +92,7 @@ final class SystemZnodeChecks {
             emptyCreate = create.data() == null || create.data().length == 0;
         }
         if (limited == null && (emptyCreate || operation instanceof Operation.Delete)) {
-            return true; // creates a parent of a quota, or prunes an empty one
+            return true; // the operation creates or deletes an intermediate znode of a quota path
         }
         String subject = limited == null ? path.substring(QuotaPaths.TOP.length()) : limited;
         List<Identity> current = EffectiveIdentities.of(identities, state.tree());

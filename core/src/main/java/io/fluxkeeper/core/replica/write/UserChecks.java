@@ -15,7 +15,8 @@ final class UserChecks {
 
     /** Returns why the operation is rejected; null if it is valid. */
     static @Nullable WriteRejection check(Operation operation, int semanticsVersion) {
-        if (semanticsVersion < SemanticsVersion.USERS) { // older version: an ordinary znode, so allow deletes
+        if (semanticsVersion < SemanticsVersion.USERS) {
+            // In older versions these paths are ordinary znodes, so only creating them is rejected.
             return operation instanceof Operation.Create
                     ? refusal(
                             ErrorCode.UNIMPLEMENTED,
@@ -50,8 +51,8 @@ final class UserChecks {
         try {
             Account.of(data);
             return null;
-        } catch (IllegalArgumentException noAccount) {
-            return String.valueOf(noAccount.getMessage());
+        } catch (IllegalArgumentException invalidAccount) {
+            return String.valueOf(invalidAccount.getMessage());
         }
     }
 

@@ -69,7 +69,7 @@ public final class WriteChecks {
                                 + state.semanticsVersion());
     }
 
-    /** Validates both branches: an invalid branch is rejected even if it would not run. */
+    /** Validates both branches of a conditional write. An invalid branch is rejected even if it would not run. */
     @Nullable WriteRejection check(ClientRequest.When request) {
         String unsupported = FeatureChecks.checkWhenSupported(state.semanticsVersion());
         if (unsupported != null) {
@@ -136,26 +136,26 @@ public final class WriteChecks {
         }
     }
 
-    /** The first path whose new ACL passed only because ACLs are not enforced; null for none. */
+    /** Returns the first path whose new ACL would have been rejected if ACLs were enforced; null if there is none. */
     public @Nullable String invalidOnceEnforced() {
         return invalidOnceEnforced;
     }
 
     /** Returns the operations with the {@code auth} scheme replaced by the writer's identities. */
     List<Operation> resolved(List<Operation> operations) {
-        boolean named = false;
+        boolean setsAcl = false;
         for (Operation operation : operations) {
-            named |= operation.newAcl() != null || Users.isWithin(operation.target());
+            setsAcl |= operation.newAcl() != null || Users.isWithin(operation.target());
         }
-        if (!named) {
+        if (!setsAcl) {
             return operations; // the common case
         }
         List<Operation> resolved = new ArrayList<>(operations.size());
         for (Operation operation : operations) {
             List<Acl> acl = operation.newAcl();
-            boolean ofUser = operation instanceof Operation.Create && Users.isWithin(operation.target());
+            boolean createsUser = operation instanceof Operation.Create && Users.isWithin(operation.target());
             resolved.add(
-                    ofUser
+                    createsUser
                             ? operation.withAcl(Users.ACL)
                             : acl == null ? operation : operation.withAcl(Acls.resolved(acl, identities)));
         }

@@ -52,8 +52,8 @@ public final class WriteProcessor implements ReplicaProcessor {
 
     private long lastNumber;
     /**
-     * The start tick of the last outage during which this peer closed the connections with pending writes. Remembering
-     * the tick ensures that connections are closed only once per outage.
+     * Identifies an outage by its start tick. Set when this peer closes the connections with pending writes, so that
+     * they are closed only once per outage.
      */
     private long disconnectedForOutage = -1;
 
@@ -332,7 +332,7 @@ public final class WriteProcessor implements ReplicaProcessor {
         submit(pending);
     }
 
-    /** Resubmits the pending writes to the new leader, or over the new link. */
+    /** Resubmits the pending writes after a leader change or a reconnection to the leader. */
     @Override
     public void leaderFound() {
         allSubmitted = true;
@@ -374,7 +374,7 @@ public final class WriteProcessor implements ReplicaProcessor {
 
     /**
      * Resubmits writes that met back-pressure. Rejects writes that have waited too long for a leader, since another
-     * peer may have one.
+     * peer may be connected to a leader.
      */
     @Override
     public void tick() {
@@ -494,7 +494,7 @@ public final class WriteProcessor implements ReplicaProcessor {
     public void executed(Applied applied) {
         Transaction transaction = applied.transaction();
         if (transaction == null) {
-            return; // an undecodable entry has no origin to answer
+            return; // the entry is a no-op or undecodable, so no request is waiting for it
         }
         if (applied.ended() != null) {
             admission.sessionEnded(applied.ended());
