@@ -124,8 +124,9 @@ public final class EmbeddedEnsemble {
     }
 
     /**
-     * Returns a builder that connects as an operator. An operator token is valid at one peer only, so this method picks
-     * a peer, preferably a serving one that is not being added or removed.
+     * Returns a builder for a client that connects to one peer as an operator. The client uses a single peer because
+     * each peer accepts only its own operator token. This method prefers a peer that is serving and is not being added
+     * or removed.
      */
     private FluxkeeperClientBuilder operatorOfAnotherPeer(PeerId changing) throws IOException {
         Map.Entry<PeerId, FluxkeeperServer> chosen = running.entrySet().stream()
@@ -153,7 +154,7 @@ public final class EmbeddedEnsemble {
     }
 
     /**
-     * Like {@link #start(int)}.
+     * Like {@link #start(int)}, but lets the caller configure each peer.
      *
      * @param settings called with the builder of each peer before it starts or restarts; it must not change the
      *     addresses
@@ -180,7 +181,7 @@ public final class EmbeddedEnsemble {
                 .onErrorResume(failure -> close().onErrorComplete().then(Mono.error(failure)));
     }
 
-    /** Starts a stopped peer with its existing data. Completes when it listens. */
+    /** Starts a stopped peer with its existing data. Completes when the peer has opened its ports. */
     public Mono<FluxkeeperServer> start(PeerId peer) {
         return Mono.defer(() -> {
             PeerAddress address = members.get(peer);
@@ -232,7 +233,7 @@ public final class EmbeddedEnsemble {
         }));
     }
 
-    /** Completes when all running peers serve. */
+    /** Completes when all running peers serve requests. */
     public Mono<Void> ready() {
         return Flux.defer(() -> Flux.fromIterable(List.copyOf(running.values())))
                 .flatMap(FluxkeeperServer::ready)
@@ -251,7 +252,7 @@ public final class EmbeddedEnsemble {
         return List.copyOf(members.keySet());
     }
 
-    /** The running peer; empty while it is stopped. */
+    /** Returns the server with this peer id, or empty if that peer is not running. */
     public Optional<FluxkeeperServer> peer(PeerId peer) {
         return Optional.ofNullable(running.get(peer));
     }

@@ -161,18 +161,24 @@ public final class FluxkeeperServer {
             return set(ConfigKey.CLIENT, new HostPort(host, port).toString());
         }
 
-        /** The data directory; by default a temporary one, deleted when the peer has stopped. */
+        /**
+         * Sets the data directory. By default, the peer uses a temporary directory, which is deleted when the peer
+         * stops.
+         */
         public Builder dataDirectory(Path directory) {
             return set(ConfigKey.DATA, directory.toString());
         }
 
-        /** The registry for the peer's meters; by default a private one. */
+        /** Sets the registry for the peer's meters. By default, the peer creates its own registry. */
         public Builder meterRegistry(MeterRegistry registry) {
             meters = registry;
             return this;
         }
 
-        /** Records an observation for each request, as part of the client's trace. Off by default. */
+        /**
+         * Makes the peer record a Micrometer observation for each request, as part of the client's trace. By default,
+         * no observations are recorded.
+         */
         public Builder observationRegistry(ObservationRegistry registry) {
             observations = registry;
             return this;
@@ -234,7 +240,10 @@ public final class FluxkeeperServer {
             }
         }
 
-        /** Copies the settings, so that later changes to this builder do not affect a restart. */
+        /**
+         * Returns a factory that creates the peer at startup and at each restart. The factory copies this builder's
+         * settings, so later changes to the builder do not affect it.
+         */
         private Supplier<RunningPeer> peersOf(ServerConfig resolvedConfig) {
             Supplier<PeerComponents> partsNow = parts;
             MeterRegistry metersNow = meters;

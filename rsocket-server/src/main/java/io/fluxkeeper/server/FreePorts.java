@@ -24,7 +24,7 @@ final class FreePorts {
     private static final int HIGHEST = 32_000;
     private static final int TRIES = 1_000;
     private static final int BLOCK = 2_125;
-    /** Ports in use by this process; guarded by itself. */
+    /** The ports that this process has allocated. Synchronize on this set to access it. */
     private static final Set<Integer> IN_USE = new HashSet<>();
 
     /**

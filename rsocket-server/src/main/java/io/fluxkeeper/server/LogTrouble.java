@@ -5,8 +5,8 @@ import ch.qos.logback.core.status.StatusListener;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports audit log write errors, which Logback would swallow, in the main log. The Logback configuration refers to
- * this class by name.
+ * Writes an error to the main log when the audit log cannot be written. Logback would otherwise hide such failures. The
+ * Logback configuration refers to this class by name.
  */
 public final class LogTrouble implements StatusListener {
     @Override

@@ -40,14 +40,14 @@ public final class Main {
     public static final int FAILED = 70;
 
     /**
-     * Netty's leak detection samples every 128th buffer by default, which costs 2% of CPU time. The server disables it;
-     * the tests track every buffer.
+     * The system property that controls Netty's leak detection. By default, leak detection samples every 128th buffer,
+     * which costs 2% of CPU time. The server disables it; the tests track every buffer.
      */
     private static final String LEAK_DETECTION = "io.netty.leakDetection.level";
 
     /**
-     * The smallest heap with which Netty pools large buffers. By default, it allocates and clears each one anew with a
-     * heap of up to 512 MiB.
+     * The server makes Netty pool large buffers if the heap has at least this size. By default, Netty pools them only
+     * if the heap exceeds 512 MiB; otherwise it allocates and clears a new buffer every time.
      */
     private static final long POOLING_HEAP_MIN = 384L << 20;
 
@@ -63,7 +63,7 @@ public final class Main {
     private final HostProcess process;
     private final Consumer<ServerConfig> warmup;
 
-    /** @param warmup the failover warm-up, run once the peer listens */
+    /** @param warmup warms up the failover code; called once the peer has opened its ports */
     Main(
             PrintStream out,
             PrintStream err,
@@ -82,11 +82,12 @@ public final class Main {
         System.exit(execute(args));
     }
 
-    /** Applies the settings that affect the whole JVM, which an embedded peer leaves to its host. */
+    /** Applies the settings that affect the whole JVM. An embedded peer leaves these settings to the application. */
     static void configureProcess() {
         setPropertyIfAbsent(ProcessLogging.CONFIGURATION_FILE, "fluxkeeper-logback.xml");
         setPropertyIfAbsent(LEAK_DETECTION, "disabled");
-        setPropertyIfAbsent("io.netty.jfr.enabled", "false"); // its event classes cannot be archived
+        // Netty's JFR event classes cannot be stored in the class data sharing archive.
+        setPropertyIfAbsent("io.netty.jfr.enabled", "false");
         setPropertyIfAbsent(
                 "io.netty.allocator.lowMemory",
                 Boolean.toString(Runtime.getRuntime().maxMemory() < POOLING_HEAP_MIN));
@@ -128,7 +129,7 @@ public final class Main {
     private int runPeer(String... args) {
         Flags flags = new Flags();
         CommandLine commandLine = new CommandLine(flags).setCaseInsensitiveEnumValuesAllowed(true);
-        // Not in Flags, because restore shares those and has the help option of all tools.
+        // Add --help here and not in Flags: the restore command also uses Flags, and already has a help option.
         commandLine
                 .getCommandSpec()
                 .addOption(OptionSpec.builder("--help")
@@ -146,7 +147,8 @@ public final class Main {
                 return OK;
             }
             ConfigText text = flags.toText();
-            ProcessLogging.selectFormat(text); // first, so config warnings use it
+            // Select the log format before parsing the configuration, which may log warnings.
+            ProcessLogging.selectFormat(text);
             ServerConfig config = ServerConfig.of(text);
             AuditFile.configure(text.get(ConfigKey.AUDIT), config.data());
             ProcessLogging.reload();
@@ -215,7 +217,7 @@ public final class Main {
         server.webSocketAddress()
                 .ifPresent(address -> line.append(", by WebSocket at ").append(address));
         server.zooKeeperAddress()
-                // Scripts read the port from this line, so it keeps the released wording.
+                // Do not reword this text: scripts parse it to find the port.
                 .ifPresent(address -> line.append(", those of ZooKeeper at ").append(address));
         server.zooKeeperSecureAddress()
                 .ifPresent(address -> line.append(", with TLS at ").append(address));

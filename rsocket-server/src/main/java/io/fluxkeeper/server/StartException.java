@@ -1,8 +1,8 @@
 package io.fluxkeeper.server;
 
 /**
- * The peer cannot run. This is detected at startup, or on first contact with other peers. The message is one line for
- * the operator.
+ * Thrown when the peer cannot run. The problem is detected at startup, or on first contact with other peers. The
+ * message is one line for the operator.
  */
 public final class StartException extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -32,8 +32,8 @@ record TemporaryDirectory(Path path) {
                     return FileVisitResult.CONTINUE;
                 }
             });
-        } catch (IOException cannot) {
-            throw new UncheckedIOException("cannot delete the temporary directory " + path, cannot);
+        } catch (IOException failure) {
+            throw new UncheckedIOException("cannot delete the temporary directory " + path, failure);
         }
     }
 }

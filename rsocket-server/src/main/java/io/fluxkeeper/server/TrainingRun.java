@@ -17,10 +17,13 @@ import java.util.stream.IntStream;
  * load. The peers start through {@link Main}, as real ones do.
  */
 final class TrainingRun {
-    /** The fewest that load the code of both a leader and a follower. */
+    /** Two peers are enough to load the classes of both a leader and a follower. */
     private static final int PEERS = 2;
 
-    /** Generous, because the run has the lowest priority. */
+    /**
+     * The timeout for each peer's startup and for the client command. It is long because the training run has the
+     * lowest CPU priority.
+     */
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private TrainingRun() {}
@@ -43,7 +46,7 @@ final class TrainingRun {
         }
     }
 
-    /** Returns the client address of a peer. */
+    /** Starts the peers, and returns the client address of the first one. */
     private static String startEnsemble(Path directory) throws IOException, InterruptedException {
         List<Integer> ports = FreePorts.allocate(2 * PEERS);
         String members = IntStream.range(0, PEERS)
@@ -51,7 +54,8 @@ final class TrainingRun {
                 .collect(Collectors.joining(","));
         Main.configureProcess();
         for (int id = 1; id <= PEERS; id++) {
-            // A peer without an admin port uses another meter registry.
+            // Give only one peer an admin port. Peers with and without that port use different meter registries, and
+            // the classes of both must be loaded.
             String admin = id == 1 ? "127.0.0.1:0" : "off";
             Path config = Files.writeString(directory.resolve(id + ".yaml"), "admin: " + admin);
             startPeer(
@@ -64,7 +68,7 @@ final class TrainingRun {
         return "127.0.0.1:" + ports.get(0);
     }
 
-    /** Waits until the peer has warmed up. A peer that stops ends the process. */
+    /** Starts a peer and waits until it has warmed up. If the peer stops, the whole process exits. */
     private static void startPeer(String... flags) throws IOException, InterruptedException {
         CountDownLatch warm = new CountDownLatch(1);
         Main main = new Main(System.out, System.err, PeerAssembly::new, (server, timeout, code) -> {}, config -> {

@@ -12,7 +12,7 @@ final class CallList {
     private @Nullable ClientCall<?> first;
     private @Nullable ClientCall<?> last;
 
-    /** Null if the list is empty. */
+    /** Returns the first call, or null if the list is empty. */
     @Nullable ClientCall<?> first() {
         return first;
     }
@@ -61,7 +61,10 @@ final class CallList {
         return operation;
     }
 
-    /** Removes the current operations one by one and passes each to the action, which may add to the list again. */
+    /**
+     * Removes each call that is in the list now and passes it to the action. Calls that the action adds stay in the
+     * list.
+     */
     void drain(Consumer<ClientCall<?>> action) {
         ClientCall<?> end = last;
         ClientCall<?> operation = null;

@@ -31,7 +31,7 @@ final class CallQueue {
     /**
      * Queues a call. Thread-safe.
      *
-     * @param pending the limit that the call counts against; if it is reached, the call fails immediately
+     * @param pending counts the pending calls; if their limit is reached, this call fails immediately
      */
     void submit(ClientCall<?> operation, CoreSubscriber<?> actual, PendingCalls pending) {
         actual.onSubscribe(operation);

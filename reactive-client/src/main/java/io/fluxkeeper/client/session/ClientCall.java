@@ -24,22 +24,24 @@ abstract class ClientCall<R> extends SingleValueSubscription<R> implements Reply
     int attempt;
 
     /**
-     * The pending-call limit in which this call occupies a slot; null once the slot is released. The submitting thread
-     * sets this field before it hands the call to the event loop.
+     * The counter that includes this call among the pending calls; null once {@link #releaseSlot} has run. The
+     * submitting thread sets this field before it hands the call to the event loop.
      */
     @Nullable PendingCalls slot;
 
-    /** The current attempt; null before the first. */
+    /** The request and response of the current attempt; null until the request is first sent. */
     @Nullable Exchange<R> exchange;
 
     /** The last attempt's failure, reported to the caller if no further attempt is made. */
     @Nullable Throwable lastFailure;
 
-    /** The list that holds this call, and its neighbours there; null if it is in no list. */
+    /** The list that holds this call; null if the call is in no list. */
     @Nullable CallList chain;
 
+    /** The previous call in {@link #chain}, or null. */
     @Nullable ClientCall<?> previous;
 
+    /** The next call in {@link #chain}, or null. */
     @Nullable ClientCall<?> next;
 
     private final @Nullable String traceParent;
@@ -63,10 +65,10 @@ abstract class ClientCall<R> extends SingleValueSubscription<R> implements Reply
     /** Starts the call, on the event loop. */
     abstract void accepted();
 
-    /** The deadline has passed. */
+    /** Called when the call's deadline has passed. */
     abstract void timedOut();
 
-    /** Releases this call's slot in the pending-call limit. */
+    /** Stops counting this call against the limit on pending calls. */
     final void releaseSlot() {
         if (slot != null) {
             slot.remove();

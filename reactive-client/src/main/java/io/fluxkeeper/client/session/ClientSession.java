@@ -45,15 +45,19 @@ import reactor.core.publisher.Mono;
 import reactor.core.publisher.Sinks;
 
 /**
- * A client's session with the ensemble, from the first connection until it is closed or expires. A lasting client opens
- * a new session after session expiry: in-flight writes fail, while queued calls and all watches carry over. All state
- * is confined to the client's event loop. {@link #read}, {@link #write}, {@link #states}, {@link #close} and the other
- * methods marked thread-safe may be called on any thread; calls reach the loop through the {@link CallQueue}.
+ * A client's session with the ensemble, from the first connection until it is closed or expires. A client built with
+ * {@code lasting()} opens a new session after session expiry: in-flight writes fail, while queued calls and all watches
+ * carry over. All state is confined to the client's event loop. {@link #read}, {@link #write}, {@link #states},
+ * {@link #close} and the other methods marked thread-safe may be called on any thread; calls reach the loop through the
+ * {@link CallQueue}.
  */
 public final class ClientSession implements CallHost, SessionAttacher.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(ClientSession.class);
 
-    /** A dummy stamp, to build a write only for validating or describing it. The real stamp is assigned later. */
+    /**
+     * A placeholder stamp for writes that are built only to be validated or described. A write gets its real stamp when
+     * it is sent.
+     */
     public static final WriteStamp ANY_STAMP = new WriteStamp(new SessionId(1), 1, 0);
 
     private final ClientOptions options;
@@ -68,7 +72,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     private final WritePipeline writes;
     private final PendingReads reads;
 
-    /** Insertion-ordered, so that watches resume in the order they were created. */
+    /** The active watches. The set is insertion-ordered, so that watches resume in the order they were created. */
     private final Set<WatchSubscription> watches = new LinkedHashSet<>();
 
     private final CallQueue inbox;
@@ -94,10 +98,10 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     private volatile @Nullable Zxid atLeast;
 
     /**
-     * The highest zxid seen on the current connection. Unlike {@code atLeast}, this zxid is still valid if the service
-     * was restored from a backup before the client connected.
+     * The highest zxid seen on the current connection. If the service was restored from a backup before this connection
+     * was made, {@code atLeast} may be too high, but this zxid is still valid.
      */
-    private Zxid seenHere = Zxid.ZERO;
+    private Zxid seenOnConnection = Zxid.ZERO;
 
     private final Disposable.Composite closeTimers = Disposables.composite();
     private @Nullable Opening opening;
@@ -175,7 +179,8 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     }
 
     /**
-     * Returns a write that is applied exactly once with a session, and at most once without. Cold and thread-safe.
+     * Returns a cold {@code Mono} that sends a write. The write is applied exactly once if the client has a session,
+     * and at most once otherwise. Thread-safe.
      *
      * @param boundSession the session that the write is restricted to; null for any
      */
@@ -203,12 +208,12 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         return options.observer() != null;
     }
 
-    /** The current state, then every change; a slow subscriber skips to the latest. Thread-safe. */
+    /** Emits the current state and then every change. A slow subscriber skips to the latest state. Thread-safe. */
     public Flux<SessionState> states() {
         return states.states();
     }
 
-    /** The current session, then every change. Thread-safe. */
+    /** Emits an event for the current session, and then one whenever a session opens or is lost. Thread-safe. */
     public Flux<SessionEvent> events() {
         return events.events();
     }
@@ -223,19 +228,26 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
      * How long the session is guaranteed to stay alive without further contact; zero once the lease has run out.
      * Thread-safe.
      *
-     * @param boundSession the session to ask about, or null for the current one; any other session has a zero lease
+     * @param boundSession the session to ask about, or null for the current session. If the given session is not the
+     *     current one, the result is zero
      */
     public Duration leaseLeft(@Nullable SessionId boundSession) {
         return heartbeats.leaseLeft(boundSession);
     }
 
-    /** The timeout granted to the current or last session, or the requested timeout before the first. Thread-safe. */
+    /**
+     * Returns the timeout that the service granted to the most recent session. Until the first session is open, returns
+     * the requested timeout. Thread-safe.
+     */
     public Duration timeout() {
         Duration granted = heartbeats.timeout();
         return granted.isZero() && options.session() ? options.sessionTimeout() : granted;
     }
 
-    /** Keeps the client at its current peer, barring failures, until the result is disposed. Thread-safe. */
+    /**
+     * Keeps the client from returning to its preferred peer until the result is disposed. The client still fails over
+     * if its current peer fails. Thread-safe.
+     */
     public Disposable pinToPeer() {
         peerPins.incrementAndGet();
         return Disposables.composite(peerPins::decrementAndGet);
@@ -250,7 +262,9 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         });
     }
 
-    /** Registers a step that {@link #close} waits for, until the result is disposed. Thread-safe. */
+    /**
+     * Registers a step that {@link #close} runs and waits for. Disposing the result unregisters the step. Thread-safe.
+     */
     public Disposable beforeClose(Mono<Void> step) {
         return closeSteps.add(step);
     }
@@ -310,7 +324,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         return keepRetrying;
     }
 
-    /** Fails all calls, pending and future ones. */
+    /** Terminates the client after a linkage error. All pending and future calls fail. */
     private void broken(LinkageError linkageError) {
         if (!terminated) {
             ClientClosedException why = ClientClosedException.of(linkageError);
@@ -325,7 +339,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         if (failed != null) {
             opening = null;
             end(new SessionState.Closed());
-            failed.over();
+            failed.cancelTimeout();
             failed.fail(why);
         }
     }
@@ -360,7 +374,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         link = attached;
         preferredPeerReturn.attached(attached.address());
         peerDiscovery.attached(attached);
-        seenHere = Zxid.ZERO;
+        seenOnConnection = Zxid.ZERO;
         attached.whenClosed(() -> lost(attached));
         boolean isNew = session == null;
         if (opened != null) {
@@ -388,7 +402,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         Opening done = opening;
         if (done != null) {
             opening = null;
-            done.over();
+            done.cancelTimeout();
             watchdog.update(loop.watchForBlocking());
             done.succeed(this);
         }
@@ -416,8 +430,9 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     }
 
     /**
-     * Fails the calls and new watches that wait for a connection, unless the lease still lasts. Waiting would only hide
-     * the reason. The client keeps trying, and running watches resume, since an operator may restore the user.
+     * Fails the calls and new watches that are waiting for a connection, so that their callers see the authentication
+     * error instead of a timeout. Does nothing while the session's lease is still valid. The client keeps reconnecting,
+     * because an operator may restore the user's account. Established watches then resume.
      */
     @Override
     public void onCredentialsRejected(ServerReply.Refused refused) {
@@ -489,15 +504,16 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     }
 
     /**
-     * Opens the next session of a lasting client. Writes sent in the expired session fail; everything else waits for
-     * the new session.
+     * Replaces an expired session, for a client built with {@code lasting()}. Writes sent in the expired session fail;
+     * everything else waits for the new session.
      */
     private void openNextSession(SessionId ended) {
         LOG.info("session {} has expired; opening a new session", ended);
         session = null;
         password = null;
         heartbeats.expired();
-        states.enter(new SessionState.Expired()); // first, so that the callers of failed writes see this state
+        // Publish the state before failing the writes, so that their callers see it.
+        states.enter(new SessionState.Expired());
         events.lost(SessionEvent.Reason.EXPIRED);
         writes.expired(ended);
         Link left = link;
@@ -526,7 +542,10 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         close.accepted();
     }
 
-    /** Keeps an outage from delaying the application's shutdown. The session is left to expire. */
+    /**
+     * Terminates a closing client if it has no connection after the given wait, so that an outage does not delay the
+     * application's shutdown. The session then expires on its own.
+     */
     private void abandonIfUnreachable(Duration wait) {
         closeTimers.add(loop.after(wait, () -> {
             if (link == null) {
@@ -610,7 +629,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
     @Override
     public void onHistoryChanged(Zxid zxid) {
         Zxid before = atLeast;
-        Zxid now = Zxid.max(zxid, seenHere);
+        Zxid now = Zxid.max(zxid, seenOnConnection);
         if (before != null && before.isAfter(now)) {
             LOG.warn(
                     "{}: the zxid went back to {} from {}: the service was reinitialised or restored from a backup",
@@ -623,7 +642,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
 
     @Override
     public void seen(Zxid zxid) {
-        seenHere = Zxid.max(seenHere, zxid);
+        seenOnConnection = Zxid.max(seenOnConnection, zxid);
         Zxid before = atLeast;
         if (before == null ? zxid.value() > 0 : zxid.isAfter(before)) {
             atLeast = zxid;
@@ -660,7 +679,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
             super(actual);
         }
 
-        void over() {
+        void cancelTimeout() {
             if (timeout != null) {
                 timeout.dispose();
             }
@@ -670,7 +689,7 @@ public final class ClientSession implements CallHost, SessionAttacher.Listener {
         @Override
         void cancelled() {
             loop.execute(() -> {
-                over();
+                cancelTimeout();
                 beginClose();
             });
         }

@@ -13,13 +13,13 @@ import reactor.core.publisher.Mono;
 final class CloseSteps {
     private static final Logger LOG = LoggerFactory.getLogger(CloseSteps.class);
 
-    /** Insertion-ordered, so that a simulation can be replayed. */
+    /** The registered steps. The set is insertion-ordered, so that a simulation runs them in a repeatable order. */
     private final Set<Mono<Void>> steps = new LinkedHashSet<>();
 
     private boolean started;
 
     Disposable add(Mono<Void> step) {
-        Mono<Void> entry = step.doOnError(failure -> LOG.warn("a step before closing the client failed", failure))
+        Mono<Void> entry = step.doOnError(failure -> LOG.warn("a cleanup step failed during client shutdown", failure))
                 .onErrorComplete();
         synchronized (this) {
             if (!started) {
@@ -46,8 +46,8 @@ final class CloseSteps {
         }
         Mono<Void> overdue = Mono.delay(waitMax)
                 .doOnNext(late -> LOG.warn(
-                        "closing the client although its work did not stop within the session timeout ({} ms);"
-                                + " raise that timeout if the cleanup needs longer",
+                        "the client's work did not stop within the session timeout ({} ms); closing anyway."
+                                + " Raise the session timeout if the cleanup needs longer",
                         waitMax.toMillis()))
                 .then();
         Mono.firstWithSignal(Mono.when(all), overdue).subscribe(null, noScheduler -> close.run(), close);

@@ -11,7 +11,10 @@ import reactor.core.Disposable;
  * times per timeout period. Confined to the client's event loop.
  */
 final class Deadlines {
-    /** Scans per timeout period. The resulting interval is clamped to the two limits below. */
+    /**
+     * The number of scans per timeout period. The resulting interval is kept between {@link #SWEEP_MIN} and
+     * {@link #SWEEP_MAX}.
+     */
     private static final int SWEEPS_PER_TIMEOUT = 10;
 
     private static final Duration SWEEP_MIN = Duration.ofMillis(10);

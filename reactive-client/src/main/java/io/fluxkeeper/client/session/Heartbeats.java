@@ -25,11 +25,13 @@ final class Heartbeats {
     private @Nullable Link link;
     private @Nullable Disposable next;
 
-    /** The timeout granted to the last session; initially 0. This field and the next two are read on any thread. */
+    /** The timeout granted to the most recent session; initially 0. Read on any thread. */
     private volatile long timeoutNanos;
 
+    /** The current session's lease; null if there is no session. Read on any thread. */
     private volatile @Nullable Lease lease;
 
+    /** Whether the client is closing or has terminated. Read on any thread. */
     private volatile boolean ended;
 
     /** The lease of one session, counted from when the last acknowledged heartbeat was sent. */
@@ -75,7 +77,8 @@ final class Heartbeats {
     /**
      * The remaining lease; zero once it has run out or the session is closing. Thread-safe.
      *
-     * @param boundSession the session to ask about, or null for the current one; any other session has a zero lease
+     * @param boundSession the session to ask about, or null for the current session. If the given session is not the
+     *     current one, the result is zero
      */
     Duration leaseLeft(@Nullable SessionId boundSession) {
         Lease now = lease;

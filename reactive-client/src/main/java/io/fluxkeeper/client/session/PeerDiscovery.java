@@ -20,7 +20,10 @@ import reactor.core.Disposable;
  * peers have been replaced. Confined to the client's event loop.
  */
 final class PeerDiscovery implements ReplyHandler<ServerReply.Members> {
-    /** Delay of the first request after connecting, so that short-lived programs never send it. */
+    /**
+     * The delay between connecting and the first request for the member list. Short-lived programs exit before they
+     * send that request.
+     */
     static final Duration INITIAL_DELAY = Duration.ofSeconds(2);
 
     static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
@@ -31,7 +34,6 @@ final class PeerDiscovery implements ReplyHandler<ServerReply.Members> {
     private @Nullable Link link;
     private @Nullable Disposable next;
 
-    /** @param enabled whether peer discovery is enabled */
     PeerDiscovery(ClientLoop loop, Addresses addresses, boolean enabled) {
         this.enabled = enabled;
         this.loop = loop;
@@ -78,7 +80,7 @@ final class PeerDiscovery implements ReplyHandler<ServerReply.Members> {
         addresses.setDiscovered(discovered);
     }
 
-    /** Older servers lack this route. Stop polling and keep the known addresses. */
+    /** Stops polling if the server is too old to support the request. The known addresses stay in use. */
     @Override
     public void onRefused(ServerReply.Refused refused, int any) {
         if (refused.code().next() == ErrorCode.Next.BAD_REQUEST) {

@@ -120,10 +120,10 @@ final class PendingReads {
     }
 
     /**
-     * Whether the read requires a zxid that this client has not seen. Such a zxid may not exist yet on any peer. A
-     * timeout then does not mean that the peer is lagging, so the client should not fail over.
+     * Whether the read requires a zxid newer than any that this client has seen. Such a zxid may not exist yet on any
+     * peer. If the read times out, the peer is therefore not necessarily lagging, and the client should not fail over.
      */
-    private boolean isAheadOfUs(Freshness freshness) {
+    private boolean requiresUnseenZxid(Freshness freshness) {
         Zxid seen = host.atLeast();
         return freshness instanceof Freshness.AtLeast wanted
                 && (seen == null || wanted.zxid().isAfter(seen));
@@ -166,7 +166,7 @@ final class PendingReads {
         public void onRefused(ServerReply.Refused refused, int answered) {
             host.seen(refused.zxid());
             lastFailure = ErrorResponses.exceptionOf(refused, 0);
-            if (refused.code() == ErrorCode.READ_TIMEOUT && isAheadOfUs(freshness)) {
+            if (refused.code() == ErrorCode.READ_TIMEOUT && requiresUnseenZxid(freshness)) {
                 end(lastFailure);
             } else if (host.handleSessionError(refused)) {
                 if (!isTerminated()) { // session expiry may already have failed this read

@@ -22,12 +22,12 @@ final class PreferredPeerReturn {
     static final Duration PAUSE_MIN = Duration.ofMinutes(1);
 
     /**
-     * The maximum delay before probing the preferred peer. The delay doubles with each return to that peer, and is
-     * reset once the client has stayed there for the length of the delay.
+     * The maximum delay before probing the preferred peer. The delay doubles each time the client returns to that peer.
+     * It is reset once the client has stayed connected to that peer for one full delay.
      */
     private static final Duration PAUSE_MAX = Duration.ofHours(1);
 
-    /** The session to move. */
+    /** Moves the session back to the preferred peer. */
     interface Migrator {
         /** Reconnects to the preferred peer. Returns false if the session cannot move right now. */
         boolean returnToPreferredPeer();

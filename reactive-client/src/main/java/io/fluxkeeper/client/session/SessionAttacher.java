@@ -30,7 +30,10 @@ import reactor.core.Disposable;
 final class SessionAttacher {
     private static final Logger LOG = LoggerFactory.getLogger(SessionAttacher.class);
 
-    /** Delay before the next peer is tried in parallel. Longer than a healthy peer needs, even on another continent. */
+    /**
+     * How long a connection attempt runs alone before the next peer is tried in parallel. A healthy peer connects
+     * within this time, even from another continent.
+     */
     static final Duration HEAD_START = Duration.ofMillis(500);
 
     /** A peer and the time at which its connection attempt started. */
@@ -42,7 +45,7 @@ final class SessionAttacher {
         ClientRequest.@Nullable OpenSession openRequest();
 
         /**
-         * The client is connected, and its session, if any, is attached.
+         * Called when the client has connected and has attached its session, if it has one.
          *
          * @param opened null for a client without a session
          * @param sentNanos when the attaching request was sent
@@ -50,17 +53,19 @@ final class SessionAttacher {
         void onAttached(Link link, ServerReply.@Nullable SessionOpened opened, long sentNanos);
 
         /**
-         * A peer rejected the session.
+         * Called when a peer has rejected the request to open or reattach the session.
          *
          * @return whether to try another peer
          */
         boolean onOpenRefused(ServerReply.Refused refused);
 
-        /** A round has ended in which no peer accepted this client, and at least one rejected its credentials. */
+        /**
+         * Called when all peers have been tried without success, and at least one rejected the client's credentials.
+         */
         void onCredentialsRejected(ServerReply.Refused refused);
 
         /**
-         * Every peer has rejected this client with a permanent error.
+         * Called when every peer has rejected this client with a permanent error.
          *
          * @return whether to keep retrying anyway
          */
@@ -118,12 +123,12 @@ final class SessionAttacher {
         next(why, 1);
     }
 
-    private void next(@Nullable Throwable why, int peersLeft) {
+    private void next(@Nullable Throwable why, int peersTried) {
         stop();
         if (why != null) {
             recordFailure(why);
         }
-        failures += peersLeft;
+        failures += peersTried;
         if (permanentFailures >= addresses.size() && !listener.onPermanentFailure()) {
             return;
         }
@@ -256,7 +261,10 @@ final class SessionAttacher {
             refused(cause);
         }
 
-        /** Confirms that the peer responds, for a client without a session. A successful connect is not enough. */
+        /**
+         * Handles the response to the status request that a client without a session sends after connecting. An open
+         * connection alone does not prove that the peer responds.
+         */
         private final class LivenessCheck implements ReplyHandler<ServerReply.Status> {
             @Override
             public void onReply(ServerReply.Status status, int any) {

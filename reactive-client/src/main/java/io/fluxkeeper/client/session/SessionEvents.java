@@ -35,7 +35,7 @@ final class SessionEvents {
         present.tryEmitComplete();
     }
 
-    /** Thread-safe. */
+    /** Streams the session events, starting with the current session. Thread-safe. */
     Flux<SessionEvent> events() {
         return Flux.defer(() -> {
             SubscriberView view = new SubscriberView();

@@ -23,7 +23,7 @@ final class SessionStates {
         this.leaseLeft = leaseLeft;
     }
 
-    /** The current state, then every change; a slow subscriber skips to the latest. Thread-safe. */
+    /** Emits the current state and then every change. A slow subscriber skips to the latest state. Thread-safe. */
     Flux<SessionState> states() {
         // Recompute the lease on delivery, because a slow subscriber would otherwise get a stale value.
         return states.asFlux()
@@ -32,7 +32,7 @@ final class SessionStates {
                         each instanceof SessionState.Suspended ? new SessionState.Suspended(leaseLeft.get()) : each);
     }
 
-    /** Null before the first connection. */
+    /** Returns the current state, or null before the first connection. */
     @Nullable SessionState state() {
         return state;
     }

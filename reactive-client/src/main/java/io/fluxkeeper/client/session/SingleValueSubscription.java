@@ -23,7 +23,7 @@ abstract class SingleValueSubscription<R> implements Subscription {
     /** The value has arrived before it was requested. */
     private static final int ANSWERED = 2;
     /** The terminal signal has been or is being emitted. */
-    private static final int OVER = 3;
+    private static final int TERMINATED = 3;
     /** The subscriber has cancelled. */
     private static final int CANCELLED = 4;
 
@@ -39,7 +39,7 @@ abstract class SingleValueSubscription<R> implements Subscription {
         this.actual = actual;
     }
 
-    /** The subscriber has cancelled without getting a value. Called at most once, on any thread. */
+    /** Called when the subscriber cancels before it has received a value. Called at most once, on any thread. */
     abstract void cancelled();
 
     final boolean isCancelled() {
@@ -48,14 +48,14 @@ abstract class SingleValueSubscription<R> implements Subscription {
 
     /** Whether the subscriber gets no more signals. */
     final boolean isTerminated() {
-        return phase >= OVER;
+        return phase >= TERMINATED;
     }
 
     final void succeed(R result) {
         value = result;
-        if (PHASE.compareAndSet(this, REQUESTED, OVER)) {
+        if (PHASE.compareAndSet(this, REQUESTED, TERMINATED)) {
             emit(result);
-        } else if (!PHASE.compareAndSet(this, NEW, ANSWERED) && PHASE.compareAndSet(this, REQUESTED, OVER)) {
+        } else if (!PHASE.compareAndSet(this, NEW, ANSWERED) && PHASE.compareAndSet(this, REQUESTED, TERMINATED)) {
             emit(result); // the subscriber requested the value between the two compare-and-set calls
         }
     }
@@ -63,7 +63,7 @@ abstract class SingleValueSubscription<R> implements Subscription {
     final void fail(Throwable failure) {
         int before = phase;
         while (before == NEW || before == REQUESTED) {
-            if (PHASE.compareAndSet(this, before, OVER)) {
+            if (PHASE.compareAndSet(this, before, TERMINATED)) {
                 signal(() -> actual.onError(failure));
                 return;
             }
@@ -77,7 +77,7 @@ abstract class SingleValueSubscription<R> implements Subscription {
             return;
         }
         R result = value;
-        if (result != null && PHASE.compareAndSet(this, ANSWERED, OVER)) {
+        if (result != null && PHASE.compareAndSet(this, ANSWERED, TERMINATED)) {
             emit(result);
         }
     }
@@ -85,7 +85,7 @@ abstract class SingleValueSubscription<R> implements Subscription {
     @Override
     public final void cancel() {
         int before = phase;
-        while (before != OVER && before != CANCELLED) {
+        while (before != TERMINATED && before != CANCELLED) {
             if (PHASE.compareAndSet(this, before, CANCELLED)) {
                 cancelled();
                 return;
@@ -101,7 +101,7 @@ abstract class SingleValueSubscription<R> implements Subscription {
         });
     }
 
-    /** An exception thrown by one subscriber must not affect the subscribers signalled after it. */
+    /** Signals the subscriber and logs any exception that it throws, so that other subscribers are not affected. */
     private static void signal(Runnable signal) {
         try {
             signal.run();

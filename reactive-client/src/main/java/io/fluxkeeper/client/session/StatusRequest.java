@@ -67,7 +67,10 @@ public final class StatusRequest extends SingleValueSubscription<PeerStatus>
                 .flatMapSequential(address -> query(options, queryTimeout, loop, address), Integer.MAX_VALUE);
     }
 
-    /** Emits a failure as a value, so that one unavailable peer does not abort the other queries. */
+    /**
+     * Queries one peer's status. A failure is emitted as part of the {@code PeerStatus}, not as an error, so that one
+     * unavailable peer does not abort the queries of the other peers.
+     */
     static Mono<PeerStatus> query(ClientOptions options, Duration queryTimeout, ClientLoop loop, Address address) {
         return new Mono<>() {
             @Override

@@ -34,8 +34,8 @@ final class WritePipeline {
     private static final Logger LOG = LoggerFactory.getLogger(WritePipeline.class);
 
     /**
-     * The write window limits the number of unacknowledged writes. This many of its slots are reserved for the request
-     * that closes the session.
+     * The number of slots in the write window that are reserved for the request that closes the session. The write
+     * window limits the number of unacknowledged writes.
      */
     private static final int WINDOW_RESERVE = 1;
 
@@ -67,8 +67,8 @@ final class WritePipeline {
     private long resendFrom = NONE;
 
     /**
-     * The highest cxid at which an immediate resend has started on this connection, after a GAP error. A further GAP
-     * error for this cxid or a lower one causes only a delayed resend.
+     * The cxid from which writes were last resent immediately after a GAP error on this connection. If another GAP
+     * error asks for this cxid or a lower one, the writes are resent only after a delay.
      */
     private long gapFilled;
 
@@ -118,7 +118,10 @@ final class WritePipeline {
         return waiting.first() == null && numbered.isEmpty() && !anySent();
     }
 
-    /** Fails the unsent writes, except those bound to a session: a lock must still be released if that session survives. */
+    /**
+     * Fails the unsent writes. Writes that are bound to a session stay queued, because such a write may release a lock,
+     * which is still necessary if the session survives.
+     */
     void failQueued(Supplier<Throwable> notApplied) {
         waiting.forEach(operation -> {
             Write<?> write = (Write<?>) operation;
@@ -136,8 +139,8 @@ final class WritePipeline {
     }
 
     /**
-     * Handles session expiry in a lasting client. Fails the writes that have a cxid or are bound to the expired
-     * session. The others were never sent and carry over to the next session.
+     * Handles session expiry in a client that will open a new session. Fails the writes that have a cxid or are bound
+     * to the expired session. The others were never sent and carry over to the next session.
      */
     void expired(SessionId ended) {
         clearRetry();
@@ -403,7 +406,8 @@ final class WritePipeline {
                 return;
             }
             if (code == ErrorCode.DISK_FULL && expired && cxid != 0 && !route.equals(Routes.SESSION_CLOSE)) {
-                abandonReason = lastFailure; // do not block the deletes that would free space
+                // Abandon the timed-out write, so that it does not block later deletes that would free up disk space.
+                abandonReason = lastFailure;
             }
             if (code == ErrorCode.SESSION_EXPIRED && attempt == 1) {
                 notAppliedFromHereOn(); // the only attempt was rejected, so it was not applied
@@ -455,8 +459,8 @@ final class WritePipeline {
         }
 
         /**
-         * A write with a cxid is resent after reconnecting. A write without one fails, because it may have been
-         * applied.
+         * Handles the loss of the connection. A write with a cxid is resent after reconnecting. A write without a cxid
+         * fails, because it may already have been applied.
          */
         @Override
         public void onLost(Throwable cause, int lostAttempt) {

@@ -8,9 +8,10 @@ public final class Closing {
     private Closing() {}
 
     /**
-     * Starts the release and waits for it, except on an event loop or an interrupted thread.
+     * Starts the release and blocks until it completes. On an event loop or an interrupted thread, only starts the
+     * release.
      *
-     * @param release must complete in bounded time, and continue if it is cancelled
+     * @param release must complete in bounded time, and must keep running even if its subscription is cancelled
      */
     public static void run(Mono<Void> release) {
         if (Schedulers.isInNonBlockingThread() || Thread.currentThread().isInterrupted()) {

@@ -5,7 +5,7 @@ import io.fluxkeeper.core.znode.Json;
 import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
 
-/** The default codec. Its error messages already name the type and the field. */
+/** The default codec, which uses JSON. Its error messages name the type and the field, so callers need not add them. */
 public enum JsonCodec implements Codec {
     INSTANCE;
 

@@ -10,9 +10,9 @@ package io.fluxkeeper.client.watch;
  */
 final class Credit {
     /**
-     * Extra credit beyond the subscriber's demand. The start marker and a bookmark each use one credit but never reach
-     * the subscriber. If events use this credit instead, they are buffered, so this is also the size of the event
-     * buffer.
+     * The number of items requested beyond the subscriber's demand. The start marker and a bookmark each use one credit
+     * but never reach the subscriber. The peer may spend the extra credit on events instead, so the event buffer must
+     * hold this many events.
      */
     static final int HIDDEN_ITEMS = 2;
 

@@ -18,7 +18,7 @@ sealed interface EventBuffer {
      */
     void add(TreeEvent event, @Nullable ChangePosition before);
 
-    /** Null if the buffer is empty. */
+    /** Removes and returns the next event, or returns null if the buffer is empty. */
     @Nullable TreeEvent poll();
 
     boolean isEmpty();
@@ -33,8 +33,8 @@ sealed interface EventBuffer {
     int creditToRequest(Credit credit, long demand);
 
     /**
-     * Keeps every event, in order. {@link Credit} bounds the size of the buffer. A {@code Reset} event is not added on
-     * arrival, but together with the item that follows it.
+     * A buffer that keeps every event, in order. {@link Credit} bounds its size. The watch holds back a {@code Reset}
+     * event until the next item arrives, and then adds both.
      */
     final class Unconflated implements EventBuffer {
         private final Queue<TreeEvent> events = new ArrayDeque<>(Credit.HIDDEN_ITEMS);
@@ -66,9 +66,9 @@ sealed interface EventBuffer {
     }
 
     /**
-     * Conflates events: keeps the newest event per path, in the order in which the paths were first added. The position
-     * of an emitted change is moved back to before all events that are still buffered. A watch that resumes from that
-     * position therefore does not miss the buffered paths.
+     * A buffer that keeps only the newest event for each path. Paths are emitted in the order in which they were first
+     * added. Each emitted change carries a position that precedes all events still in the buffer, so a watch that
+     * resumes from that position does not miss them.
      */
     final class Conflating implements EventBuffer {
         /** When this many paths have a buffered event, the client stops requesting items from the service. */
@@ -76,7 +76,7 @@ sealed interface EventBuffer {
 
         private record Waiting(TreeEvent newest, @Nullable ChangePosition before) {}
 
-        /** Keyed by path, or by class for events without a path. */
+        /** The buffered events, keyed by path. An event without a path is keyed by its class. */
         private final Map<Object, Waiting> waiting = new LinkedHashMap<>();
 
         private @Nullable ChangePosition endPosition;

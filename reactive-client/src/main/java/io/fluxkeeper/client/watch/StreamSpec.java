@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 public sealed interface StreamSpec {
     Routes.Route<? extends ClientRequest, WatchItem> route();
 
-    /** The start position; null to start now, or with the current state. */
+    /**
+     * The position at which the stream starts. If null, a watch starts with the next change, and an observation starts
+     * with the current state.
+     */
     @Nullable ChangePosition from();
 
     /** Whether newer events may replace older ones of the same path. */

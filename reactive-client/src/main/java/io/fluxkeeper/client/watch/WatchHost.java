@@ -18,7 +18,7 @@ public interface WatchHost {
     /** The current connection; null while disconnected. */
     @Nullable Link link();
 
-    /** Null for a client without a session. */
+    /** Returns the current session, or null if the client has none. */
     @Nullable SessionId session();
 
     /** The highest zxid seen; null for none. */
@@ -28,8 +28,9 @@ public interface WatchHost {
     void seen(Zxid zxid);
 
     /**
-     * Reports that the service's history may have changed, for example after a restore from backup, and now ends at
-     * this zxid.
+     * Reports that the service's history may have changed, for example after a restore from backup.
+     *
+     * @param zxid the service's latest zxid
      */
     void onHistoryChanged(Zxid zxid);
 

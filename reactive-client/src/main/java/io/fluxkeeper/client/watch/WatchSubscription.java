@@ -68,7 +68,7 @@ public final class WatchSubscription implements Subscription {
 
     private boolean resyncing;
 
-    /** The position delivered to the subscriber; null during a full-state transfer. */
+    /** The stream position up to which the subscriber has received all events; null during a full-state transfer. */
     private @Nullable ChangePosition delivered;
 
     private @Nullable Incoming incoming;
@@ -80,8 +80,8 @@ public final class WatchSubscription implements Subscription {
     private boolean acceptedBefore;
 
     /**
-     * When peers started rejecting this watch with retryable errors; null if no rejection has occurred since the last
-     * item. Only the first rejection of such a series is logged.
+     * The time of the first retryable rejection since this watch last received an item; null if there was none. Only
+     * that first rejection is logged.
      */
     private @Nullable Long waitsSinceNanos;
 
@@ -225,8 +225,8 @@ public final class WatchSubscription implements Subscription {
     }
 
     /**
-     * A subscriber that throws is treated as cancelled (Reactive Streams rule 2.13). Other subscribers are not
-     * affected.
+     * Passes an event to the subscriber. A subscriber that throws is treated as cancelled (Reactive Streams rule 2.13).
+     * Other subscribers are not affected.
      */
     private void deliver(TreeEvent event) {
         try {

@@ -17,11 +17,12 @@ import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
 /**
- * {@code /acl?path=/a}: a znode's ACL, as {@code getacl} prints it. PUT replaces it with the entries in the body, as a
- * {@link ConditionalWrite} whose version is the {@code aversion}.
+ * {@code /acl?path=/a}: returns a znode's ACL in the format of {@code getacl}. PUT replaces the ACL with the entries in
+ * the request body. PUT is a {@link ConditionalWrite}; its {@code version} parameter is compared with the znode's
+ * {@code aversion}.
  */
 public record AclPage(AdminQuery adminQuery) implements AdminEndpoint {
-    /** Enough for the longest ACL even if all its characters are escaped. */
+    /** The maximum size of a request body. The longest ACL fits even if all its characters are escaped. */
     private static final int BODY_BYTES_MAX = 16 * Operation.ACL_CHARACTERS_MAX;
 
     private record Entries(String path, Map<String, @Nullable Object> stat, List<String> acl) {}

@@ -56,8 +56,9 @@ final class AdminConnections {
     static final int PIPELINED_BYTES_MAX = 64 << 10;
 
     /**
-     * The time from a request's head to the end of its body. Reactor Netty's {@code requestTimeout} is not used: if a
-     * request is answered immediately, that timer is not cancelled, and keeps the request in memory until it fires.
+     * How long a client may take to send a request's body after its headers. Reactor Netty's {@code requestTimeout} is
+     * not used: if a request is answered immediately, that timer is not cancelled, and keeps the request in memory
+     * until it fires.
      */
     static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
 
@@ -65,10 +66,10 @@ final class AdminConnections {
     private static final int HEADER_OVERHEAD_BYTES = 128;
     private static final AttributeKey<Client> KEY = AttributeKey.valueOf(AdminConnections.class, "client");
 
-    /** Ordered by the start of each connection's last request, oldest first. */
+    /** The open connections, least recently used first. A connection counts as used when a request starts on it. */
     private final Set<Client> clients = new LinkedHashSet<>();
 
-    /** Call once for each new channel, when its pipeline has the HTTP codec. */
+    /** Starts tracking a new connection. Call this once per channel, after the HTTP codec was added to its pipeline. */
     void add(Channel channel) {
         if (clients.size() >= CONNECTIONS_MAX) {
             evictOne();
@@ -143,7 +144,10 @@ final class AdminConnections {
         /** Whether an operator's request is in progress. */
         private boolean operator;
 
-        /** Null unless a request is partly received. */
+        /**
+         * The timer that closes the connection if a request does not arrive completely in time; null while no request
+         * is being received.
+         */
         private @Nullable Future<?> deadline;
 
         private Client(Channel channel) {
@@ -161,7 +165,7 @@ final class AdminConnections {
             return operator;
         }
 
-        /** Charges memory for the body of the current request, until the response has been sent. */
+        /** Counts bytes of the current request's body against the memory budget until the response has been sent. */
         void holdBody(int bytes) {
             bodyBytes += bytes;
             enforceBudget(this);

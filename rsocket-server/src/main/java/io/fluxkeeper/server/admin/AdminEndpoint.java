@@ -20,7 +20,7 @@ public interface AdminEndpoint {
      */
     Mono<AdminResponse> answer(AdminRequest query);
 
-    /** The timeout for the start of the response. */
+    /** How long this endpoint may take to start its response. */
     default Duration timeout() {
         return AdminListener.RESPONSE_TIMEOUT;
     }
@@ -65,7 +65,11 @@ public interface AdminEndpoint {
             return json(HttpResponseStatus.OK, value);
         }
 
-        /** @param next the {@code after} parameter of the next page; null on the last page */
+        /**
+         * Builds the response for one page of a listing.
+         *
+         * @param next the value that the client passes as {@code after} to get the next page; null on the last page
+         */
         static AdminResponse page(List<?> items, @Nullable Object next) {
             Map<String, @Nullable Object> json = new LinkedHashMap<>();
             json.put("items", items);

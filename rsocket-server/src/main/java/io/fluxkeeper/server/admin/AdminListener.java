@@ -36,7 +36,7 @@ import reactor.netty.resources.LoopResources;
 public final class AdminListener {
     private static final Logger LOG = LoggerFactory.getLogger(AdminListener.class);
 
-    /** The error for a plain request that needs TLS. The backup command recognizes it. */
+    /** The error message for a plain HTTP request to a path that requires TLS. The backup command matches this text. */
     public static final String HTTPS_REQUIRED = "this path requires https";
 
     /** The timeout for a TLS handshake, and for an idle connection. */

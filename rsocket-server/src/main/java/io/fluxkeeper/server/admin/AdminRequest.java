@@ -34,8 +34,8 @@ public final class AdminRequest {
     }
 
     /**
-     * Formats the request for the audit log. Only the parameters that name its target are kept, since others might hold
-     * a secret.
+     * Formats the request for the audit log. Only the parameters that identify the request's target are included,
+     * because other parameters might contain a secret.
      */
     String forAudit() {
         StringJoiner kept = new StringJoiner("&", "?", "").setEmptyValue("");
@@ -84,11 +84,15 @@ public final class AdminRequest {
         return AdminEndpoint.AdminRequestException.validated(() -> new ZnodePath(text == null ? "/" : text));
     }
 
-    /** Parses the parameter {@code after} as a position in a subtree; the default is its top. */
+    /**
+     * Parses the parameter {@code after} as a path within the subtree of {@code top}. Returns {@code top} if the
+     * parameter is absent.
+     */
     ZnodePath after(ZnodePath top) {
         ZnodePath after = text("after") == null ? top : znode("after");
         if (!top.contains(after)) {
-            throw new AdminEndpoint.AdminRequestException("after must be a path below " + top + ", not " + after);
+            throw new AdminEndpoint.AdminRequestException(
+                    "the parameter after must be a path below " + top + ", not " + after);
         }
         return after;
     }

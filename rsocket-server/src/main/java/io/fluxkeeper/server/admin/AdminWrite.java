@@ -16,7 +16,7 @@ import reactor.netty.http.server.HttpServerRequest;
  * @param who the operator's identities
  */
 record AdminWrite(HttpMethod method, AdminRequest query, byte[] body, List<Identity> who, Channel channel) {
-    /** The same as ZooKeeper's default limit on znode data. */
+    /** The maximum size of a request body. It matches ZooKeeper's default limit on znode data. */
     static final int BODY_BYTES_MAX = 1 << 20;
 
     /**

@@ -73,8 +73,8 @@ public final class BackupPage implements AdminEndpoint {
         this.store = store;
         this.ensembleId = ensembleId;
         this.whenDone = whenDone;
-        this.storeThread = Schedulers.fromExecutor(task -> store.execute((inUse, files) -> {
-            currentStore = inUse;
+        this.storeThread = Schedulers.fromExecutor(task -> store.execute((activeStore, files) -> {
+            currentStore = activeStore;
             task.run();
         }));
     }
@@ -141,15 +141,15 @@ public final class BackupPage implements AdminEndpoint {
 
         /** Takes the snapshot for the backup; empty if the store has not yet applied the zxid {@code minZxid}. */
         Mono<PinnedState> tryPin(Zxid minZxid) {
-            return Mono.create(sink -> store.execute((inUse, files) -> {
-                inUse.commit(); // include the changes since the last checkpoint
-                if (minZxid.isAfter(inUse.meta().applied())) {
+            return Mono.create(sink -> store.execute((activeStore, files) -> {
+                activeStore.commit(); // include the changes since the last checkpoint
+                if (minZxid.isAfter(activeStore.meta().applied())) {
                     sink.success();
                     return;
                 }
                 if (!released) {
-                    StateStore.Pin taken = inUse.pin();
-                    of = inUse;
+                    StateStore.Pin taken = activeStore.pin();
+                    of = activeStore;
                     pin = taken;
                     chunks = taken.chunks(CHUNK_BYTES);
                 }
@@ -178,7 +178,7 @@ public final class BackupPage implements AdminEndpoint {
         }
 
         void release(String how) {
-            store.execute((inUse, files) -> {
+            store.execute((activeStore, files) -> {
                 if (released) {
                     return;
                 }
@@ -190,7 +190,7 @@ public final class BackupPage implements AdminEndpoint {
                             writer.chunks(),
                             how);
                 }
-                if (pin != null && of == inUse) {
+                if (pin != null && of == activeStore) {
                     pin.close();
                 }
                 busy.set(false);

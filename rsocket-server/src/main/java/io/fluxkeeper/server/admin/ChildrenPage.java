@@ -11,7 +11,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** {@code /children?path=/a&filter=x}: lists and counts the children whose names contain a text, ignoring case. */
+/**
+ * {@code /children?path=/a&filter=x}: lists and counts the children whose names contain the {@code filter} text,
+ * ignoring case.
+ */
 public record ChildrenPage(AdminQuery adminQuery) implements AdminEndpoint {
     private static final int ITEMS_MAX = 100;
 
@@ -19,7 +22,7 @@ public record ChildrenPage(AdminQuery adminQuery) implements AdminEndpoint {
 
     /**
      * @param matches the number of matches on this and all later pages
-     * @param complete false if the time ran out, so that there may be more matches
+     * @param complete false if the scan ran out of time, in which case there may be more matches
      */
     private record Matches(
             Map<String, @Nullable Object> stat,

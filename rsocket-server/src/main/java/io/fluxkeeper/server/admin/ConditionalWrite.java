@@ -14,8 +14,9 @@ import java.util.List;
 import reactor.core.publisher.Mono;
 
 /**
- * A write with the optional parameters {@code version} and {@code czxid}. The version alone cannot detect that a znode
- * was deleted and recreated, because the version then restarts at 0.
+ * A write that is applied only if the znode matches the request's optional {@code version} and {@code czxid}
+ * parameters. The version alone cannot detect that a znode was deleted and recreated, because the version then restarts
+ * at 0.
  */
 record ConditionalWrite(AdminQuery adminQuery, AdminWrite change) {
     int version() {
@@ -45,7 +46,8 @@ record ConditionalWrite(AdminQuery adminQuery, AdminWrite change) {
                         AdminRequestException.having(HttpResponseStatus.NOT_IMPLEMENTED),
                         noConditions -> hasCzxid(path, created).flatMap(still -> still ? plain : Mono.empty()))
                 .switchIfEmpty(Mono.error(() -> new AdminRequestException(
-                        HttpResponseStatus.CONFLICT, path + " has been deleted and created again since " + created)));
+                        HttpResponseStatus.CONFLICT,
+                        path + " has been deleted and created again; its czxid is no longer " + created)));
     }
 
     /**

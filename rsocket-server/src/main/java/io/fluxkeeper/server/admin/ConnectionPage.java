@@ -12,7 +12,10 @@ import java.util.Objects;
 import java.util.Set;
 import reactor.core.publisher.Mono;
 
-/** {@code /connection?id=7}: the first sessions, ephemeral znodes and watches of one of this peer's clients. */
+/**
+ * {@code /connection?id=7}: lists the sessions, ephemeral znodes and watches of one client connection to this peer.
+ * Long lists are truncated.
+ */
 public record ConnectionPage(AdminQuery adminQuery, FrontPort port) implements AdminEndpoint {
     private static final int ITEMS_MAX = 100;
 

@@ -27,7 +27,10 @@ public record ConnectionsPage(AdminQuery adminQuery, FrontPort port) implements 
 
     private static final int SESSIONS_MAX = 10;
 
-    /** A replica that is stuck or overloaded must not hide the connections that may be the cause. */
+    /**
+     * How long to wait for the replica. After this time, the connections are listed without their sessions and watches,
+     * so that an operator can still find a client that overloads the replica.
+     */
     private static final Duration REPLICA_TIMEOUT = Duration.ofSeconds(2);
 
     private record Usage(List<SessionId> sessions, int sessionCount, int watchCount) {
@@ -52,7 +55,9 @@ public record ConnectionsPage(AdminQuery adminQuery, FrontPort port) implements 
                 .map(usage -> page(open, usage, limit));
     }
 
-    /** @param usage one for each connection; empty if the replica did not answer */
+    /**
+     * @param usage the sessions and watch count of each connection in {@code open}; empty if the replica did not answer
+     */
     private static AdminResponse page(List<FrontConnection> open, List<Usage> usage, int limit) {
         List<Object> items = new ArrayList<>();
         int characters = 0;

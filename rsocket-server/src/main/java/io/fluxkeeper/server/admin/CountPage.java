@@ -6,7 +6,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** {@code /count?path=/a}: counts the descendants of a znode. A very large subtree takes several pages. */
+/**
+ * {@code /count?path=/a}: counts the descendants of a znode. For a very large subtree, the response has a partial count
+ * and the path after which the next request continues.
+ */
 public record CountPage(AdminQuery adminQuery) implements AdminEndpoint {
     private record Count(long count, @Nullable String next) {}
 

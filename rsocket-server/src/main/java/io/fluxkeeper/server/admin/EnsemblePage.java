@@ -15,7 +15,10 @@ import reactor.core.publisher.Mono;
 
 /** {@code /ensemble}: the status of each peer, queried through its client port. */
 public record EnsemblePage(MemberAddresses members, PeersByClient peers) implements AdminEndpoint {
-    /** Shorter than the request timeout, so that one unresponsive peer does not fail the whole request. */
+    /**
+     * How long to wait for each peer's status. This is shorter than the request timeout, so that one unresponsive peer
+     * does not fail the whole request.
+     */
     private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
 
     @Override

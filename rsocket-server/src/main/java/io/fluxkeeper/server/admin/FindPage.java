@@ -18,15 +18,18 @@ import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
 /**
- * {@code /find?name=lock&path=/a}: finds the znodes below a path whose names contain a text, ignoring case. A text with
- * slashes also matches the names of the ancestors. A znode whose whole path is the text comes first, so it is found even if the search stops early.
+ * {@code /find?name=lock&path=/a}: searches below {@code path} for znodes whose names contain the search text
+ * {@code name}, ignoring case. If the search text has slashes, the match may extend into the names of the znode's
+ * ancestors. If the search text is the full path of a znode, that znode is listed first, even if the search stops
+ * early.
  */
 public record FindPage(AdminQuery adminQuery) implements AdminEndpoint {
     private static final int ITEMS_MAX = 100;
     private static final int ZNODES_MAX = 200_000;
 
     /**
-     * Limits the memory of a search: the total length of the paths found and the paths that are waiting to be listed.
+     * The maximum total length of the paths that a search keeps in memory. Both the matches and the paths still to be
+     * searched count.
      */
     private static final int CHARACTERS_MAX = 2 << 20;
 
@@ -85,7 +88,10 @@ try { ZnodePath path = new ZnodePath(text); return top.contains(path) && !top.eq
                     .doOnTerminate(() -> listings--);
         }
 
-        /** A match must reach into the last segment, or it would be repeated for every descendant. */
+        /**
+         * Whether the path contains the search text. Matches that lie entirely within an ancestor's path are ignored;
+         * otherwise every descendant of a matching znode would match too.
+         */
         private boolean matches(String path, String name) {
             int from = Math.max(0, path.length() - name.length() - part.lastIndexOf('/') - 1);
             return path.substring(from).toLowerCase(Locale.ROOT).contains(part);

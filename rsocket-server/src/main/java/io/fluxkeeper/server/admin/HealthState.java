@@ -33,7 +33,7 @@ public final class HealthState {
      * @param servedUntilNanos when the peer last stopped serving; 0 if it never has
      * @param words a description of the peer's status
      */
-    private record HealthSnapshot(LifecycleStage stage, boolean serving, long servedUntilNanos, String words) {}
+    private record HealthSnapshot(LifecycleStage stage, boolean serving, long servedUntilNanos, String statusText) {}
 
     /**
      * The result of a probe.
@@ -50,7 +50,7 @@ public final class HealthState {
 
     private final LongSupplier nanoTime;
     private final long turnMaxNanos;
-    /** Written only while holding this object's lock. */
+    /** The current health. Written only while holding this object's lock. */
     private volatile HealthSnapshot now = STARTING;
 
     private volatile @Nullable LongSupplier lastTurnNanos;
@@ -76,14 +76,14 @@ public final class HealthState {
     }
 
     /**
-     * Records that the data is open and the replica is running.
+     * Records that the data directory is open and the replica is running.
      *
      * @param turnNanos supplies the {@link System#nanoTime} at which the replica loop last finished an iteration
      */
     public synchronized void running(LongSupplier turnNanos) {
         lastTurnNanos = turnNanos;
         if (now.stage == LifecycleStage.STARTING) {
-            now = new HealthSnapshot(LifecycleStage.RUNNING, now.serving, now.servedUntilNanos, now.words);
+            now = new HealthSnapshot(LifecycleStage.RUNNING, now.serving, now.servedUntilNanos, now.statusText);
         }
     }
 
@@ -105,7 +105,7 @@ public final class HealthState {
         now = new HealthSnapshot(now.stage, false, 0, description);
     }
 
-    /** Sets the source of {@link #warning}, which may be called on any thread. */
+    /** Sets the supplier that {@link #warning} calls. The supplier may be called on any thread. */
     public void warnWith(Supplier<@Nullable String> source) {
         warnings = source;
     }
@@ -140,7 +140,7 @@ public final class HealthState {
         }
         return condition.stage == LifecycleStage.RUNNING && (condition.serving || inElectionGracePeriod)
                 ? ProbeResult.HEALTHY
-                : new ProbeResult(condition.words);
+                : new ProbeResult(condition.statusText);
     }
 
     private static long notZero(long nanos) {

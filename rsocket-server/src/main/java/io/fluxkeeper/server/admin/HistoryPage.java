@@ -15,7 +15,7 @@ import reactor.core.publisher.Mono;
 
 /** {@code /history?path=/a}: one page of a znode's past values, newest first. */
 public record HistoryPage(AdminQuery adminQuery) implements AdminEndpoint {
-    /** The data in one response, shared equally among its entries. */
+    /** The maximum bytes of znode data in one response. Each history entry gets an equal share. */
     private static final int DATA_BYTES_MAX = 256 << 10;
 
     private static final int LIMIT_DEFAULT = 20;

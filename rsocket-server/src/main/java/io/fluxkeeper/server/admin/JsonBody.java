@@ -14,8 +14,8 @@ final class JsonBody {
     static byte[] bytes(Object value) {
         try {
             return (WRITER.writeValueAsString(value) + "\n").getBytes(StandardCharsets.UTF_8);
-        } catch (JsonProcessingException notPlain) {
-            throw new IllegalArgumentException(notPlain);
+        } catch (JsonProcessingException failure) {
+            throw new IllegalArgumentException(failure);
         }
     }
 }

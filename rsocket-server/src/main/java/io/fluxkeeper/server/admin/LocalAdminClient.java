@@ -13,9 +13,15 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import reactor.core.publisher.Mono;
 
-/** Changes users and quotas through the Java client, which knows their znodes, as an operator of this peer. */
+/**
+ * Changes users and quotas by connecting to this peer as an operator. It uses the Java client, which already knows how
+ * users and quotas are stored in znodes.
+ */
 public final class LocalAdminClient {
-    /** Each call takes a connection, and may keep a core busy with hashing a password. */
+    /**
+     * The maximum number of concurrent calls. Each call opens a connection, and may occupy a CPU core while it hashes a
+     * password.
+     */
     private static final int CALLS_MAX = 2;
 
     static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -37,12 +43,14 @@ public final class LocalAdminClient {
                         HttpResponseStatus.SERVICE_UNAVAILABLE,
                         CALLS_MAX + " changes to users or quotas are already in progress; try again");
             }
-            // Hashing cannot be interrupted, so cache() keeps a cancelled request from releasing its permit early.
+            // cache() keeps the call running, and its permit held, if the request is cancelled. This is needed because
+            // password hashing cannot be interrupted.
             return Mono.usingWhen(
                             peers.connectAsOperator(token),
                             client -> action.apply(client.admin()),
                             FluxkeeperClient::close)
-                    .timeout(TIMEOUT.plusSeconds(1)) // after the request has reported an unknown outcome
+                    // The extra second lets the HTTP request time out first and report an unknown outcome.
+                    .timeout(TIMEOUT.plusSeconds(1))
                     .onErrorMap(
                             FluxkeeperException.class,
                             failed -> new AdminRequestException(statusOf(failed), String.valueOf(failed.getMessage())))

@@ -11,7 +11,10 @@ import reactor.core.publisher.Flux;
 public record MemberAddresses(AdminQuery adminQuery, PeerId self, PeersByClient peers) {
     private static final Duration REPLICA_TIMEOUT = Duration.ofSeconds(1);
 
-    /** Falls back to the configured addresses if there is no member list, or the replica does not answer. */
+    /**
+     * Emits the client address of each member. Falls back to the configured addresses if the ensemble has no member
+     * list or the replica does not answer.
+     */
     Flux<String> list() {
         return adminQuery
                 .submit(new ClientRequest.ListMembers())

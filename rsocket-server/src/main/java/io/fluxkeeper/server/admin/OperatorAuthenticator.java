@@ -62,7 +62,7 @@ final class OperatorAuthenticator {
         return CrossSiteRequests.isCrossSite(request.requestHeaders(), host -> PortTls.isCertifiedFor(channel, host));
     }
 
-    /** Closes the connection if its user or token is removed before the response is complete. */
+    /** Closes the connection if the caller's user account or token is removed before the response is complete. */
     void closeOnRevocation(HttpServerRequest request, Identities who) {
         Runnable stop = front.users().closeOnRevocation(caller(request, who));
         ((Connection) request)
@@ -119,7 +119,7 @@ final class OperatorAuthenticator {
     /**
      * Returns the error response, or empty if the caller is an operator. Call it on the request's event loop.
      *
-     * @param who receives the identities that the request authenticates
+     * @param who the caller's identities; this method adds any identity that it authenticates
      */
     Mono<AdminResponse> refusal(HttpServerRequest request, Identities who) {
         Channel channel = AdminListener.channelOf(request);

@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Keeps the first paths of a listing, and counts all. Paths can be long, so their total length is limited too. */
+/**
+ * Collects one page of paths, and counts every path offered, including those that do not fit. A page is limited both by
+ * the number of paths and by their total length.
+ */
 final class PathPage {
     private static final int CHARACTERS_MAX = 128 << 10;
 
@@ -17,7 +20,7 @@ final class PathPage {
         this.limit = limit;
     }
 
-    /** Returns false if the page is full. */
+    /** Counts the path and adds it to the page. If the page is full, only counts the path and returns false. */
     boolean offer(String path) {
         offered++;
         if (paths.size() == limit || characters >= CHARACTERS_MAX) {

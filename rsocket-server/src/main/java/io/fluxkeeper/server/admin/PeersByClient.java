@@ -17,8 +17,8 @@ import reactor.core.scheduler.Schedulers;
  * {@code access.plain} is set.
  *
  * @param own the address of this peer
- * @param tls for other peers; null if this peer has no TLS for clients
- * @param ownTls the same for this peer
+ * @param tls the TLS setup for connecting to other peers; null if this peer has no TLS for clients
+ * @param ownTls the TLS setup for connecting to this peer; null if this peer has no TLS for clients
  * @param tlsRequired false during a migration to TLS, when other peers may not support it yet
  * @param plain whether {@code access.plain} lets users' tokens cross the network unencrypted
  */

@@ -6,7 +6,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** {@code /livez} and {@code /readyz}: 200, perhaps with a warning, or 503 with the reason. */
+/**
+ * {@code /livez} and {@code /readyz}: the health probes. A passing probe returns status 200, possibly with a warning. A
+ * failing probe returns status 503 with the reason.
+ */
 record ProbePage(Supplier<HealthState.ProbeResult> verdict, Supplier<@Nullable String> warnings)
         implements AdminEndpoint {
     @Override
@@ -15,14 +18,14 @@ record ProbePage(Supplier<HealthState.ProbeResult> verdict, Supplier<@Nullable S
         String warning = warnings.get();
         if (why != null) {
             String reason = warning == null ? why : why + "; " + warning;
-            return Mono.just(AdminResponse.json(HttpResponseStatus.SERVICE_UNAVAILABLE, new Unwell(false, reason)));
+            return Mono.just(AdminResponse.json(HttpResponseStatus.SERVICE_UNAVAILABLE, new Unhealthy(false, reason)));
         }
         return Mono.just(AdminResponse.json(warning == null ? Map.of("ok", true) : new Warned(true, warning)));
     }
 
     private record Warned(boolean ok, String warning) {}
 
-    private record Unwell(boolean ok, String why) {}
+    private record Unhealthy(boolean ok, String why) {}
 
     @Override
     public boolean isPublic(AdminRequest query) {

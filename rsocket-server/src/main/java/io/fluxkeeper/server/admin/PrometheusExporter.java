@@ -58,7 +58,10 @@ public final class PrometheusExporter implements AutoCloseable {
         return all;
     }
 
-    /** Returns this peer's meters alone; an embedder's registry may be shared by several peers. */
+    /**
+     * Returns the Prometheus registry, which has no meters of other peers. The embedding application's registry, in
+     * contrast, may be shared by several peers.
+     */
     MeterRegistry exported() {
         return prometheus;
     }

@@ -12,7 +12,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** {@code /quotas}: the quotas with their usage, in pages. With {@code path}, PUT sets one and DELETE removes it. */
+/**
+ * {@code /quotas}: lists the quotas and their usage, in pages. PUT sets the quota of the znode named by the
+ * {@code path} parameter, and DELETE removes that quota.
+ */
 public record QuotasPage(AdminQuery adminQuery, LocalAdminClient client) implements AdminEndpoint {
     private static final int ITEMS_MAX = 100;
 

@@ -19,7 +19,9 @@ public final class SamplesPage implements AdminEndpoint {
     private static final Duration INTERVAL = Duration.ofSeconds(2);
     private static final int SAMPLES_MAX = 150;
 
-    /** The timers of these routes measure how long a stream lasted, which is no latency. */
+    /**
+     * The routes that are left out of the request latency, because their timers measure how long a stream stayed open.
+     */
     private static final Set<String> STREAMS = Set.of("watch", "observe");
 
     private final Deque<Sample> samples = new ArrayDeque<>();
@@ -42,7 +44,7 @@ public final class SamplesPage implements AdminEndpoint {
         this.meters = meters;
     }
 
-    /** Takes samples until the event loop is shut down. */
+    /** Creates the endpoint, which then samples the metrics periodically until the event loop is shut down. */
     public static SamplesPage start(PrometheusExporter metrics, ScheduledExecutorService loop) {
         SamplesPage page = new SamplesPage(metrics.exported());
         var unused = loop.scheduleWithFixedDelay(

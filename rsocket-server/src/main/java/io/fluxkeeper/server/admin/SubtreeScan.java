@@ -7,15 +7,15 @@ import java.util.function.Consumer;
 import reactor.core.publisher.Mono;
 
 /**
- * Visits the paths below a znode in path order. It reads them in slices, between which the replica serves its clients,
- * so it may miss concurrent changes.
+ * Visits the paths below a znode in path order. The scan reads the paths in batches, so that the replica can serve its
+ * clients in between. The scan may therefore miss concurrent changes.
  *
  * @param depth the number of levels below {@code top} to visit
  */
 record SubtreeScan(AdminQuery adminQuery, String top, int depth) {
     static final int ALL_LEVELS = Integer.MAX_VALUE;
 
-    /** Shorter than the request timeout, so that a partial result can still be sent. */
+    /** The time limit of a scan. It is shorter than the request timeout, so that a partial result can still be sent. */
     static final Duration TIME_MAX = Duration.ofSeconds(3);
 
     private static final int SLICE_PATHS_MAX = 1_000;

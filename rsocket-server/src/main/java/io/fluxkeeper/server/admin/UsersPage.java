@@ -18,16 +18,17 @@ import java.util.Set;
 import reactor.core.publisher.Mono;
 
 /**
- * {@code /users}: the users, paged by name, without their hashes. At {@code /users/NAME}, POST adds a user, PUT sets the
- * password, and DELETE removes the user. With {@code program=NAME}, POST creates a token and DELETE revokes it.
+ * {@code /users}: lists the users in pages, ordered by name, without their password and token hashes. At
+ * {@code /users/NAME}, POST adds a user, PUT sets the password, and DELETE removes the user. With {@code program=NAME},
+ * POST creates a token and DELETE revokes it.
  */
 public record UsersPage(AdminQuery adminQuery, LocalAdminClient client, FrontServices front) implements AdminEndpoint {
     public static final String ONE_USER = "/users/";
 
-    /** An account can take 12 KB. */
+    /** The maximum number of users per page. It is small because one account can be as large as 12 KB. */
     private static final int ITEMS_MAX = 25;
 
-    /** Leaves room for the user's name in the 1,024 bytes that a credential may have. */
+    /** The maximum size of a password. A credential is limited to 1,024 bytes and must also hold the user's name. */
     private static final int PASSWORD_BYTES_MAX = 900;
 
     private record User(String name, boolean password, Set<String> tokens, boolean operator) {}
@@ -36,7 +37,9 @@ public record UsersPage(AdminQuery adminQuery, LocalAdminClient client, FrontSer
     public Mono<AdminResponse> answer(AdminRequest query) {
         query.allowOnly(Set.of("after"));
         if (!nameIn(query).isEmpty()) {
-            throw new AdminRequestException(HttpResponseStatus.METHOD_NOT_ALLOWED, "to list the users, GET /users");
+            throw new AdminRequestException(
+                    HttpResponseStatus.METHOD_NOT_ALLOWED,
+                    "reading a single user is not supported; to list the users, GET /users");
         }
         return adminQuery
                 .submit(new ClientRequest.ListChildren(
@@ -60,7 +63,7 @@ public record UsersPage(AdminQuery adminQuery, LocalAdminClient client, FrontSer
             return new User(
                     child.name(), account.password() != null, account.tokens().keySet(), operator);
         } catch (IllegalArgumentException malformed) {
-            return new User(child.name(), false, Set.of(), operator); // nobody can authenticate with it
+            return new User(child.name(), false, Set.of(), operator); // a malformed account has no usable credentials
         }
     }
 
@@ -88,7 +91,7 @@ public record UsersPage(AdminQuery adminQuery, LocalAdminClient client, FrontSer
         }
         String program = change.query().text("program");
         if (program != null && change.method().equals(HttpMethod.POST)) {
-            requirePrivacy(change);
+            requireSecureChannel(change);
             return client.call(admin -> admin.users().addToken(name, program))
                     .map(token -> AdminResponse.json(Map.of("name", name, "token", token)));
         }
@@ -99,7 +102,7 @@ public record UsersPage(AdminQuery adminQuery, LocalAdminClient client, FrontSer
     private Mono<Void> changeUser(String name, AdminWrite change) {
         String password = change.text(PASSWORD_BYTES_MAX);
         if (!password.isEmpty()) {
-            requirePrivacy(change);
+            requireSecureChannel(change);
         }
         return switch (change.method().name()) {
             case "POST" -> client.call(admin -> admin.users().add(name, password.isEmpty() ? null : password));
@@ -116,7 +119,7 @@ public record UsersPage(AdminQuery adminQuery, LocalAdminClient client, FrontSer
         return client.call(admin -> admin.users().removeToken(name, program));
     }
 
-    private void requirePrivacy(AdminWrite change) {
+    private void requireSecureChannel(AdminWrite change) {
         if (!front.users().mayCarryCredentials(change.channel())) {
             throw new AdminRequestException(
                     HttpResponseStatus.FORBIDDEN,

@@ -25,7 +25,10 @@ import reactor.core.publisher.Mono;
  * PUT and DELETE are {@link ConditionalWrite}s.
  */
 public record ZnodePage(AdminQuery adminQuery) implements AdminEndpoint {
-    /** Longer data is read in parts, with {@code offset} and the {@code mzxid} of the first part. */
+    /**
+     * The maximum bytes of znode data in one response. A client reads longer data in parts, by passing an
+     * {@code offset} and the {@code mzxid} from the first response.
+     */
     private static final int DATA_BYTES_MAX = 256 << 10;
 
     private record SubtreeDeleted(String path, int deleted, boolean more) {}

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One line of the audit log.
  *
- * @param protocol empty for an action of the peer itself, as are {@code address} and {@code identities}
+ * @param protocol the client's protocol. If the peer itself acted, this field, {@code address} and {@code identities}
+ *     are empty
  * @param identities the client's identities, already formatted by {@link AuditTrail}
  * @param session null if there is none
  * @param path the znode's path or another target of the operation; may be empty
@@ -87,12 +88,15 @@ record AuditLine(
     }
 
     private record Field(String name, String value, boolean isJson) {
-        /** For a value that the server generated, which needs no quotes in plain text. */
+        /** Creates a field for a value that the server generated. Such a value needs no quotes in a plain-text log. */
         static Field plain(String name, String value) {
             return new Field(name, value, false);
         }
 
-        /** For client input, which is formatted as JSON in both formats. */
+        /**
+         * Creates a field for client input that is already encoded as JSON. The value stays JSON even in a plain-text
+         * log.
+         */
         static Field json(String name, String value) {
             return new Field(name, value, true);
         }

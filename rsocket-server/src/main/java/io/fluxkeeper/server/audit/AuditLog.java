@@ -26,8 +26,8 @@ public final class AuditLog {
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
 
     /**
-     * While the log has a backlog, a client may keep sending requests as long as that client's unwritten audit lines
-     * use less memory than this.
+     * Each client's allowance while the audit log has a backlog. A client may keep sending requests until its unwritten
+     * audit lines use this many bytes.
      */
     private static final long CLIENT_ALLOWANCE_BYTES = 8 << 10;
 
@@ -75,7 +75,7 @@ public final class AuditLog {
     /**
      * Whether a client may send another audited request.
      *
-     * @param held the memory of that client's reserved and queued lines
+     * @param held the bytes used by that client's queued audit lines, plus the bytes reserved for its pending requests
      */
     boolean hasCapacity(long held) {
         long backlog = thread.waitingBytes() + reservedBytes.get();
@@ -84,7 +84,7 @@ public final class AuditLog {
                 || thread.isDiskHung();
     }
 
-    /** Whether lines come faster than they are written. */
+    /** Whether the unwritten audit lines have reached the size at which clients are slowed down. */
     public boolean hasBacklog() {
         return thread.waitingBytes() >= LogThread.BACKLOG_BYTES;
     }
@@ -96,7 +96,8 @@ public final class AuditLog {
     /**
      * Queues a line for the log thread.
      *
-     * @param held the client's memory counter, which includes {@code bytes} while the line is queued
+     * @param held counts the memory of the client's audit lines; {@code bytes} is added to it until the line leaves the
+     *     queue
      */
     void write(AuditLine line, long bytes, boolean admitted, AtomicLong held) {
         held.addAndGet(bytes);

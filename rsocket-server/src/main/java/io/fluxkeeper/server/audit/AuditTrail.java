@@ -26,7 +26,7 @@ public final class AuditTrail {
     /** The operation name for a version check in a multi, which has no route of its own. */
     public static final String CHECK = "znode.check";
 
-    /** The result of a multi's operations that were not applied because another operation failed. */
+    /** The result logged for an operation that was not applied because another operation in the same multi failed. */
     private static final String NOT_APPLIED = "NOT_APPLIED";
 
     private static final Operation.Handler<Operation, String> NAMES = new OperationNames();
@@ -63,12 +63,12 @@ public final class AuditTrail {
         return log.hasCapacity(held.get());
     }
 
-    /** The heap size of a queued line about this path. */
+    /** Returns the heap size of a queued audit line that contains this path. */
     public static long lineBytes(String path) {
         return LogThread.LINE_BYTES + (long) Character.BYTES * Math.min(path.length(), LogText.CHARACTERS_MAX);
     }
 
-    /** Reserves memory for the lines of a request until it is answered. */
+    /** Reserves memory for a request's audit lines. The caller releases the memory when the request is answered. */
     void reserve(long bytes) {
         held.addAndGet(bytes);
         log.reserve(bytes);
@@ -166,7 +166,9 @@ public final class AuditTrail {
         return String.valueOf(operation.handledBy(NAMES, operation));
     }
 
-    /** The operation's path, including the sequence number of a created sequential znode. */
+    /**
+     * Returns the operation's path. If the operation created a sequential znode, the path includes the sequence number.
+     */
     private static String pathOf(Operation operation, ServerReply reply, int index) {
         if (reply instanceof ServerReply.Created created) {
             return created.path().value();

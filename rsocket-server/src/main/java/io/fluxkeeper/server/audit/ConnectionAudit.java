@@ -8,9 +8,9 @@ import java.util.IdentityHashMap;
 import java.util.List;
 
 /**
- * Audits one connection's requests: reserves memory for their lines while they are in flight, and records an outcome
- * for each, even if the connection closes first. A subclass per protocol translates requests into lines. Confined to
- * the connection's event loop.
+ * Audits one connection's requests. Reserves memory for the audit lines of each request in flight, and records every
+ * request's outcome, even if the connection closes first. Each protocol has a subclass that translates its requests
+ * into audit lines. Confined to the connection's event loop.
  *
  * @param <R> the protocol's pending request, which is compared by identity
  */

@@ -22,8 +22,8 @@ final class LogText {
     static final int CHARACTERS_MAX = 1_000;
 
     /**
-     * A client's digest identities divide {@link #CHARACTERS_MAX} among themselves, but none is truncated to fewer
-     * characters than this.
+     * The minimum length to which a digest identity is truncated. Normally, each of a client's digest identities gets
+     * an equal share of {@link #CHARACTERS_MAX}.
      */
     private static final int DIGEST_CHARACTERS_MIN = 32;
 
@@ -117,7 +117,7 @@ final class LogText {
         };
     }
 
-    /** Escapes every control character by its number, including those that JSON has a short escape for. */
+    /** Writes every control character as a hexadecimal escape, even if JSON has a short escape for it. */
     private static final class ControlEscapes extends CharacterEscapes {
         private static final long serialVersionUID = 1L;
 

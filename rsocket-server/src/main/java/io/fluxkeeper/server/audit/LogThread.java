@@ -20,12 +20,15 @@ import org.slf4j.LoggerFactory;
 public final class LogThread implements WorkerThread.Work {
     private static final Logger LOG = LoggerFactory.getLogger(LogThread.class);
 
-    /** At this backlog, clients get back-pressure. If the disk hangs, new lines beyond this backlog are dropped. */
+    /**
+     * The backlog size at which clients get back-pressure. While the disk hangs, new lines are dropped once the backlog
+     * exceeds this size.
+     */
     static final long BACKLOG_BYTES = MemoryBudgets.ofThisJvm().auditBacklog();
 
     /**
-     * Back-pressure cannot slow down some lines, such as those for expired sessions. Such lines are dropped when the
-     * backlog exceeds this size.
+     * The backlog size above which lines are dropped even if the disk is working. This limit applies only to lines that
+     * back-pressure cannot slow down, such as those for expired sessions.
      */
     private static final long BACKLOG_BYTES_MAX = 4 * BACKLOG_BYTES;
 
@@ -56,13 +59,14 @@ public final class LogThread implements WorkerThread.Work {
 
     private volatile long lineStartNanos = IDLE;
 
-    /** This field and the next are confined to the log thread. */
+    /** The number of dropped lines that have been reported. Confined to the log thread. */
     private long reportedDrops;
 
+    /** When dropped lines were last reported. Confined to the log thread. */
     private long reportedAtNanos = System.nanoTime() - REPORT_INTERVAL_NANOS;
 
     /**
-     * Creates a log thread, which starts with its first line.
+     * Creates a log thread. The thread starts when the first line is queued.
      *
      * @param whenDropped called on the log thread with the number of lines dropped since the last call
      */

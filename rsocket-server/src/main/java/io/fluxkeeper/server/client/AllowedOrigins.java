@@ -39,7 +39,7 @@ public final class AllowedOrigins {
     private static final int LOGGED_MAX = 16;
 
     private final Set<String> allowed;
-    /** Shared by event loops. */
+    /** The rejected origins that have already been logged. All event loops share this set. */
     private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
     /**

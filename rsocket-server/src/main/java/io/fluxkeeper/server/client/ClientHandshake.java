@@ -41,7 +41,10 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
     private boolean handshaking = true;
     private final InetAddress address;
     private final Admission.Ticket ticket;
-    /** Written on the event loop. Also read by the replica thread, when emitted watch items congest the connection. */
+    /**
+     * The established connection; null before the SETUP and after the close. The event loop writes this field. The
+     * replica thread reads it to report that watch items have congested the connection.
+     */
     private volatile @Nullable ClientConnection connection;
 
     private ClientHandshake(Channel channel, InetAddress address, ClientServices services) {
@@ -69,7 +72,7 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
         ChannelFuture unused = channel.close();
     }
 
-    /** Null if the channel was rejected. */
+    /** Returns the channel's handshake, or null if the channel was rejected. */
     static @Nullable ClientHandshake of(Channel channel) {
         return channel.attr(KEY).get();
     }
@@ -92,8 +95,8 @@ final class ClientHandshake implements UnsentBytes.Watermarks {
                 // cannot be lowered, because RSocket requires it to fit the largest frame, and responses need frames of
                 // that size.
                 .maxInboundPayloadSize(FrameGate.FRAME_BYTES_MAX)
-                // Let our handshake deadline fire first, because it logs the reason and also covers the WebSocket
-                // handshake.
+                // Make RSocket's timeout longer than this class's own deadline. That deadline should fire first,
+                // because it logs the reason and also covers the WebSocket handshake.
                 .maxTimeToFirstFrame(services.limits().setupTimeout().plusSeconds(1))
                 .asConnectionAcceptor()
                 .apply(monitored);

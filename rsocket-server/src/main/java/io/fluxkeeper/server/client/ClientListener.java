@@ -48,7 +48,7 @@ public final class ClientListener {
     private final LoopResources loops;
 
     /**
-     * Creates a listener with a separate watch budget.
+     * Creates a listener that has its own memory budget for watches.
      *
      * @param meters for the metrics {@code fluxkeeper.client.*}
      * @param loops the event loops to run on; the caller must dispose of them after {@link Listening#stop}
@@ -58,9 +58,9 @@ public final class ClientListener {
     }
 
     /**
-     * Creates a listener with a shared watch budget.
+     * Creates a listener that shares its memory budget for watches with the replica.
      *
-     * @param watchBudget also used by the replica, which charges the watches of ZooKeeper clients to it
+     * @param watchBudget the shared budget; the replica counts the watches of ZooKeeper clients against it
      */
     public ClientListener(FrontServices front, WatchBudget watchBudget, PeerMeters meters, LoopResources loops) {
         this.services = new ClientServices(
@@ -192,7 +192,7 @@ public final class ClientListener {
             return (InetSocketAddress) tcp.address();
         }
 
-        /** Null if WebSocket is disabled. */
+        /** Returns the WebSocket address, or null if WebSocket is disabled. */
         public @Nullable InetSocketAddress webSocketAddress() {
             return webSocket == null ? null : (InetSocketAddress) webSocket.address();
         }
@@ -208,7 +208,7 @@ public final class ClientListener {
 
         /**
          * Stops accepting connections, and tells existing clients that the peer is stopping. Completes when all
-         * connections are closed. Clients that do not read the message in time are aborted.
+         * connections are closed. If a client does not read the message in time, its connection is aborted.
          */
         public Mono<Void> stop(String reason) {
             return stopAccepting().then(services.port().closeAll(reason));

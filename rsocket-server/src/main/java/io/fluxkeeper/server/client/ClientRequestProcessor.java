@@ -18,8 +18,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Processes a connection's requests, from single streams and from the pipeline. Submits them to the replica within the
- * limits, and tracks them until they are answered. Confined to the connection's event loop.
+ * Processes a connection's requests, whether they arrive on separate RSocket streams or on the pipeline. Checks each
+ * request against the limits, submits it to the replica, and tracks it until it is answered. Confined to the
+ * connection's event loop.
  */
 final class ClientRequestProcessor {
     private static final byte[] NO_PASSWORD = {};
@@ -35,8 +36,8 @@ final class ClientRequestProcessor {
     private int unanswered;
 
     /**
-     * The pending heartbeat that was not charged to the request budget, or null. One heartbeat at a time is free, so
-     * that a session does not expire just because other requests have filled the budget.
+     * The pending heartbeat that was not charged to the request budget, or null. One heartbeat at a time is exempt from
+     * the budget, so that a session does not expire just because other requests have filled the budget.
      */
     private @Nullable PendingRequest freeHeartbeat;
 
@@ -46,7 +47,7 @@ final class ClientRequestProcessor {
     /** Whether a user authentication is in progress. */
     private boolean authenticating;
 
-    /** The {@link ResponseSize} of the sent responses that have not been reported to the replica yet. */
+    /** The total {@link ResponseSize} of the responses sent since the last report to the replica. */
     private long sentBytes;
 
     /**
@@ -153,7 +154,8 @@ final class ClientRequestProcessor {
             }
             if (!connection.identities.authenticate(authenticate.scheme(), authenticate.proof())) {
                 return rejectCredential("authentication failed for the scheme " + authenticate.scheme()
-                        + "; the schemes are user and digest (NAME:PASSWORD) and super (this peer's operator token)");
+                        + "; use the scheme user or digest with NAME:PASSWORD,"
+                        + " or the scheme super with this peer's operator token");
             }
         }
         ServerReply.Refused unauthenticated = connection.checkRequiredAuthentication();
@@ -192,7 +194,12 @@ final class ClientRequestProcessor {
         return null;
     }
 
-    /** Authenticates asynchronously. Until it completes, other requests run with the client's previous identities. */
+    /**
+     * Starts authenticating a user. Until the authentication completes, other requests run with the client's previous
+     * identities.
+     *
+     * @return an error if another authentication is in progress, otherwise null
+     */
     private ServerReply.@Nullable Refused authenticateUser(
             PendingRequest pending, ClientRequest.Authenticate authenticate) {
         if (authenticating) {
@@ -215,7 +222,10 @@ final class ClientRequestProcessor {
         return null;
     }
 
-    /** Closes the connection after the error, to slow down the guessing of credentials. */
+    /**
+     * Returns a NO_AUTH error and schedules the connection to be closed. Closing slows down clients that guess
+     * credentials.
+     */
     private ServerReply.Refused rejectCredential(String why) {
         connection.channel.eventLoop().execute(() -> connection.close(why));
         return RequestRejectedException.reply(ErrorCode.NO_AUTH, why);

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state that the parts of a client connection share: the client's identities, the paths to the replica and to the
+ * The state that the parts of a client connection share: the client's identities, the queues to the replica and to the
  * client, and whether the connection is closing. Confined to the connection's event loop.
  *
  * <p>Some inputs, such as a watch's demand or cancellation, must reach the replica even when its mailbox is full. They
@@ -38,7 +38,7 @@ final class ConnectionServices {
     final Identities identities;
     final long sinceMillis = System.currentTimeMillis();
 
-    /** Null if there is no audit log. */
+    /** The client's audit trail; null if the audit log is disabled. */
     final @Nullable AuditTrail trail;
 
     final ClientServices listener;
@@ -86,8 +86,8 @@ final class ConnectionServices {
     }
 
     /**
-     * Returns an error, and schedules the connection's close, if the client does not meet {@code access.required}.
-     * Otherwise returns null.
+     * Checks that the client has authenticated as {@code access.required} demands, and returns null if it has.
+     * Otherwise returns an error and schedules the connection to be closed.
      */
     ServerReply.@Nullable Refused checkRequiredAuthentication() {
         if (listener.front().access().admits(identities.known())) {

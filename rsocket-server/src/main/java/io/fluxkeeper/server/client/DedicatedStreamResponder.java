@@ -82,7 +82,7 @@ final class DedicatedStreamResponder extends Flux<Payload> implements Subscripti
         return STREAM_BYTES;
     }
 
-    /** Each item is sent as a separate frame. */
+    /** Returns the overhead of a whole frame, because each item is sent as a separate frame. */
     @Override
     public int itemBytes() {
         return UnsentBytes.FRAME_OVERHEAD_BYTES;

@@ -17,7 +17,9 @@ final class FrameDecoder extends LengthFieldBasedFrameDecoder {
     FrameDecoder(PartialFrameBudget.FrameAccount unfinished) {
         super(FrameGate.FRAME_BYTES_MAX, 0, FrameLengthCodec.FRAME_LENGTH_SIZE, 0, 0);
         this.unfinished = unfinished;
-        setDiscardAfterReads(1); // or a run of large frames grows the buffer beyond the sizes that Netty pools
+        // Discard consumed bytes after every read. Otherwise consecutive large frames would make the buffer too large
+        // for Netty to pool.
+        setDiscardAfterReads(1);
     }
 
     @Override

@@ -32,10 +32,16 @@ final class FrameGate extends ForwardingConnection {
     private static final int POSITION_BYTES = 8;
     private static final int ERROR_CODE_BYTES = 4;
 
-    /** The allowance for the bytes of a channel frame other than its entries. */
+    /**
+     * The extra bytes that a request-channel frame may use for its header and metadata, in addition to its pipeline
+     * entries.
+     */
     private static final int CHANNEL_OVERHEAD_BYTES_MAX = 1024;
 
-    /** The size limit of a KEEPALIVE frame, whose data the server echoes. A timestamp or a trace id fits. */
+    /**
+     * The maximum size of a KEEPALIVE frame. It is small because the server echoes the frame's data, but it leaves room
+     * for a timestamp or a trace id.
+     */
     private static final int KEEPALIVE_BYTES_MAX = 256;
 
     /** Frame types indexed by their 6-bit wire value; null for undefined values. */
@@ -47,18 +53,17 @@ final class FrameGate extends ForwardingConnection {
     private boolean firstFrameSeen;
 
     /**
-     * The stream id of the request-channel that RSocket has opened, or 0. This field and the next two are confined to
-     * the event loop.
+     * The stream id of the request-channel that RSocket has opened, or 0 if there is none. Confined to the event loop.
      */
     private int channel;
 
     /**
      * The stream id of the last request-channel that this filter passed to RSocket. RSocket may not have opened that
-     * channel.
+     * channel. Confined to the event loop.
      */
     private int admittedChannel;
 
-    /** Whether the client has ended its side of the request-channel. */
+    /** Whether the client has ended its side of the request-channel. Confined to the event loop. */
     private boolean requestsEnded;
 
     FrameGate(DuplexConnection source, UnsentBytes unsent, ClientLimits limits, ClientPortMetrics metrics) {
@@ -68,7 +73,10 @@ final class FrameGate extends ForwardingConnection {
         this.metrics = metrics;
     }
 
-    /** The transport releases each frame after delivering it, whether or not the frame was admitted. */
+    /**
+     * Returns the incoming frames that pass the filter. Rejected frames need no release here, because the transport
+     * releases every frame after delivering it.
+     */
     @Override
     public Flux<ByteBuf> receive() {
         return source.receive().filter(this::admits);
@@ -121,7 +129,8 @@ final class FrameGate extends ForwardingConnection {
             case ERROR:
                 return fits(size, HEADER_BYTES + ERROR_CODE_BYTES, limits.requestBytesMax(), "ERROR")
                         && admitsError(streamId);
-            case PAYLOAD: // dropped unless on the open channel: it can only be part of a rejected request
+            case PAYLOAD:
+                // A PAYLOAD outside the open request-channel must belong to a rejected request, so it is dropped.
                 return isChannel(streamId) && !requestsEnded && admitsPayload(frame, typeAndFlags);
             case EXT:
                 return false; // extension frames may be ignored
@@ -144,7 +153,7 @@ final class FrameGate extends ForwardingConnection {
         return problem == null || refuse(streamId, ErrorCode.MALFORMED, "the request " + problem);
     }
 
-    /** Rejects a non-positive initial demand, for which RSocket would silently ignore the request. */
+    /** Rejects a request-stream whose initial demand is not positive. RSocket would silently ignore such a request. */
     private boolean admitsFirstDemand(ByteBuf frame, int streamId) {
         int requestN = frame.getInt(frame.readerIndex() + HEADER_BYTES);
         return requestN > 0
@@ -192,7 +201,10 @@ final class FrameGate extends ForwardingConnection {
                 : close("a PAYLOAD frame " + problem);
     }
 
-    /** Drops an ERROR that arrives after the client has ended its side of the channel, because RSocket would log it. */
+    /**
+     * Whether to pass an ERROR frame to RSocket. The frame is dropped if the client has already ended its side of the
+     * request-channel, because RSocket would only log the error.
+     */
     private boolean admitsError(int streamId) {
         boolean admitted = !(isChannel(streamId) && requestsEnded);
         requestsEnded |= isChannel(streamId);
@@ -207,7 +219,7 @@ final class FrameGate extends ForwardingConnection {
         return Math.max(limits.requestBytesMax(), PipelineFormat.PAYLOAD_BYTES_MAX + CHANNEL_OVERHEAD_BYTES_MAX);
     }
 
-    /** Called when RSocket has opened the last admitted channel. */
+    /** Called when RSocket has opened the request-channel that most recently passed this filter. */
     void channelOpen() {
         channel = admittedChannel;
     }

@@ -14,8 +14,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds data that the replica does not have, such as open connections and disk figures, to its responses about this
- * peer. Runs on event loops.
+ * Completes the replica's responses about this peer. Adds the data that the replica does not have, such as open
+ * connections and disk statistics. Runs on event loops.
  */
 final class HostReplyEnricher {
     /**
@@ -49,9 +49,9 @@ final class HostReplyEnricher {
     }
 
     /**
-     * Builds a page of all open connections, and adds each connection's sessions and watches from the replica's page.
-     * The replica's page has the same limit but skips connections without sessions or watches. It therefore reaches at
-     * least as far as this page, and no sessions or watches are missed.
+     * Builds a page of open connections, and copies each connection's sessions and watches from {@code known}, the
+     * replica's page. Both pages have the same start and limit, but the replica omits connections without sessions or
+     * watches. So {@code known} includes every connection on this page that has any.
      */
     private static ServerReply complete(
             ServerReply.Clients known, ClientRequest.ListClients page, ClientServices listener) {

@@ -3,7 +3,9 @@ package io.fluxkeeper.server.client;
 import io.netty.channel.EventLoop;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Holds one encoder per event loop, so that the loop's connections share its cache of the last encoded item. */
+/**
+ * Holds one encoder per event loop, so that the loop's connections share the encoder's cache of the last encoded item.
+ */
 final class LoopEncoders {
     private final ConcurrentHashMap<EventLoop, MessageEncoder> encoders = new ConcurrentHashMap<>();
 

@@ -21,8 +21,8 @@ final class MessageEncoder {
     private static final int BYTES_TYPICAL = 256;
 
     /**
-     * Larger items are not cached. They consist mostly of znode data, which the encoder only copies, so a cache would
-     * save little.
+     * The maximum size of a cached item. Larger items consist mostly of znode data, which the encoder only copies, so a
+     * cache would save little.
      */
     static final int CACHED_BYTES_MAX = 16 << 10;
 

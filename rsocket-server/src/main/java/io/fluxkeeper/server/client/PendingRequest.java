@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class PendingRequest implements ReplyHandle, Runnable {
     final RouteTable.RouteEntry route;
 
-    /** Null if {@link #invalid} is set. */
+    /** The decoded request; null if the request is a malformed write (see {@link #invalid}). */
     final @Nullable ClientRequest request;
 
     /** The request's total size on the wire. */
@@ -30,7 +30,7 @@ final class PendingRequest implements ReplyHandle, Runnable {
 
     final long startNanos;
 
-    /** Null if the request is not traced. */
+    /** The request's traceparent; null if the request is not traced. */
     final @Nullable String traceParent;
 
     private final ClientRequestProcessor processor;
@@ -38,7 +38,7 @@ final class PendingRequest implements ReplyHandle, Runnable {
     private final ResponseSink sink;
     private final int number;
 
-    /** Written by the replica thread before it hands this object to the event loop. */
+    /** The replica's reply. The replica thread sets this field before it hands this object to the event loop. */
     private @Nullable ServerReply reply;
 
     /**
@@ -106,8 +106,8 @@ final class PendingRequest implements ReplyHandle, Runnable {
     }
 
     /**
-     * Whether this is a write with a cxid, which the replica completes and answers even after its connection has
-     * closed.
+     * Whether this is a write with a cxid. The replica completes and answers such a write even after the client's
+     * connection has closed.
      */
     boolean isNumbered() {
         return invalid != null || request instanceof ClientRequest.WriteRequest write && write.stamp() != null;
@@ -196,7 +196,10 @@ final class PendingRequest implements ReplyHandle, Runnable {
         }
     }
 
-    /** Rejects an accepted request that will not reach the replica after all. Runs on the event loop. */
+    /**
+     * Rejects a request that failed asynchronously before it reached the replica, such as a failed authentication. Runs
+     * on the event loop.
+     */
     void refused(ServerReply.Refused refused) {
         processor.recordOutcome(this, refused);
         if (!sink.isCancelled()) {

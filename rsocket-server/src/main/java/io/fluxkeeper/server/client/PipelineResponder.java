@@ -43,7 +43,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
 
     private int unanswered;
 
-    /** Null until the first payload has selected the encoding. */
+    /** Decodes the pipeline's requests; null until the first payload has selected the encoding. */
     private @Nullable RSocketRequestReader pipelineReader;
 
     /** Whether a payload is being read. Reading ends with a flush, so no flush needs to be scheduled meanwhile. */
@@ -73,7 +73,10 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
         this.streams = new SharedStreamsResponder(connection.listener, reader, streams, this);
     }
 
-    /** RSocket subscribes once, immediately. The first payload arrives before this method returns. */
+    /**
+     * Starts reading the client's payloads. RSocket calls this method once, as soon as the channel opens. The first
+     * payload arrives before this method returns.
+     */
     @Override
     public void subscribe(CoreSubscriber<? super Payload> actual) {
         subscriber = actual;
@@ -111,7 +114,7 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
             // cancel() does the cleanup.
         }
 
-        /** The client sends no more requests. The channel ends after the last response. */
+        /** Called when the client has sent its last request. The channel ends after the last response. */
         @Override
         public void onComplete() {
             complete = true;
@@ -258,7 +261,10 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
         }
     }
 
-    /** Sends the buffer as two payloads, because the last response, at {@code start}, does not fit into the first. */
+    /**
+     * Sends an oversized buffer as two payloads. The second payload holds only the last response, which begins at
+     * {@code start}.
+     */
     private void splitAt(int start, ByteBuf out) {
         buffered = null;
         if (start > 0) {
@@ -290,7 +296,10 @@ final class PipelineResponder extends Flux<Payload> implements Subscription, Pen
         }
     }
 
-    /** An invalid payload ends the channel, because there is no way to tell which requests it contained. */
+    /**
+     * Ends the channel with an error after an invalid payload. The requests in such a payload cannot be identified, so
+     * they cannot be rejected individually.
+     */
     private void fail(ServerReply.Refused why) {
         CoreSubscriber<? super Payload> actual = subscriber;
         if (!closed && actual != null) {

@@ -65,8 +65,8 @@ final class RSocketRequestReader {
     }
 
     /**
-     * Decodes the route's request. Oversized stream requests were rejected earlier. An oversized write is rejected only
-     * here, so that the caller can still extract its cxid.
+     * Decodes a request for the route, and rejects it if it is too large. FrameGate rejects oversized stream requests
+     * earlier, but lets oversized writes through so that the caller can still extract their cxid.
      *
      * @param size the request's total size on the wire
      * @param data the request's data; fully consumed unless the request is too large

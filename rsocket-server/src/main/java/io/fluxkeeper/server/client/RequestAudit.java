@@ -93,7 +93,7 @@ final class RequestAudit extends ConnectionAudit<PendingRequest> {
         super.closed();
     }
 
-    /** The replica still answers writes that have a cxid, and drops all other requests. */
+    /** Returns true for a write with a cxid. The replica drops all other requests when their connection closes. */
     @Override
     protected boolean isAnsweredAfterClose(PendingRequest pending) {
         return pending.isNumbered();

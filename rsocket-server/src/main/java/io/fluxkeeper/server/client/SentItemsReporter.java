@@ -9,9 +9,8 @@ import java.util.function.LongConsumer;
 
 /**
  * Tells the replica how many bytes of a connection's watch items have been sent, so that the replica can produce more.
- * Items are not tracked one by one. Instead, this class compares the item bytes that it has not reported yet with the
- * connection's unsent bytes. If the item bytes are larger, at least the difference must have been sent. Confined to the
- * connection's event loop.
+ * Items are not tracked one by one. Instead, this class subtracts the connection's unsent bytes from the item bytes not
+ * yet reported. A positive result is a lower bound on the item bytes sent. Confined to the connection's event loop.
  */
 final class SentItemsReporter {
     /**
@@ -20,10 +19,13 @@ final class SentItemsReporter {
      */
     private static final int REPORT_BYTES_MIN = ItemSize.ALLOWANCE_BYTES / 2;
 
-    /** Netty does not signal the progress of a partly written frame, so a backlog is polled. */
+    /**
+     * The interval at which a connection with unsent items is checked for progress. Polling is needed because Netty
+     * does not signal progress within a partly written frame.
+     */
     private static final long POLL_MILLIS = 250;
 
-    /** A client that reads fewer bytes than this is not considered to be making progress. */
+    /** The minimum number of bytes that a client must read to count as making progress. */
     private static final int PROGRESS_BYTES_MIN = 32 << 10;
 
     private static final int STALLED_POLLS = 4;
@@ -33,7 +35,7 @@ final class SentItemsReporter {
     private final Outbox outbox;
     private final LongConsumer report;
 
-    /** The {@link ItemSize} of the items that have not been reported. */
+    /** The total {@link ItemSize} of the items that have not yet been reported to the replica as sent. */
     private long outstanding;
 
     /** Whether items may still be in the pipeline's buffer, where {@link UnsentBytes} does not see them. */
@@ -46,7 +48,8 @@ final class SentItemsReporter {
     /**
      * Creates the reporter of one connection.
      *
-     * @param report receives the item bytes that have been sent, or 0 if the client is reading but no credit is due yet
+     * @param report receives the number of item bytes that have been sent. A value of 0 means that the client is still
+     *     reading, but too few item bytes have been sent to report
      */
     SentItemsReporter(Channel channel, UnsentBytes unsent, Outbox outbox, LongConsumer report) {
         this.channel = channel;
@@ -55,7 +58,10 @@ final class SentItemsReporter {
         this.report = report;
     }
 
-    /** Runs a task that encodes or drops items of the given size. Call from an outbox task. */
+    /**
+     * Adds {@code bytes} to the unreported item bytes, and runs {@code send}, which encodes or drops those items. Call
+     * this from an outbox task.
+     */
     void track(long bytes, Runnable send) {
         outstanding += bytes;
         flushDue = isWaiting();
@@ -79,7 +85,7 @@ final class SentItemsReporter {
         }
     }
 
-    /** Whether enough item bytes are outstanding that a report to the replica will be due once they are sent. */
+    /** Whether the unreported items are large enough to need a report to the replica once they have been sent. */
     boolean isWaiting() {
         return outstanding >= REPORT_BYTES_MIN;
     }

@@ -49,7 +49,7 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
         this.pipeline = pipeline;
     }
 
-    /** Whether the entry, positioned at its tag, is a stream command. */
+    /** Whether the pipeline entry is a stream command. The entry's reader index must be at its tag. */
     static boolean isStreamEntry(ByteBuf entry) {
         int at = entry.readerIndex() + 1;
         return entry.readableBytes() > 2 && entry.getUnsignedShort(at) == FIRST_LETTERS;
@@ -163,7 +163,7 @@ final class SharedStreamsResponder implements WatchStream.Watcher {
         return 0;
     }
 
-    /** No overhead per item, because hundreds of items share a frame. */
+    /** Returns 0: hundreds of items share a frame, so the overhead per item is negligible. */
     @Override
     public int itemBytes() {
         return 0;

@@ -22,7 +22,10 @@ final class SingleReply extends Mono<Payload> implements Subscription, PendingRe
         this.connection = connection;
     }
 
-    /** RSocket subscribes once, immediately. */
+    /**
+     * Registers the subscriber and delivers any early rejection. RSocket calls this method once, right after it has
+     * passed in the request.
+     */
     @Override
     public void subscribe(CoreSubscriber<? super Payload> actual) {
         if (subscriber != null) {

@@ -22,15 +22,18 @@ import org.jspecify.annotations.Nullable;
  * {@link #FRAME_OVERHEAD_BYTES}, because a megabyte of small frames takes several megabytes of memory.
  */
 final class UnsentBytes extends ChannelDuplexHandler {
-    /** The approximate memory of the buffers and queue slots of a queued frame. */
+    /** The approximate memory that a queued frame uses in addition to its content, for buffers and queue slots. */
     static final int FRAME_OVERHEAD_BYTES = 1024;
 
     /** Callbacks for crossing the watermarks. */
     interface Watermarks {
-        /** Called on the event loop or on the replica thread. */
+        /**
+         * Called when the connection becomes congested or stops being congested. Runs on the event loop or on the
+         * replica thread.
+         */
         void congested(boolean congested);
 
-        /** Called on the event loop. */
+        /** Called on the event loop when the unsent bytes exceed the connection's hard limit. */
         void overflow(long unsentBytes);
     }
 
@@ -48,7 +51,7 @@ final class UnsentBytes extends ChannelDuplexHandler {
      */
     private volatile boolean congested;
 
-    /** Whether requests are rejected. Confined to the event loop. */
+    /** Whether the backlog is so large that new requests are rejected. Confined to the event loop. */
     private boolean full;
 
     /** Whether a marker written by {@link #watchForDrain} is pending. Confined to the event loop. */
@@ -57,7 +60,7 @@ final class UnsentBytes extends ChannelDuplexHandler {
     /** The total bytes passed on to Netty. Confined to the event loop. */
     private long written;
 
-    /** Null before the SETUP. */
+    /** Reports sent watch items to the replica; null before the SETUP. */
     private @Nullable SentItemsReporter items;
 
     /**
@@ -131,8 +134,8 @@ final class UnsentBytes extends ChannelDuplexHandler {
     }
 
     /**
-     * Netty's watermarks (32 and 64 KiB) are far below ours. So when Netty reports that the channel is writable again,
-     * a backlog that exceeded our watermarks may have cleared.
+     * Checks this class's watermarks again. Netty's watermarks (32 and 64 KiB) are much lower, so when the channel
+     * becomes writable again, the congestion may have ended too.
      */
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
@@ -181,7 +184,10 @@ final class UnsentBytes extends ChannelDuplexHandler {
         }
     }
 
-    /** Applies hysteresis: once above the watermark, the backlog must fall to half of it. */
+    /**
+     * Whether the backlog counts as above the watermark. Once the backlog has exceeded the watermark, the result stays
+     * true until the backlog falls to half the watermark (hysteresis).
+     */
     private static boolean isAbove(long unsent, int high, boolean was) {
         return unsent > (was ? high / 2 : high);
     }

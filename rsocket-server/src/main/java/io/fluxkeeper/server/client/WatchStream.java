@@ -23,7 +23,7 @@ final class WatchStream implements FrontStream, ReplicaInputQueue.Waiting {
     /** The approximate size of an item about a znode, excluding its path and data. */
     private static final long ZNODE_BYTES = 200;
 
-    /** The approximate size of any other item. */
+    /** The approximate size of a watch item that does not describe a znode. */
     private static final long ITEM_BYTES = 40;
 
     /**
@@ -32,7 +32,10 @@ final class WatchStream implements FrontStream, ReplicaInputQueue.Waiting {
      */
     private static final int WATCH_BYTES = 1_000;
 
-    /** The extra heap of a subtree watch: up to two trie nodes, and its table of depths. */
+    /**
+     * The additional heap size of a subtree watch. It covers up to two trie nodes and the table that groups watches by
+     * depth.
+     */
     private static final int SUBTREE_BYTES = 400;
 
     /** The destination of a stream's items. */
@@ -90,8 +93,8 @@ final class WatchStream implements FrontStream, ReplicaInputQueue.Waiting {
     }
 
     /**
-     * Starts this watch alone. Watches on a pipeline are started in groups by {@link WatchStreamProcessor#startAll}
-     * instead.
+     * Starts a watch that has its own RSocket stream. Watches on a pipeline are started in groups by
+     * {@link WatchStreamProcessor#startAll} instead.
      *
      * @return the error, or null on success
      */

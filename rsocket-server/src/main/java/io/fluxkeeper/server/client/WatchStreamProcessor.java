@@ -77,7 +77,10 @@ final class WatchStreamProcessor {
                 connection.number, watch.number(), watch.request, connection.identities.known(), true);
     }
 
-    /** Forwards a subscriber's demand. While the mailbox is full, demand is merged into one held input. */
+    /**
+     * Forwards a subscriber's demand to the replica. While the mailbox is full, the demand is added up, and the total
+     * is sent later as one input.
+     */
     void demand(WatchStream watch, long items) {
         if (connection.isClosing()
                 || watch.heldDemand == 0 && connection.offer(new ReplicaInput.Demanded(watch.number(), items))) {

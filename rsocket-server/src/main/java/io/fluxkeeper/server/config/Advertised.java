@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * The address advertised to clients, which may differ from the bind address.
  *
  * @param off whether no address is advertised
- * @param address null if {@code off} is set, or to advertise the peer's own address
+ * @param address the address to advertise. If it is null and {@code off} is false, the peer's own address is advertised
  */
 public record Advertised(boolean off, @Nullable HostPort address) {
     /** Advertises the peer's address from the ensemble configuration. */

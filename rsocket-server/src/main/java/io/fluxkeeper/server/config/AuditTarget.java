@@ -16,14 +16,19 @@ public record AuditTarget(boolean on, @Nullable Path file) {
             return new AuditTarget(text.equalsIgnoreCase("on"), null);
         }
         Path file = ConfigValues.path(text);
-        // A name without a directory is probably a mistyped "on" or "off". Logback would read % as a pattern.
+        // Reject a file name without a directory, which is probably a mistyped "on" or "off". Also reject %, which
+        // Logback would read as a pattern.
         if (file.getNameCount() < 2 || text.contains("%")) {
             throw new IllegalArgumentException();
         }
         return new AuditTarget(true, file);
     }
 
-    /** @param data the peer's data directory */
+    /**
+     * Returns the configured audit log file, or else the default file in the data directory.
+     *
+     * @param data the peer's data directory
+     */
     public Path in(Path data) {
         return file == null ? data.resolve(IN_DATA_DIRECTORY) : file;
     }

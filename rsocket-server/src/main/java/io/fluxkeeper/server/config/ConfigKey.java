@@ -24,7 +24,7 @@ import java.util.function.Function;
  *
  * @param name the key's path in the YAML file, separated by dots
  * @param defaultText the default value as text; empty if there is none
- * @param allowed describes the allowed values; follows "use " in error messages
+ * @param allowed describes the allowed values; error messages print this text after the word "use"
  */
 public record ConfigKey<T>(String name, String defaultText, String allowed, Function<String, T> parser) {
     private static final List<ConfigKey<?>> ALL = new ArrayList<>();
@@ -58,7 +58,10 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     public static final ConfigKey<Integer> ZOOKEEPER_SECURE_PORT = portOrOff("zookeeper.secureClientPort");
     public static final ConfigKey<String> ZOOKEEPER_SECURE_ADDRESS =
             key("zookeeper.secureClientPortAddress", "", HOST, ConfigValues::listenHost);
-    /** ZooKeeper clients up to version 3.8 offer only TLS 1.2 by default. */
+    /**
+     * The TLS versions enabled for ZooKeeper clients. The default includes TLS 1.2, because ZooKeeper clients up to
+     * version 3.8 offer only that version by default.
+     */
     public static final ConfigKey<List<String>> ZOOKEEPER_TLS_PROTOCOLS = key(
             "zookeeper.tlsProtocols",
             String.join(",", ConfigValues.TLS_PROTOCOLS),
@@ -75,7 +78,10 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
             "auto",
             "HOST:PORT with a port from 1 to 65535, auto for this peer's address," + " or off to advertise no address",
             Advertised::parse);
-    /** ZooKeeper's {@code jute.maxbuffer}, with its default. */
+    /**
+     * The maximum size of a ZooKeeper request. It corresponds to ZooKeeper's {@code jute.maxbuffer} and has the same
+     * default.
+     */
     public static final ConfigKey<Integer> ZOOKEEPER_REQUEST_BYTES_MAX =
             key("zookeeper.requestBytesMax", "1048575", "a size from 1KiB to 64MiB", text ->
                     (int) size(text, 1 << 10, FifoRequest.BYTES_MAX));
@@ -112,10 +118,11 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
             ConfigValues::requiredSchemes);
     public static final ConfigKey<Path> JAAS =
             key("access.jaas", "", "the path of a JAAS file that has a Server section", ConfigValues::path);
-    /** This key and {@link #REMOVE_REALM} have the same names as in ZooKeeper. */
+    /** Whether to strip the host from Kerberos principals. The key has the same name as in ZooKeeper. */
     public static final ConfigKey<Boolean> REMOVE_HOST =
             key("kerberos.removeHostFromPrincipal", "false", "true or false", ConfigValues::parseBoolean);
 
+    /** Whether to strip the default realm from Kerberos principals. The key has the same name as in ZooKeeper. */
     public static final ConfigKey<Boolean> REMOVE_REALM =
             key("kerberos.removeRealmFromPrincipal", "false", "true or false", ConfigValues::parseBoolean);
     public static final ConfigKey<Path> TLS_CERTIFICATE =
@@ -159,7 +166,10 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
             key("acceptLoss", "false", "true or false", ConfigValues::parseBoolean);
     public static final ConfigKey<SortedSet<PeerId>> FOUND =
             key("found", "", "comma-separated peer ids, without duplicates", ConfigValues::peerIds);
-    /** Applies to the standalone server only; an application that embeds a peer configures logging itself. */
+    /**
+     * The log format. It applies to the standalone server only; an application that embeds a peer configures logging
+     * itself.
+     */
     public static final ConfigKey<String> LOG_FORMAT = key("log.format", "text", "text or json", text -> {
         String format = text.toLowerCase(Locale.ROOT);
         if (!format.equals("text") && !format.equals("json")) {
@@ -228,7 +238,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     public static final ConfigKey<Long> WATCH_BYTES_MAX =
             key("limits.watchBytesMax", "auto", SIZE_OR_AUTO, ConfigKey::watchBytes);
 
-    /** Defaults to the data directory. */
+    /** The journal's directory. Defaults to the data directory. */
     public static final ConfigKey<Path> JOURNAL_DIRECTORY =
             key("journal.directory", "", "the path of a directory", ConfigValues::path);
 
@@ -244,8 +254,8 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     public static final ConfigKey<Duration> COMMIT_INTERVAL =
             key("store.commitInterval", "10s", TIME, ConfigValues::duration);
     /**
-     * Must be at least 10,000, because the replica submits several thousand changes to the store at once and a smaller
-     * queue would fill up immediately.
+     * The maximum number of changes queued for the store. It must be at least 10,000, because the replica submits
+     * several thousand changes at once and a smaller queue would fill up immediately.
      */
     public static final ConfigKey<Integer> CHANGES_MAX = key(
             "store.changesMax", "200000", "a whole number, 10000 or more", text -> ConfigValues.count(text, 10_000));
@@ -301,12 +311,15 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
         return new HostPort("any", ConfigValues.count(text, 0)).port();
     }
 
-    /** The upper bound ensures that the data of one request fits in one stream item. */
+    /** Parses the request size limit. The upper bound ensures that the data of one request fits in one stream item. */
     private static int requestBytes(String text) {
         return (int) size(text, 1 << 10, ApiCodec.DATA_BYTES_MAX);
     }
 
-    /** The upper bound keeps a base64-encoded reply below 4 MiB, the largest message that released clients accept. */
+    /**
+     * Parses the reply size limit. The upper bound keeps a base64-encoded reply below 4 MiB, the largest message that
+     * released clients accept.
+     */
     private static long replyBytes(String text) {
         return size(text, 64 << 10, 2 << 20);
     }

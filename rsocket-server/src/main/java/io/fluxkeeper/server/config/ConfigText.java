@@ -136,7 +136,7 @@ public final class ConfigText {
 
         /**
          * Converts a YAML node to the text that the equivalent flag would have. The ensemble may be a map or a list;
-         * ids, identities, origins and words may be lists.
+         * {@code access.super} and the keys in {@code LISTS} may be lists.
          *
          * @param typed true for the literal text with variables expanded; false for the value as older releases read it
          */

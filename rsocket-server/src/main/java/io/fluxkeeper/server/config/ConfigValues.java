@@ -25,7 +25,10 @@ import javax.net.ssl.SSLSocketFactory;
  * Parsers for configuration values. Each throws IllegalArgumentException for invalid input, often without a message.
  */
 final class ConfigValues {
-    /** One year: longer than any useful timeout, and far from overflowing a count of nanoseconds. */
+    /**
+     * The longest allowed duration, one year. It exceeds any useful timeout, and cannot overflow when converted to
+     * nanoseconds.
+     */
     private static final Duration DURATION_MAX = Duration.ofHours(8_760);
 
     private static final Pattern QUANTITY = Pattern.compile("(\\d{1,18}) ?([A-Za-z]*)");
@@ -37,8 +40,8 @@ final class ConfigValues {
     private static final Set<String> REQUIRABLE_SCHEMES = Set.of("user", "sasl", "x509");
 
     /**
-     * The schemes allowed in {@code access.super}. Clients cannot authenticate with any other scheme, so such an entry
-     * would never make a client an operator.
+     * The schemes allowed in {@code access.super}. Clients cannot authenticate with any other scheme, so an entry with
+     * another scheme would never make a client an operator.
      */
     private static final Set<String> OPERATOR_SCHEMES = Set.of("digest", "sasl", "user", "x509");
 
@@ -77,7 +80,10 @@ final class ConfigValues {
         return ids;
     }
 
-    /** Expands a leading {@code ~}, because a shell does not expand it in {@code --data=~/fk} or in a file. */
+    /**
+     * Parses a path and expands a leading {@code ~} to the home directory. The shell does not do this in
+     * {@code --data=~/fk} or in a configuration file.
+     */
     static Path path(String text) {
         require(!text.isBlank());
         return text.equals("~") || text.startsWith("~/")
@@ -207,7 +213,7 @@ final class ConfigValues {
         return text;
     }
 
-    /** Without a port, an IPv6 address needs no brackets. */
+    /** Parses a host that is given without a port. Brackets around an IPv6 address are optional. */
     static String listenHost(String text) {
         String host = text.startsWith("[") ? host(text) : text;
         require(host.matches("[\\w.-]+|(\\p{XDigit}*:){2,7}[\\p{XDigit}.]*(%[\\w.-]+)?"));
@@ -222,7 +228,7 @@ final class ConfigValues {
         return host;
     }
 
-    /** Rejects a leading plus sign, which {@code parseInt} would accept. */
+    /** Parses an integer. Unlike {@code parseInt}, rejects a leading plus sign. */
     private static int number(String text) {
         require(!text.startsWith("+"));
         return Integer.parseInt(text);

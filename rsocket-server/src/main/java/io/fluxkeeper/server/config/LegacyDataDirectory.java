@@ -7,9 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds a data directory that an older release created under an unintended name. Those releases used YAML's typing, so
- * {@code data: 1.10} meant the directory {@code 1.1}, and they did not expand {@code $HOME/fk}. Ignoring such a
- * directory would start the peer with no data.
+ * Finds a data directory that an older release created under an unintended name. Those releases let YAML convert values
+ * to numbers and booleans, so {@code data: 1.10} meant the directory {@code 1.1}, and they did not expand
+ * {@code $HOME/fk}. Ignoring such a directory would start the peer with no data.
  */
 final class LegacyDataDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(LegacyDataDirectory.class);
@@ -25,7 +25,7 @@ final class LegacyDataDirectory {
     }
 
     /**
-     * Returns the configured directory {@code configured}, unless it is missing and the legacy directory exists.
+     * Returns the legacy directory if it exists and {@code configured} does not. Otherwise returns {@code configured}.
      *
      * @param legacyName the directory name as older releases read it
      */

@@ -4,7 +4,8 @@ package io.fluxkeeper.server.config;
  * The unparsed value of a key.
  *
  * @param text the literal text, with variables expanded
- * @param legacyText the value as older releases read it: with YAML's numbers and booleans, and without variables
+ * @param legacyText the value as older releases read it: YAML has converted numbers and booleans, and variables are not
+ *     expanded
  * @param where the file and line, as a prefix for error messages; empty for a flag
  */
 record RawConfigValue(String text, String legacyText, String where) {
@@ -13,8 +14,8 @@ record RawConfigValue(String text, String legacyText, String where) {
     }
 
     /**
-     * Parses the literal text. If the text is invalid, parses the value that YAML's own typing gives, so that numbers
-     * such as {@code 1_000} and {@code 0x10} are accepted.
+     * Parses the literal text. If the text is invalid, parses the value as YAML interprets it, so that numbers such as
+     * {@code 1_000} and {@code 0x10} are accepted.
      */
     <T> T as(ConfigKey<T> key) {
         try {

@@ -99,7 +99,7 @@ public record ServerConfig(
             throw new ConfigException(
                     "id: \"" + id + "\" is not allowed; use one of the ensemble's peer ids, " + ensemble.keySet());
         }
-        requireFounders(id, ensemble, found);
+        requireBootstrapQuorum(id, ensemble, found);
         requireDistinctAddresses(ensemble);
     }
 
@@ -289,7 +289,10 @@ public record ServerConfig(
         return ReplicaConfig.Bounds.answerShare(direct == 0 ? heap : Math.min(heap, direct)); // 0 = heap size
     }
 
-    /** Zero means no timeout; any other duration is at least one tick. */
+    /**
+     * Converts the timeout for stalled subscribers to ticks. Zero means no timeout; any other duration becomes at least
+     * one tick.
+     */
     private static int stallTicks(Duration time, EnsembleTiming timing) {
         return time.isZero() ? 0 : timing.ticksOf(time);
     }
@@ -311,7 +314,8 @@ public record ServerConfig(
                         text.get(ConfigKey.SCRUB_INTERVAL), text.get(ConfigKey.SCRUB_BYTES_PER_SECOND)));
     }
 
-    private static void requireFounders(PeerId id, SortedMap<PeerId, PeerAddress> ensemble, SortedSet<PeerId> found) {
+    private static void requireBootstrapQuorum(
+            PeerId id, SortedMap<PeerId, PeerAddress> ensemble, SortedSet<PeerId> found) {
         Ensemble peers = new Ensemble(id, ensemble.keySet());
         if (!ensemble.keySet().containsAll(found) || !peers.quorum().isReachedBy(found)) {
             throw new ConfigException("found: \"" + found + "\" is not allowed; list at least "

@@ -34,7 +34,7 @@ public record TlsSettings(
                 new ZooKeeperTls(clients, null, ConfigValues.TLS_PROTOCOLS, List.of()));
     }
 
-    /** Returns null if TLS is off on all ports. */
+    /** Reads the TLS settings from the configuration. Returns null if TLS is off on all ports. */
     static @Nullable TlsSettings of(ConfigText text, String clientHost) {
         TlsUse clients = text.get(ConfigKey.TLS_CLIENTS);
         TlsUse peers = text.get(ConfigKey.TLS_PEERS);
@@ -64,7 +64,10 @@ public record TlsSettings(
                 text.find(ConfigKey.TLS_CA_PASSWORD).map(Password::parse).orElse(Password.NONE));
     }
 
-    /** A password is inherited only together with its file. */
+    /**
+     * Returns the TLS files for connections between peers. A file that is not configured for peers is taken from
+     * {@code common}. A password from {@code common} applies only if its file is taken from there too.
+     */
     private static TlsFiles peerFiles(ConfigText text, TlsFiles common) {
         Optional<Path> certificate = text.find(ConfigKey.TLS_PEER_CERTIFICATE);
         Optional<Path> ca = text.find(ConfigKey.TLS_PEER_CA);

@@ -6,10 +6,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Expands environment variables in a value, as Docker Compose and Spring do: {@code ${NAME}}, or
- * {@code ${NAME:default}} and {@code ${NAME:-default}} with a default for an unset or empty variable. {@code $NAME} is
- * expanded only at the start of a value or of a path segment. Any other dollar sign is literal, and {@code $${NAME}}
- * escapes a reference.
+ * Expands environment variables in a value, as Docker Compose and Spring do. {@code ${NAME}} is replaced by the
+ * variable's value. {@code ${NAME:default}} and {@code ${NAME:-default}} also give a default for an unset or empty
+ * variable. {@code $NAME} is expanded only at the start of a value or of a path segment. Any other dollar sign is
+ * literal, and {@code $${NAME}} escapes a reference.
  */
 final class Variables {
     private static final String NAME = "[A-Za-z_][A-Za-z0-9_]*";

@@ -29,8 +29,8 @@ public final class Admission {
     private static final int IDENTITY_OVERHEAD_BYTES = 64;
 
     /**
-     * The connection sizes above already include this many bytes for identities, which is enough for an ordinary
-     * client. Only identities beyond this size are charged separately.
+     * The bytes for identities that {@link #RSOCKET_CONNECTION_BYTES} and {@link #ZOOKEEPER_CONNECTION_BYTES} already
+     * include. This is enough for an ordinary client. Only the bytes beyond this size are charged separately.
      */
     private static final int INCLUDED_IDENTITY_BYTES = 512;
 

@@ -38,10 +38,16 @@ import org.slf4j.LoggerFactory;
 public final class Authenticator {
     private static final Logger LOG = LoggerFactory.getLogger(Authenticator.class);
 
-    /** Longer credentials are rejected unparsed, so that anonymous clients cannot make this peer hash large inputs. */
+    /**
+     * The maximum size of a credential. Longer credentials are rejected unparsed, so that anonymous clients cannot make
+     * this peer hash large inputs.
+     */
     private static final int CREDENTIAL_BYTES_MAX = 1_024;
 
-    /** The minimum duration of a rejection, so that timing does not reveal whether the account exists. */
+    /**
+     * The minimum time before a failed authentication is answered, so that the response time does not reveal whether
+     * the account exists.
+     */
     private static final long REFUSAL_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final int LOGGED_CHARS_MAX = 100;
@@ -72,7 +78,8 @@ public final class Authenticator {
      * Authenticates a connection. Call on its event loop, one attempt at a time.
      *
      * @param credentialBytes {@code NAME:PASSWORD} or {@code NAME:TOKEN}
-     * @param then called on the event loop with the error, or with null once the connection has the user's identity
+     * @param then called on the event loop when the attempt ends. It receives the error, or null if the user was
+     *     authenticated
      */
     public void authenticate(FrontConnection connection, byte[] credentialBytes, Consumer<@Nullable Refused> then) {
         authenticate(connection, credentialBytes, true, then);

@@ -25,25 +25,25 @@ public final class OverrunDetector {
 
     /**
      * The thread that is currently subscribing to the work, or null. Subscribing to non-blocking work returns
-     * immediately, so a thread that stays here is blocked by the work.
+     * immediately, so if this field stays set, the work is blocking that thread.
      */
-    private volatile @Nullable Thread inside;
+    private volatile @Nullable Thread subscribingThread;
 
     private OverrunDetector(String description) {
         this.description = description;
     }
 
     /**
-     * Wraps the work so that it is checked for blocking after cancellation.
+     * Wraps the work so that an error is logged if the work still blocks its thread after it was cancelled.
      *
-     * @param description describes what the work owns, for the log
+     * @param description names the lock, partition or claim in log messages
      */
     public static <T> Flux<T> monitor(String description, Supplier<? extends Publisher<? extends T>> work) {
         return Flux.defer(() -> {
             OverrunDetector overrun = new OverrunDetector(description);
-            Flux<T> begun =
+            Flux<T> monitored =
                     Flux.from(subscriber -> overrun.begin(Flux.defer(() -> Flux.<T>from(work.get())), subscriber));
-            return Mono.just(begun)
+            return Mono.just(monitored)
                     .hide() // allows cancellation before the work has called onSubscribe
                     .flatMapMany(each -> each)
                     .doOnCancel(() -> Mono.delay(GRACE).subscribe(late -> overrun.reportIfBlocked()));
@@ -51,16 +51,16 @@ public final class OverrunDetector {
     }
 
     private <T> void begin(Flux<T> work, Subscriber<? super T> subscriber) {
-        inside = Thread.currentThread();
+        subscribingThread = Thread.currentThread();
         try {
             work.subscribe(subscriber);
         } finally {
-            inside = null;
+            subscribingThread = null;
         }
     }
 
     private void reportIfBlocked() {
-        Thread blocked = inside;
+        Thread blocked = subscribingThread;
         if (blocked != null) {
             Throwable where = new IllegalStateException("stack trace of the blocked thread");
             where.setStackTrace(blocked.getStackTrace());

@@ -13,7 +13,10 @@ public final class RandomSource {
 
     private RandomSource() {}
 
-    /** Makes recipes on this thread use the seeded generator until the result is disposed. For simulations. */
+    /**
+     * Makes recipes on this thread use the seeded generator until the result is disposed. Only simulations use this
+     * method.
+     */
     public static Disposable use(RandomGenerator seeded) {
         SEEDED.set(seeded);
         return SEEDED::remove;

@@ -34,7 +34,10 @@ public final class RetryPolicy {
     /** A warning is logged only after this many consecutive retries. */
     private static final int QUIET_TRIES = 3;
 
-    /** A step fails once this many sessions in a row have expired under it, since the step may be the cause. */
+    /**
+     * The maximum number of session expiries during one step. The step is not retried after that, because the step
+     * itself may be causing the expiries.
+     */
     private static final int EXPIRIES_MAX = 100;
 
     private RetryPolicy() {}
@@ -69,7 +72,8 @@ public final class RetryPolicy {
      * expiry. Fails with {@link SessionExpiredException} if the client opens no further session, or after
      * {@link #EXPIRIES_MAX} expiries.
      *
-     * @param step must send its writes through the client that it is given, which is bound to the session
+     * @param step the action to run. It receives a client that is bound to the current session, and must send its
+     *     writes through that client
      */
     public static <T> Mono<T> acrossSessions(
             FluxkeeperClient client, Object what, BiFunction<FluxkeeperClient, SessionId, Mono<T>> step) {
@@ -87,7 +91,8 @@ public final class RetryPolicy {
                     .retryWhen(Retry.max(EXPIRIES_MAX - 1)
                             .filter(SessionExpiredException.class::isInstance)
                             .onRetryExhaustedThrow((spec, last) -> last.failure()))
-                    // The client has terminated, and any call reports why.
+                    // No session will follow, because the client has terminated. Make an arbitrary call, which fails
+                    // with the reason for the termination.
                     .switchIfEmpty(client.at("/").stat().then(Mono.empty()))
                     .flatMap(Mono::justOrEmpty);
         });

@@ -8,8 +8,9 @@ import reactor.core.publisher.Operators;
 import reactor.util.context.Context;
 
 /**
- * Runs tasks serially in submission order, on whichever submitting thread finds no task running. Protects state shared
- * between threads without holding a lock while subscribers are called.
+ * Runs tasks one at a time, in submission order. The executor has no thread of its own: if no task is running, the
+ * submitting thread runs the queued tasks. This protects shared state without holding a lock while subscribers are
+ * called.
  */
 public final class SerialExecutor {
     private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
@@ -25,7 +26,7 @@ public final class SerialExecutor {
         }
     }
 
-    /** An exception from one task must not prevent later tasks from running. */
+    /** Runs one task and catches its exception, so that later tasks still run. */
     private static void run(@Nullable Runnable task) {
         try {
             if (task != null) {

@@ -16,9 +16,10 @@ import reactor.core.publisher.Sinks;
 import reactor.util.context.ContextView;
 
 /**
- * Tracks the work under one lock, partition or claim until it has really stopped. Cancellation in Reactive Streams has
- * no acknowledgement, so work that outlives its subscription finds this scope in the Reactor context and takes a
- * {@link #hold}. The recipe releases once {@link #stopped} completes. Used once; thread-safe.
+ * Tracks the work under one lock, partition or claim until that work has really stopped. Reactive Streams does not
+ * acknowledge a cancellation, so work may still be running after it was cancelled. Such work looks up this scope in the
+ * Reactor context and calls {@link #hold}. The recipe releases the lock, partition or claim only once {@link #stopped}
+ * completes. An instance is thread-safe and cannot be reused.
  */
 public final class WorkScope {
     private static final Logger LOG = LoggerFactory.getLogger(WorkScope.class);
@@ -26,30 +27,39 @@ public final class WorkScope {
 
     private final String description;
     private final LeaseTimer lease;
-    /** The number of holds, including one for the subscription to the work; finally {@link #STOPPED}. */
+    /**
+     * The number of active holds, or {@link #STOPPED} once the work has stopped. The subscription to the work counts as
+     * one hold.
+     */
     private final AtomicInteger holds = new AtomicInteger();
 
     private final Sinks.Empty<Void> stopped = Sinks.empty();
 
-    /** @param description describes what the work owns, for the log */
+    /** @param description names the lock, partition or claim in log messages */
     public WorkScope(String description, LeaseTimer leaseTimer) {
         this.description = description;
-        // The safety margin is the time for cleaning up, so it does not apply here.
+        // Use the full lease, without the safety margin: the margin exists to give the work time to clean up.
         this.lease = new LeaseTimer(leaseTimer.client(), leaseTimer.session(), Duration.ZERO);
     }
 
-    /** The innermost scope around a subscriber; null outside a recipe. */
+    /** Returns the innermost scope in a subscriber's context, or null if the subscriber runs outside a recipe. */
     public static @Nullable WorkScope of(ContextView context) {
         return context.getOrDefault(WorkScope.class, null);
     }
 
-    /** Takes a {@link #hold} on the scope around a subscriber, if there is one. */
+    /**
+     * Calls {@link #hold} on the context's scope and returns the result. If the context has no scope, returns a
+     * disposable that does nothing.
+     */
     public static @Nullable Disposable holdIn(ContextView context) {
         WorkScope scope = of(context);
         return scope == null ? Disposables.single() : scope.hold();
     }
 
-    /** Delays the release until the result is disposed. Returns null if it is too late to start work. */
+    /**
+     * Keeps the recipe from releasing its lock, partition or claim until the result is disposed. Returns null if this
+     * scope has already stopped; the caller must not start its work then.
+     */
     public @Nullable Disposable hold() {
         return holds.updateAndGet(now -> now == STOPPED ? now : now + 1) == STOPPED
                 ? null
@@ -62,7 +72,7 @@ public final class WorkScope {
         }
     }
 
-    /** Completes when the work has stopped. Work that has not started yet never will. */
+    /** Completes when the work has stopped. If the work has not started yet, subscribing prevents it from starting. */
     public Mono<Void> stopped() {
         return Mono.defer(() -> {
             if (holds.compareAndSet(0, STOPPED)) {
@@ -73,10 +83,10 @@ public final class WorkScope {
     }
 
     /**
-     * Runs the work until {@code stop} completes or fails, and then cancels it. The terminal signal waits until the
+     * Runs the work, and cancels it when {@code stop} completes or fails. The returned stream terminates only after the
      * work has stopped or the lease has run out.
      *
-     * @param stop must signal when the session ends, if not earlier
+     * @param stop must complete or fail no later than the end of the session
      */
     public <T> Flux<T> run(Supplier<? extends Publisher<? extends T>> work, Mono<Void> stop) {
         Mono<T> settled =
@@ -86,7 +96,10 @@ public final class WorkScope {
                 .concatWith(settled);
     }
 
-    /** Cancels the work when the client begins to close. The recipe then ends as usual, with the session. */
+    /**
+     * Cancels the work when the client begins to close. The returned stream then stays open, so that the recipe ends in
+     * the usual way when the session ends.
+     */
     private <T> Flux<T> untilClosing(Flux<T> work) {
         return Flux.defer(() -> {
             Sinks.Empty<Void> closing = Sinks.empty();
@@ -96,17 +109,23 @@ public final class WorkScope {
         });
     }
 
-    /** Cancels the work at the signal, and continues with the signal's error or else with {@code then}. */
+    /**
+     * Cancels the work when {@code signal} terminates. If the signal fails, the result fails with the same error. If
+     * the signal completes, the result continues with {@code then}.
+     */
     private static <T> Flux<T> until(Flux<T> work, Mono<Void> signal, Mono<T> then) {
         AtomicReference<Mono<T>> ending = new AtomicReference<>(Mono.empty());
-        // takeUntilOther would pass an error on without cancelling the work.
+        // Turn the signal's error into a completion: takeUntilOther would forward it without cancelling the work.
         return work.takeUntilOther(signal.doOnSuccess(done -> ending.set(then))
                         .doOnError(failure -> ending.set(Mono.error(failure)))
                         .onErrorComplete())
                 .concatWith(Mono.defer(ending::get));
     }
 
-    /** Subscribes to the work in this scope, which in turn holds the scope of an enclosing recipe. */
+    /**
+     * Subscribes to the work in this scope. If this recipe runs inside another recipe, also takes a hold on the outer
+     * recipe's scope until this scope has stopped.
+     */
     private <T> Flux<T> track(Flux<T> work) {
         return Flux.deferContextual(context -> {
             Disposable outer = holdIn(context);
@@ -127,7 +146,7 @@ public final class WorkScope {
         stopped.asMono().subscribe(null, null, resource::dispose);
     }
 
-    /** Runs part of the work, and the cleanup once that part has stopped. */
+    /** Runs {@code work} in a nested scope, and runs {@code cleanup} once that work has stopped. */
     public <T> Flux<T> withCleanup(Flux<T> work, Mono<Void> cleanup) {
         return Flux.defer(() -> {
             Disposable hold = hold();
@@ -142,11 +161,14 @@ public final class WorkScope {
         });
     }
 
-    /** A live session renews its lease for ever, so a cleanup that hangs is also limited to one session timeout. */
+    /**
+     * Completes when a cleanup must be cancelled: when the lease runs out, or after one session timeout at the latest.
+     * The second limit is needed because a live session renews its lease indefinitely.
+     */
     private Mono<Void> cleanupDeadline() {
         return lease.awaitExpiry()
                 .timeout(lease.client().sessionTimeout(), Mono.empty())
                 .doOnSuccess(late ->
-                        LOG.warn("the cleanup for {} did not finish within the lease and is cancelled", description));
+                        LOG.warn("the cleanup for {} did not finish in time and was cancelled", description));
     }
 }

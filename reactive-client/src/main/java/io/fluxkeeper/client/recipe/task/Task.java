@@ -7,6 +7,7 @@ import io.fluxkeeper.client.recipe.lock.Fence;
  *
  * @param number the zero-based index of its input
  * @param failures the number of earlier failed attempts
- * @param fence for the task's own writes, which are rejected once another worker may own the task
+ * @param fence guards the task's own writes: a write through the fence is rejected once this worker may have lost the
+ *     task
  */
 public record Task<I>(int number, I input, int failures, Fence fence) {}

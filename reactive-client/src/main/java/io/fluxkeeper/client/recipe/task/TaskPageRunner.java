@@ -31,7 +31,7 @@ final class TaskPageRunner<I, R> {
      * If a task has been started this many times without finishing, it probably crashes its workers, and it is marked
      * as permanently failed.
      */
-    private static final int BEGUN_MAX = 20;
+    private static final int STARTS_MAX = 20;
 
     static final Json<PageState> STATES = Json.of(PageState.class);
 
@@ -64,8 +64,8 @@ final class TaskPageRunner<I, R> {
         this.work = work;
         this.holding = holding;
         this.inputs = inputs;
-        PageState there = STATES.read(stored.data());
-        this.state = there == null ? PageState.NEW : there;
+        PageState storedState = STATES.read(stored.data());
+        this.state = storedState == null ? PageState.NEW : storedState;
         this.version = stored.stat().version();
     }
 
@@ -92,7 +92,8 @@ final class TaskPageRunner<I, R> {
     }
 
     private Mono<Void> runTasks() {
-        holding.leaving().subscribe(null, null, () -> leaving = true); // always completes, at the latest on release
+        // This subscription needs no disposal: leaving() completes at the latest when the page is released.
+        holding.leaving().subscribe(null, null, () -> leaving = true);
         return record(state, multi -> multi)
                 .then(Mono.defer(this::attempt).repeat(() -> current != null).then());
     }
@@ -154,8 +155,8 @@ final class TaskPageRunner<I, R> {
 
     private PageState withoutPoison(PageState after) {
         PageState now = after;
-        for (Integer next = nextOf(now); next != null && now.begun(next) >= BEGUN_MAX; next = nextOf(now)) {
-            now = now.withPermanentFailure(next, "the task was started " + BEGUN_MAX + " times but never finished");
+        for (Integer next = nextOf(now); next != null && now.begun(next) >= STARTS_MAX; next = nextOf(now)) {
+            now = now.withPermanentFailure(next, "the task was started " + STARTS_MAX + " times but never finished");
         }
         return now;
     }

@@ -161,7 +161,7 @@ public final class Tasks<I, R> {
                 .onErrorComplete(LeaseLostException.class); // another worker takes over
     }
 
-    /** Streams the run's progress from submission until it finishes. A slow subscriber gets the latest. */
+    /** Streams the run's progress from submission until it finishes. A slow subscriber skips to the latest progress. */
     public Flux<Progress> progress(FluxkeeperClient client) {
         return whilePlanned(client, plan -> progress(client, plan)).takeUntil(Progress::isOver);
     }
