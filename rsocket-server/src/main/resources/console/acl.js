@@ -1,4 +1,4 @@
-// The ACL editor. A save is conditional on the ACL version that the edit began with.
+// The ACL editor. Saving succeeds only if the ACL's version has not changed since editing began.
 
 import { change, CONFLICT, ifUnchanged } from "./peer.js";
 import { $, button, createElement, escapeInvisible, reporting } from "./text.js";
@@ -66,7 +66,10 @@ function entry(text) {
   return item;
 }
 
-/** Quotes the identity, which may contain separators. An untouched one keeps the characters that are shown escaped. */
+/**
+ * Converts a form row to the text of an ACL entry. The identity is quoted, because it may contain separators. If the
+ * user did not edit the identity, its original text is used instead of the escaped text in the field.
+ */
 function textOf(item) {
   const field = item.firstChild;
   const identity = field.value === field.defaultValue ? field.dataset.original : field.value.trim();
@@ -82,6 +85,6 @@ async function save() {
     throw new Error("An ACL must have at least one entry.");
   }
   await change("PUT", "acl", { ...ifUnchanged(base), version: base.stat.aversion }, entries.join("\n")).catch(error => {
-    throw error.status === CONFLICT ? new Error("The ACL has changed meanwhile. Undo loads the current one.") : error;
+    throw error.status === CONFLICT ? new Error("The ACL has changed meanwhile. Click Undo to load the current ACL.") : error;
   });
 }

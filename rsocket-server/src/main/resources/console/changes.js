@@ -6,7 +6,8 @@ import { $, createElement } from "./text.js";
 const LOG_MAX = 500;
 const DRAW_MILLIS = 300;
 
-const pending = []; // drawn together, so that a burst of changes does not freeze the page
+// The changes not yet drawn. They are drawn in batches, so that a burst of changes does not freeze the page.
+const pending = [];
 
 export function start() {
   $("filter").addEventListener("input", filter);

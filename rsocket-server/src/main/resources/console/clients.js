@@ -1,4 +1,4 @@
-// The Clients view: this peer's connections, and the sessions and watches of a selected one.
+// The Clients view. It lists this peer's connections, and shows the sessions and watches of the selected connection.
 
 import { get, list } from "./peer.js";
 import { linkTo } from "./route.js";

@@ -60,7 +60,7 @@ async function navigate() {
     tab.setAttribute("aria-current", tab.dataset.view === view);
     $(tab.dataset.view).hidden = tab.dataset.view !== view;
   }
-  $("warning").hidden = view === "overview"; // which lists the warning among the problems
+  $("warning").hidden = view === "overview"; // the Overview already shows this warning in its list of problems
   $("poll-error").textContent = "";
   $("client").close();
   poll(view);

@@ -1,4 +1,4 @@
-// Judges the ensemble's health from the status of all peers and the metrics of this one.
+// Assesses the ensemble's health from the status of all peers and the metrics of the peer that served this page.
 
 import { counted, time } from "./units.js";
 
@@ -6,14 +6,14 @@ const LAG_MAX = 10_000;
 const TREE_SHARE_MAX = 0.8;
 const EXPIRY_WARNING_SECONDS = 14 * 86_400;
 
-/** Metrics that are zero on a healthy peer. */
+/** The warning to show when each of these metrics is above zero. */
 const FAULTS = {
   quotas_exceeded: "A soft quota is exceeded.",
   journal_damaged: "This peer's journal is damaged.",
   store_damaged: "This peer's state file is damaged.",
   values_damaged: "This peer is repairing damaged values.",
   values_lost: "Some values are lost on all reachable peers.",
-  states_differ_total: "The peers' states have differed.",
+  states_differ_total: "A consistency check found that the peers' states differ.",
 };
 
 export const roleOf = peer => (peer.failure ? "unreachable" : peer.serving ? peer.role.toLowerCase() : "not serving");
@@ -27,7 +27,7 @@ export function assess(peers, metric) {
   return { level, verdict, problems, summary: `${serving} of ${counted(peers.length, "peer")} serving` };
 }
 
-/** Reports a problem that several peers share only once. */
+/** Returns one line for each distinct problem, naming all peers that have it. */
 function peerProblems(peers) {
   const affected = new Map();
   for (const peer of peers) {

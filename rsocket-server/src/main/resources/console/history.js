@@ -1,4 +1,5 @@
-// The past values of the selected znode. They are loaded only while the section is open, since that scans the change log.
+// The past values of the selected znode. Loading them scans the change log, so they are loaded only while the History
+// section is open.
 
 import { get } from "./peer.js";
 import { $, createElement, escapeInvisible, reporting } from "./text.js";
@@ -18,7 +19,7 @@ export function start(restore) {
   $("older").addEventListener("click", load);
 }
 
-/** Selects a znode; mzxid is null if it does not exist. */
+/** Selects the znode whose history is shown. `mzxid` is null if the znode does not exist. */
 export function show(path, mzxid) {
   if (view?.path !== path || view.mzxid !== mzxid) {
     view = { path, mzxid };
@@ -27,7 +28,7 @@ export function show(path, mzxid) {
 }
 
 function reload() {
-  view &&= { ...view, next: null }; // a new object ends the load in progress
+  view &&= { ...view, next: null }; // replacing the view object makes a running load() stop
   $("revisions").replaceChildren();
   $("history-error").textContent = "";
   if (view && $("history").open) {
@@ -76,7 +77,7 @@ function revision(path, { zxid, type, stat, data }) {
   return item;
 }
 
-/** Reads the whole value that a transaction wrote, part by part. */
+/** Returns the complete value that transaction `zxid` wrote to the znode. A large value takes several requests. */
 export async function valueAt(path, zxid) {
   let value = null;
   let offset = 0;

@@ -4,10 +4,10 @@ import { get } from "./peer.js";
 import { $, createElement, escapeInvisible } from "./text.js";
 import { time } from "./units.js";
 
-/** The peer does not look for a queue among more children. */
+/** The peer does not look for lock holders under a znode that has more children than this. */
 const CHILDREN_MAX = 20_000;
 
-let requests = 0; // counted so that stale responses are ignored
+let requests = 0; // numbers the requests, so that responses to older ones can be ignored
 
 export async function show({ path, stat }) {
   const request = ++requests;

@@ -4,7 +4,7 @@ export const UNAUTHORIZED = 401;
 export const NOT_FOUND = 404;
 export const CONFLICT = 409;
 
-/** Longer than the peer's own timeouts. */
+/** The request timeout. It is longer than the peer's own timeouts, so that the peer's error arrives first. */
 const TIMEOUT_MILLIS = 35_000;
 
 let token = "";
@@ -46,7 +46,10 @@ export async function get(page, parameters = {}) {
   return (await send("GET", page, parameters)).json();
 }
 
-/** Reads pages until they have `wanted` items. Returns the first page with all items, and whether there are more. */
+/**
+ * Fetches a paginated list until it ends or has at least `wanted` items. Returns the first response, with all fetched
+ * items in `items`. Its `more` field says whether further items exist.
+ */
 export async function list(page, parameters, wanted) {
   const first = await get(page, parameters);
   const { items } = first;
@@ -59,14 +62,20 @@ export async function list(page, parameters, wanted) {
   return { ...first, more: after !== null };
 }
 
-/** The condition for writing a znode as it was read. It includes the czxid, since recreating restarts the versions. */
+/**
+ * Returns request parameters that make a write fail if the znode has changed since it was read. They include the czxid,
+ * because a deleted and recreated znode starts again at version 0.
+ */
 export const ifUnchanged = ({ path, stat }) => ({ path, version: stat.version, czxid: stat.czxid });
 
 export async function change(method, page, parameters, body) {
   return (await send(method, page, parameters, body)).json();
 }
 
-/** Reads the metrics, and returns a function that looks one up by name and label; NaN if it is missing. */
+/**
+ * Fetches the metrics, and returns a function that looks up a metric by name and label. That function returns NaN for a
+ * missing metric.
+ */
 export async function metrics() {
   const text = await (await send("GET", "metrics", {})).text();
   return (name, label = "") => Number(new RegExp(`^fluxkeeper_${name}\\{\\S*${label}\\S* (\\S+)`, "m").exec(text)?.[1]);

@@ -8,7 +8,7 @@ import { duration, number, size, time } from "./units.js";
 
 const COLUMNS = ["Peer", "Address", "Role", "Lag", "Disk free", "Disk write", "Znodes", "Sessions", "Clients", "Version"];
 
-/** A setting's name tells its unit; the first match applies. */
+/** Chooses a setting's unit from its name. The first matching pattern applies. */
 const UNITS = [
   [/Millis/, duration],
   [/Bytes/, size],

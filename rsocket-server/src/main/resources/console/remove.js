@@ -34,7 +34,10 @@ async function descendants(path) {
   return total;
 }
 
-/** Each request deletes a part. The confirmed number bounds the loop, since clients may keep creating znodes. */
+/**
+ * Deletes a subtree in batches, one per request. Clients may keep creating znodes, so the loop stops once it has
+ * deleted as many znodes as the user confirmed.
+ */
 async function removeSubtree(znode, confirmed) {
   let total = 0;
   const stopped = why => new Error(total === 0 ? why : `Stopped after deleting ${counted(total, "znode")}: ${why}`);
@@ -47,5 +50,5 @@ async function removeSubtree(znode, confirmed) {
       return;
     }
   }
-  throw stopped("more were created since they were counted.");
+  throw stopped("clients created more znodes after the subtree was counted.");
 }

@@ -1,4 +1,5 @@
-// The page's location: #/VIEW, or #/znodes/PATH for a znode. It survives signing in, so it can be shared as a link.
+// Routing by URL fragment: #/VIEW for a view, or #/znodes/PATH for a znode. Signing in preserves the fragment, so the
+// URL can be shared as a link.
 
 import { createElement } from "./text.js";
 
@@ -16,7 +17,7 @@ export function openZnode(path) {
   }
 }
 
-/** Corrects the location without adding an entry to the browser's history. */
+/** Sets the URL to the znode's path, without adding an entry to the browser's history. */
 export const stayAt = path => history.replaceState(null, "", locationOf(path));
 
 export function current() {

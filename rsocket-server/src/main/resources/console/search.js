@@ -12,7 +12,8 @@ export function start() {
 async function find() {
   const name = $("search-text").value;
   if (name.startsWith("/")) {
-    openZnode(name.replace(/(.)\/$/, "$1")); // also reaches the history of a deleted znode
+    // Open an absolute path directly. This also lets the user see the history of a deleted znode.
+    openZnode(name.replace(/(.)\/$/, "$1"));
   }
   show([], "Searching …");
   const { items, complete } = await get("find", { name });

@@ -7,7 +7,10 @@ export function fillTable(table, names, rows, whenEmpty) {
   update(table, rows.length === 0 ? [noteRow(names, whenEmpty)] : [head, ...rows]);
 }
 
-/** Each cell carries its column name, for the list layout. An array becomes one line per element. */
+/**
+ * Creates a table row. Each cell stores its column name, which is shown as a label on narrow screens. An array value is
+ * shown as one line per element.
+ */
 export const row = (names, cells) => createElement("tr", cells.map((value, index) =>
   createElement("td", Array.isArray(value) ? lines(value) : value ?? "–", { "data-label": names[index] })));
 

@@ -39,7 +39,10 @@ export function formatJson(json) {
   });
 }
 
-/** Fills a description list. An array becomes one entry per element, so a string cannot fake a second entry. */
+/**
+ * Fills a <dl> element. Each item of an array value gets its own <dd>, so that an untrusted string cannot pose as two
+ * items.
+ */
 export function describe(list, lines) {
   update(list, Object.entries(lines).flatMap(([name, value]) => [
     createElement("dt", name),
@@ -61,7 +64,10 @@ export function createElement(tag, content, attributes = {}) {
   return element;
 }
 
-/** The label must identify the action's target, because update() keeps a button that looks the same. */
+/**
+ * Creates a button. The label must name the target of the action. Otherwise, update() could keep an identical old
+ * button whose click handler acts on a different target.
+ */
 export function button(text, label, action) {
   const element = createElement("button", text, { type: "button", "aria-label": escapeInvisible(label) });
   element.addEventListener("click", action);
@@ -83,7 +89,7 @@ export function update(parent, children) {
   });
 }
 
-/** Returns an event listener that runs the action, and shows its failure in the element with that id. */
+/** Returns an event listener that runs the action, and shows any error message in the element with the given id. */
 export const reporting = (id, action) => async event => {
   event?.preventDefault();
   $(id).textContent = "";

@@ -1,5 +1,5 @@
-// The tree view. A change reloads its parent's listing after a short delay, so that a burst of changes costs only one
-// request.
+// The tree view. When a znode is created or deleted, its parent's children are reloaded after a short delay, so that a
+// burst of changes costs only one request.
 
 import { get, list, NOT_FOUND } from "./peer.js";
 import { childOf, openZnode, parentOf } from "./route.js";
@@ -27,7 +27,8 @@ export function reload() {
 export function changed(path, type) {
   const parent = branches.get(parentOf(path));
   if (parent && (type === "CREATED" || type === "DELETED")) {
-    renew(parent.open ? parent : branches.get(parentOf(parent.path))); // a closed parent shows only a count
+    // A collapsed parent shows only its child count, which comes from the grandparent's listing.
+    renew(parent.open ? parent : branches.get(parentOf(parent.path)));
   }
 }
 
@@ -129,7 +130,10 @@ async function read(branch) {
   }
 }
 
-/** Puts the child that leads to the selected znode first, if it is beyond the listed ones. */
+/**
+ * Keeps the selected znode visible in a partial list of children. If the child on the path to that znode is missing
+ * from `items`, this function inserts it at the front.
+ */
 async function addChosen(parent, items) {
   const prefix = childOf(parent, "");
   const name = chosen?.startsWith(prefix) && chosen.slice(prefix.length).split("/")[0];

@@ -1,4 +1,4 @@
-// The Users view: accounts, their tokens, and their use of this peer.
+// The Users view. It lists the users, their tokens, and each user's connections, watches and requests on this peer.
 
 import { change, list } from "./peer.js";
 import { actions, fillTable, row } from "./table.js";
@@ -57,7 +57,7 @@ async function setPassword(name) {
 }
 
 async function addToken(name) {
-  const program = await promptDialog(`Which program of ${name} gets the token? An existing token of that name is revoked.`, "Create token");
+  const program = await promptDialog(`Name the program that will use the new token of ${name}. Any existing token for that program will be revoked.`, "Create token");
   if (program !== null) {
     showToken(name, (await change("POST", pageOf(name), { program })).token);
     $("hide-token").focus();

@@ -3,7 +3,7 @@
 import { CONFLICT, get } from "./peer.js";
 import { createElement } from "./text.js";
 
-/** The most that the admin port accepts in a write. */
+/** The size of the largest value that can be written through the admin port. */
 export const WRITE_BYTES_MAX = 1 << 20;
 export const HEX_BYTES_MAX = 4096;
 
@@ -13,7 +13,10 @@ const DOWNLOAD_MILLIS = 60_000;
 
 export const bytesOf = data => Uint8Array.from(atob(data ?? ""), byte => byte.charCodeAt(0));
 
-/** Returns null for binary data. A value that is not whole may end within a character. */
+/**
+ * Decodes UTF-8 text, or returns null for binary data. If `whole` is false, the bytes are only the start of the value,
+ * and may end in the middle of a character.
+ */
 export function decode(bytes, whole) {
   try {
     return bytes.includes(0) ? null : new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes, { stream: !whole });
@@ -24,7 +27,10 @@ export function decode(bytes, whole) {
 
 export const preview = bytes => decode(bytes, false) ?? "(binary data)";
 
-/** Reads a znode and the first bytes of its value. A large value is taken from `known` if it is unchanged. */
+/**
+ * Reads a znode and up to `bytesMax` bytes of its value. `known` is the result of an earlier call, or null. Its bytes
+ * are reused if the value is large and has not changed.
+ */
 export async function load(path, known, bytesMax = WRITE_BYTES_MAX) {
   for (let attempt = 1; ; attempt++) {
     const znode = await get("znode", { path });

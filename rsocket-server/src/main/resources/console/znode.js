@@ -15,8 +15,8 @@ import { download, HEX_BYTES_MAX, hexDump, load, preview, WRITE_BYTES_MAX } from
 const RELOAD_DELAY_MILLIS = 300;
 
 let timer = null;
-let selectedPath = null; // the selected path
-let displayedPath = null; // the chosen path, once its znode has been shown
+let selectedPath = null; // the path that the user selected; its znode may still be loading
+let displayedPath = null; // equals selectedPath once that znode has been displayed; null until then
 let loaded = null; // the znode as last read, or null
 
 export function start() {
@@ -84,7 +84,7 @@ function empty(path, reason) {
   history.show(path, null);
 }
 
-/** Each segment links to its znode. */
+/** Shows the path as breadcrumbs, in which each segment links to its znode. */
 function showPath(path) {
   const names = path.split("/");
   update($("path"), path === "/" ? [linkTo(path)] : names.slice(1).map((name, index) =>
@@ -94,10 +94,13 @@ function showPath(path) {
 function undo() {
   $("error").textContent = "";
   fill(loaded);
-  scheduleReload(); // it may have changed during editing
+  scheduleReload(); // the znode may have changed while the user was editing
 }
 
-/** Reloads if the change affects the selected znode. Curator's semaphore keeps its queue two levels down. */
+/**
+ * Reloads the selected znode if it or one of its children has changed. While lock holders are shown, a changed
+ * grandchild also causes a reload, because Curator's semaphore keeps its queue at that depth.
+ */
 export function changed(path) {
   if (path === selectedPath || parentOf(path) === selectedPath || !$("line").hidden && parentOf(parentOf(path)) === selectedPath) {
     scheduleReload();
@@ -179,9 +182,9 @@ function fill(znode) {
 const showDetails = znode => [stat, acl, holders].forEach(section => section.show(znode));
 
 function hint(znode) {
-  const first = count => `Showing the first ${number(count)} of ${number(znode.stat.dataLength)} bytes; Download gets them all.`;
+  const first = count => `Showing the first ${number(count)} of ${number(znode.stat.dataLength)} bytes; use Download to get the whole value.`;
   if (znode.text === null) {
-    return "The value is binary; Upload replaces it. " + (znode.bytes.length > HEX_BYTES_MAX ? first(HEX_BYTES_MAX) : "");
+    return "The value is binary; use Upload to replace it. " + (znode.bytes.length > HEX_BYTES_MAX ? first(HEX_BYTES_MAX) : "");
   }
   if (!znode.whole) {
     return "The value is too large to edit here. " + first(znode.bytes.length);
@@ -202,7 +205,7 @@ function showJson(text) {
     const value = JSON.parse(text);
     json = typeof value === "object" && value !== null ? formatJson(text) : null;
   } catch (noJson) {
-    // not JSON: shown below as a JSON string if it has invisible characters
+    // The value is not JSON. If it has invisible characters, the next statement shows it as a JSON string.
   }
   json ??= text !== null && !isPlain(text) ? JSON.stringify(text) : null;
   $("json").hidden = json === null;

@@ -52,7 +52,7 @@ function showApplied(state) {
   const values = state.applied ? flat(state.applied).filter(([name]) => name !== "greeting") : [];
   $("values").replaceChildren(...values.map(([name, value]) => {
     const row = document.createElement("div");
-    row.append(made("dt", name), made("dd", value));
+    row.append(textElement("dt", name), textElement("dd", value));
     return row;
   }));
   $("failure").hidden = !state.failure;
@@ -93,12 +93,12 @@ function newRow(first) {
   let base = first; // the version that the user is editing
   const isEdited = () => input.value !== base.value;
 
-  function tell(words, good) {
+  function showMessage(words, good) {
     text(said, words);
     said.toggleAttribute("data-good", good);
   }
 
-  function take(entry) {
+  function loadEntry(entry) {
     base = entry;
     input.value = entry.value;
     buttons();
@@ -114,20 +114,20 @@ function newRow(first) {
       return;
     }
     save.disabled = true;
-    tell("Saving …", true);
+    showMessage("Saving …", true);
     const query = new URLSearchParams({ path: base.path, version: base.version });
-    const answer = await ask("PUT", "settings?" + query, input.value);
+    const answer = await request("PUT", "settings?" + query, input.value);
     if (answer.good) {
       base = JSON.parse(answer.words);
-      tell("Saved.", true);
+      showMessage("Saved.", true);
       if (!isEdited() && latest.changed > base.changed) {
-        take(latest);
+        loadEntry(latest);
       }
     } else if (latest.changed !== base.changed) {
-      tell(answer.words + " Now it is “" + latest.value + "”. Save again to replace that.", false);
+      showMessage(answer.words + " Now it is “" + latest.value + "”. Save again to replace that.", false);
       base = latest;
     } else {
-      tell(answer.words, false);
+      showMessage(answer.words, false);
     }
     buttons();
   }
@@ -135,8 +135,8 @@ function newRow(first) {
   text(part("label"), first.path);
   part("label").htmlFor = input.id = "entry-" + first.path;
   form.onsubmit = event => { event.preventDefault(); send(); };
-  form.onreset = event => { event.preventDefault(); tell("", true); take(latest); };
-  input.oninput = () => { tell("", true); buttons(); };
+  form.onreset = event => { event.preventDefault(); showMessage("", true); loadEntry(latest); };
+  input.oninput = () => { showMessage("", true); buttons(); };
   input.onkeydown = event => {
     if (event.key === "Enter" && !event.shiftKey) {
       event.preventDefault();
@@ -151,7 +151,7 @@ function newRow(first) {
       text(part(".version"), "version " + entry.version);
       input.readOnly = !entry.whole;
       if (!isEdited() && entry.changed >= base.changed) {
-        take(entry);
+        loadEntry(entry);
       }
       if (isNew) {
         flash(element);
@@ -159,7 +159,7 @@ function newRow(first) {
     },
   };
   rows.set(first.path, row);
-  take(first);
+  loadEntry(first);
   return row;
 }
 
@@ -181,11 +181,11 @@ function showList(list, items, view) {
 }
 
 async function changePeer(peer) {
-  const answer = await ask(peer.up ? "DELETE" : "PUT", "peers/" + peer.number);
+  const answer = await request(peer.up ? "DELETE" : "PUT", "peers/" + peer.number);
   text($("peers-said"), answer.good ? "" : answer.words);
 }
 
-async function ask(method, url, body) {
+async function request(method, url, body) {
   try {
     const answer = await fetch(url, { method, body, headers: { "Content-Type": "text/plain;charset=UTF-8" } });
     return { good: answer.ok, words: await answer.text() };
@@ -199,7 +199,7 @@ function news(old, now) {
   return [
     ...differences(old.entries, now.entries, entry => entry.path, entry => entry.changed,
       entry => entry.path + " is “" + entry.value + "”, version " + entry.version),
-    ...differences(old.members, now.members, member => member.name, () => "", member => member.name + " is there"),
+    ...differences(old.members, now.members, member => member.name, () => "", member => member.name + " has joined"),
     ...differences(old.peers, now.peers, peer => "peer " + peer.number, peer => peer.role,
       peer => "peer " + peer.number + " " + peer.role),
   ];
@@ -216,7 +216,7 @@ function differences(old, now, name, version, words) {
 
 function log(words) {
   const line = document.createElement("li");
-  line.append(made("time", new Date().toLocaleTimeString()), made("span", words));
+  line.append(textElement("time", new Date().toLocaleTimeString()), textElement("span", words));
   $("log").prepend(line);
   while ($("log").children.length > LOG_MAX) {
     $("log").lastElementChild.remove();
@@ -229,7 +229,7 @@ function flash(element) {
   element.classList.add("changed");
 }
 
-function made(tag, words) {
+function textElement(tag, words) {
   const element = document.createElement(tag);
   text(element, words);
   return element;

@@ -8,7 +8,10 @@ import org.springframework.core.env.Environment;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** Only the leader among the running instances greets, using the text currently stored in Fluxkeeper. */
+/**
+ * Prints a greeting every second, but only on the instance that is the leader. The greeting's text is stored in
+ * Fluxkeeper.
+ */
 @SpringBootApplication
 @EnableScheduling
 public class Greeter {

@@ -75,11 +75,11 @@ final class ClientProxy {
                 .port(peer.port())
                 .doOnConnected(this::opened)
                 .connect()
-                .flatMapMany(there -> {
-                    in.withConnection(here -> here.onDispose(there));
+                .flatMapMany(upstream -> {
+                    in.withConnection(downstream -> downstream.onDispose(upstream));
                     return Flux.merge(
-                            there.outbound().send(in.receive().retain(), each -> true),
-                            out.send(there.inbound().receive().retain(), each -> true));
+                            upstream.outbound().send(in.receive().retain(), each -> true),
+                            out.send(upstream.inbound().receive().retain(), each -> true));
                 });
     }
 

@@ -56,10 +56,10 @@ public final class FluxkeeperExtension
     /** The open clients, each with the test or class that created it. */
     private final Map<FluxkeeperClient, Owned> clients = new ConcurrentHashMap<>();
 
-    /** The innermost test or class running on this thread, or on the thread that started it. */
+    /** The innermost test or test class that is running on this thread. A new thread inherits its parent's value. */
     private static final InheritableThreadLocal<@Nullable Scope> CURRENT = new InheritableThreadLocal<>();
 
-    /** The number of classes and tests in progress; the ensemble runs while it is positive. */
+    /** The number of test classes and tests in progress. The ensemble stops when this number drops to zero. */
     private int scopes;
 
     /**
@@ -115,7 +115,10 @@ public final class FluxkeeperExtension
         leave(context);
     }
 
-    /** Synchronized, so that concurrent tests wait for the one that starts the ensemble. */
+    /**
+     * Prepares the ensemble for a test or test class. This method is synchronized, so that concurrent tests wait until
+     * the ensemble has started.
+     */
     private synchronized void enter(ExtensionContext context) {
         if (scopes == 0) {
             start();
@@ -130,9 +133,9 @@ public final class FluxkeeperExtension
         String id = context.getUniqueId();
         closeAll(owner -> owner != null && owner.id().equals(id));
         killers.values().removeIf(killer -> killer.id().equals(id));
-        Scope over = CURRENT.get();
-        if (over != null) {
-            CURRENT.set(over.outer());
+        Scope ended = CURRENT.get();
+        if (ended != null) {
+            CURRENT.set(ended.outer());
         }
         synchronized (this) {
             if (scopes > 0 && --scopes == 0) { // already 0 if the ensemble failed to start
@@ -143,14 +146,14 @@ public final class FluxkeeperExtension
     }
 
     private void closeAll(Predicate<@Nullable Scope> owners) {
-        List<FluxkeeperClient> over = clients.entrySet().stream()
+        List<FluxkeeperClient> toClose = clients.entrySet().stream()
                 .filter(client -> owners.test(client.getValue().owner()))
                 .map(Map.Entry::getKey)
                 .toList();
-        if (!over.isEmpty() && !hasMajority()) {
+        if (!toClose.isEmpty() && !hasMajority()) {
             restartKilled(); // without a quorum, closing each session would time out
         }
-        over.forEach(this::close);
+        toClose.forEach(this::close);
     }
 
     private void start() {
@@ -161,10 +164,10 @@ public final class FluxkeeperExtension
     }
 
     private void stop() {
-        EmbeddedEnsemble over = ensemble;
-        if (over != null) {
+        EmbeddedEnsemble toClose = ensemble;
+        if (toClose != null) {
             ensemble = null;
-            over.close().block(TIMEOUT);
+            toClose.close().block(TIMEOUT);
         }
     }
 

@@ -12,7 +12,7 @@ import reactor.core.publisher.Flux;
 /** Writes a znode every tenth of a second, and prints each version as a watcher sees it. */
 public final class Application {
     private static final int UPDATES = 50;
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private Application() {}
 
@@ -27,8 +27,8 @@ public final class Application {
 
     private static void run(FluxkeeperClient client) {
         ZnodeHandle greeting = client.at("/greeting");
-        Znode created = greeting.create("hello").block(PATIENCE);
-        System.out.println("read " + greeting.text().block(PATIENCE));
+        Znode created = greeting.create("hello").block(TIMEOUT);
+        System.out.println("read " + greeting.text().block(TIMEOUT));
 
         Flux.interval(Duration.ofMillis(100))
                 .take(UPDATES)
@@ -40,6 +40,6 @@ public final class Application {
                 .ofType(TreeEvent.Changed.class)
                 .take(UPDATES)
                 .doOnNext(change -> System.out.println("saw " + change.text()))
-                .blockLast(PATIENCE);
+                .blockLast(TIMEOUT);
     }
 }

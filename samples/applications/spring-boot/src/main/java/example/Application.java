@@ -10,7 +10,7 @@ import org.springframework.context.annotation.Bean;
 /** A web service with one client shared by all requests, and an embedded ensemble of three peers. */
 @SpringBootApplication
 public class Application {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     public static void main(String[] args) {
         SpringApplication.run(Application.class, args);
@@ -18,8 +18,8 @@ public class Application {
 
     @Bean(destroyMethod = "") // the peers stop when the process exits
     EmbeddedEnsemble ensemble() {
-        EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(3).block(PATIENCE);
-        ensemble.ready().block(PATIENCE);
+        EmbeddedEnsemble ensemble = EmbeddedEnsemble.start(3).block(TIMEOUT);
+        ensemble.ready().block(TIMEOUT);
         return ensemble;
     }
 
@@ -30,8 +30,8 @@ public class Application {
                 .addresses(addresses)
                 .lasting()
                 .connect()
-                .block(PATIENCE);
-        client.at(Greeting.PATH).create("").block(PATIENCE);
+                .block(TIMEOUT);
+        client.at(Greeting.PATH).create("").block(TIMEOUT);
         return client;
     }
 }

@@ -18,7 +18,10 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.publisher.Mono;
 
-/** Uses the starter's client next to the libraries with which it shares jars, and prints the result of each. */
+/**
+ * Checks that the starter's client works alongside WebClient and RSocket, which share dependencies with it. Prints the
+ * result of each check.
+ */
 @SpringBootApplication
 @RestController
 public class Application {

@@ -46,7 +46,7 @@ final class FourLetterWords {
         return words.text.toString();
     }
 
-    /** Returns a serving peer's response to {@code dirs}, the only word that needs the disk. */
+    /** Returns a serving peer's response to {@code dirs}, the only four-letter word that reads the disk. */
     static String directories(DirectorySizes sizes) {
         return "datadir_size: " + sizes.data() + "\nlogdir_size: " + sizes.journal() + "\n";
     }
@@ -99,7 +99,10 @@ final class FourLetterWords {
         line("serverId=" + status.peer());
     }
 
-    /** ZooKeeper also reports details of the machine and its user, which are deliberately not exposed here. */
+    /**
+     * Writes the response to {@code envi}, which contains only the version. Unlike ZooKeeper, this peer deliberately
+     * does not reveal details of the host or the operating system user.
+     */
     private void environment() {
         line("Environment:");
         line("zookeeper.version=" + ZooKeeperStats.version(status));

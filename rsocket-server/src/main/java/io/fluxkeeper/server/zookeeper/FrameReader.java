@@ -39,7 +39,7 @@ final class FrameReader extends ByteToMessageDecoder {
     private final Gate gate;
     private final PartialFrameBudget.FrameAccount unfinished;
     private @Nullable ChannelHandlerContext context;
-    private boolean begun;
+    private boolean firstFrameRead;
     private boolean reading;
 
     /** Whether a complete frame is waiting to be admitted. */
@@ -54,14 +54,16 @@ final class FrameReader extends ByteToMessageDecoder {
     /** Whether the client has closed its side and all input has been read. */
     private boolean inputShutdown;
 
-    /** The size last reported to {@link #unfinished}. */
-    private int held;
+    /** The buffer size in bytes that was last charged to the budget for partial frames. */
+    private int chargedBytes;
 
     FrameReader(int bytesMax, Gate gate, PartialFrameBudget.FrameAccount unfinished) {
         this.bytesMax = bytesMax;
         this.gate = gate;
         this.unfinished = unfinished;
-        setDiscardAfterReads(1); // or a run of large frames grows the buffer beyond the sizes that Netty pools
+        // Discard consumed bytes after every read. Otherwise, consecutive large frames would make the buffer too large
+        // for Netty's pool.
+        setDiscardAfterReads(1);
     }
 
     @Override
@@ -87,8 +89,8 @@ final class FrameReader extends ByteToMessageDecoder {
     }
 
     private void reportBuffered(int bytes) {
-        if (bytes != held) {
-            held = bytes;
+        if (bytes != chargedBytes) {
+            chargedBytes = bytes;
             unfinished.setBuffered(bytes);
         }
     }
@@ -125,14 +127,14 @@ final class FrameReader extends ByteToMessageDecoder {
             return;
         }
         int length = in.getInt(in.readerIndex());
-        if (!begun && isFourLetterWord(length)) {
+        if (!firstFrameRead && isFourLetterWord(length)) {
             out.add(in.readCharSequence(LENGTH_BYTES, StandardCharsets.US_ASCII).toString());
             in.skipBytes(in.readableBytes());
             return;
         }
         if (length < 0 || length > bytesMax) {
             in.skipBytes(in.readableBytes());
-            if (!begun && length >>> 24 == PortTls.HANDSHAKE) {
+            if (!firstFrameRead && length >>> 24 == PortTls.HANDSHAKE) {
                 throw new MalformedFrameException("the client uses TLS, but this port does not;"
                         + " connect to zookeeper.secureClientPort, or set tls.clients and zookeeper.clientPortTls");
             }
@@ -142,7 +144,7 @@ final class FrameReader extends ByteToMessageDecoder {
         if (in.readableBytes() - LENGTH_BYTES >= length) {
             frameWaiting = !gate.admits(in, in.readerIndex() + LENGTH_BYTES, length);
             if (!frameWaiting) {
-                begun = true;
+                firstFrameRead = true;
                 in.skipBytes(LENGTH_BYTES);
                 out.add(in.readRetainedSlice(length));
                 unfinished.finished();

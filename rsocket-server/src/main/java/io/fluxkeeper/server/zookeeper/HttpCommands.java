@@ -126,7 +126,7 @@ public final class HttpCommands {
         return json;
     }
 
-    /** Adds no fields on a standalone server, as in ZooKeeper. */
+    /** Adds the fields of the {@code leader} command. As in ZooKeeper, a standalone server adds none. */
     private void leader(Map<String, @Nullable Object> answer, ServerReply.Status status) {
         PeerId leader = status.leader();
         if (!services.settings().standalone()) {

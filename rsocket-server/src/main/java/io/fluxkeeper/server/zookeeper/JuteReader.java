@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Reads ZooKeeper's Jute encoding. Every length is checked against the rest of the frame before memory is allocated.
  */
 final class JuteReader {
-    /** The size of the smallest element: an empty string, which is only its length. */
+    /** The smallest encoded size of a list element. An empty string takes only its four-byte length prefix. */
     private static final int ELEMENT_BYTES_MIN = 4;
 
     private final ByteBuf frame;
@@ -40,7 +40,7 @@ final class JuteReader {
         return frame.readLong();
     }
 
-    /** Returns null if the encoded length is -1. */
+    /** Reads a length-prefixed byte array. Returns null if the encoded length is -1. */
     byte @Nullable [] readBytes() {
         int length = readInt();
         if (length == -1) {
@@ -48,14 +48,14 @@ final class JuteReader {
         }
         if (length < 0 || length > remaining()) {
             throw new MalformedFrameException(
-                    "a field of " + length + " bytes exceeds the " + remaining() + " left in the frame");
+                    "a field of " + length + " bytes exceeds the " + remaining() + " bytes left in the frame");
         }
         byte[] bytes = new byte[length];
         frame.readBytes(bytes);
         return bytes;
     }
 
-    /** Returns "" for a null string. */
+    /** Reads a length-prefixed UTF-8 string. A null string is returned as an empty string. */
     String readString() {
         byte[] bytes = readBytes();
         return bytes == null ? "" : new String(bytes, StandardCharsets.UTF_8);

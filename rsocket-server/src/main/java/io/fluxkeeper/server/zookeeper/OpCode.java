@@ -33,7 +33,7 @@ final class OpCode {
     static final int WHO_AM_I = 107;
     static final int CLOSE = -11;
 
-    /** Whether ZooKeeper defines this opcode. The body of any other request cannot be parsed. */
+    /** Whether ZooKeeper defines this opcode. The body of a request with an unknown opcode cannot be parsed. */
     static boolean isKnown(int operation) {
         return operation == CLOSE
                 || operation >= CREATE && operation <= MULTI_READ && operation != 10 && operation != 20

@@ -35,7 +35,7 @@ final class OpRoutes {
         return route == null ? RequestTimers.ZOOKEEPER_ONLY : Routes.ALL.indexOf(route);
     }
 
-    /** Null if the operation has no equivalent route. */
+    /** Returns the native API route that is equivalent to the opcode, or null if there is none. */
     static Routes.@Nullable Route<?, ?> of(int operation) {
         return switch (operation) {
             case OpCode.CREATE, OpCode.CREATE_2, OpCode.CREATE_CONTAINER, OpCode.CREATE_TTL -> Routes.ZNODE_CREATE;

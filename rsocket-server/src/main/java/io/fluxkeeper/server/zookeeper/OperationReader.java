@@ -119,7 +119,7 @@ final class OperationReader {
         }
     }
 
-    /** Returns null for an invalid ACL entry. */
+    /** Reads one ACL entry. Returns null if the entry is invalid. */
     private static @Nullable Acl acl(JuteReader in) {
         int permissions = in.readInt();
         String scheme = in.readString();

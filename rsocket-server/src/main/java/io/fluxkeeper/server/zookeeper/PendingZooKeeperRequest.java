@@ -15,7 +15,7 @@ import java.util.List;
  * @param operations the opcodes of a multi's results, in order; empty for other requests
  * @param paths the paths of a write multi's operations; empty for other requests
  * @param failedOperation the index of the multi operation that was rejected during decoding, or -1
- * @param baseCost from {@link RequestCost#base}
+ * @param baseCost the request's base memory cost, as computed by {@link RequestCost#base}
  */
 record PendingZooKeeperRequest(
         ZooKeeperConnection connection,

@@ -22,10 +22,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session of a client that has not yet authenticated as {@code access.required} demands. Such sessions exist
- * because ZooKeeper's protocol opens the session before the client can authenticate. If the connection ends while the
- * client is still unauthenticated, this peer closes the session. Used on the connection's event loop, except where
- * noted.
+ * The session of a client that must authenticate because of {@code access.required}, but has not done so yet.
+ * ZooKeeper's protocol opens the session before the client can authenticate. If the connection ends while the client is
+ * still unauthenticated, this peer closes the session. Methods must be called on the connection's event loop, unless
+ * they are marked as thread-safe.
  */
 final class ProvisionalSession {
     private static final long ADMISSION_RETRY_MILLIS = 50;
@@ -54,8 +54,8 @@ final class ProvisionalSession {
     private boolean resolved;
 
     /**
-     * The pending action that tells the replica that the connection has closed. If the session is still being opened,
-     * the action waits for the replica's reply, because this object needs the session id to close the session.
+     * A deferred task that notifies the replica of the closed connection. If the session is still being opened, the
+     * task waits for the replica's reply, because that reply contains the id needed to close the session.
      */
     private @Nullable Runnable heldDisconnect;
 
@@ -194,7 +194,7 @@ final class ProvisionalSession {
         });
     }
 
-    /** Releases the provisional slot, because the session is gone or its client has authenticated. */
+    /** Stops counting this session as provisional, because it has ended or its client has authenticated. */
     private void resolve() {
         resolved = true;
         all.remove(this);
@@ -210,17 +210,17 @@ final class ProvisionalSession {
         }
     }
 
-    /** Thread-safe. */
+    /** Returns the client's IP address. Thread-safe. */
     InetAddress address() {
         return address;
     }
 
-    /** Thread-safe. */
+    /** Whether this session may be evicted now to make room for another client. Thread-safe. */
     boolean isEvictable() {
         return evictable && System.nanoTime() - activeNanos > GRACE_NANOS;
     }
 
-    /** Thread-safe. */
+    /** Closes the client's connection if the session is still provisional. Thread-safe. */
     void evict() {
         evictable = false;
         loop.execute(() -> {

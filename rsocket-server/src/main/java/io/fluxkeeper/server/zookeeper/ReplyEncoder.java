@@ -31,7 +31,10 @@ final class ReplyEncoder {
 
     private static final int PASSWORD_BYTES = 16;
 
-    /** {@code Code.RuntimeInconsistency}: the result of each operation after the one that failed. */
+    /**
+     * ZooKeeper's {@code Code.RuntimeInconsistency}. In a failed multi, every operation after the failed one has this
+     * result.
+     */
     private static final int NOT_TRIED = -2;
 
     private static final int NO_WATCHER = -121;
@@ -44,7 +47,10 @@ final class ReplyEncoder {
      */
     private static final int AUTHENTICATION_REQUIRED = -124;
 
-    /** Asked for each frame, because a channel changes its allocator while it has a long backlog. */
+    /**
+     * Supplies the channel's current allocator. The allocator is not cached, because the channel switches to a
+     * different one while it has a large backlog.
+     */
     private final Supplier<ByteBufAllocator> allocator;
 
     ReplyEncoder(Supplier<ByteBufAllocator> allocator) {

@@ -21,10 +21,10 @@ import java.time.Duration;
  * in an {@link EventQueue}.
  */
 final class ResponseWriter {
-    /** The limit on unread small responses. Above it, no more requests are read from the client. */
+    /** The maximum total bytes of unsent small responses. Above this limit, the connection stops reading requests. */
     private static final int SMALL_BYTES_MAX = 64 << 10;
 
-    /** How long a client has to read its last responses. */
+    /** How long a closing connection stays open so that the client can read its remaining responses. */
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
 
     private final long connection;
@@ -40,7 +40,7 @@ final class ResponseWriter {
      * The unsent bytes of large responses. They do not count towards {@link #SMALL_BYTES_MAX}, because the replica's
      * response budget already limits them.
      */
-    private long countedElsewhere;
+    private long largeResponseBytes;
 
     private final EventQueue events;
 
@@ -69,7 +69,7 @@ final class ResponseWriter {
     /** Whether the client has so many unread responses that its requests must be paused. */
     boolean isCongested() {
         return (!channel.isWritable() || !events.isEmpty())
-                && pending() + events.responseBytes() - countedElsewhere > SMALL_BYTES_MAX;
+                && pending() + events.responseBytes() - largeResponseBytes > SMALL_BYTES_MAX;
     }
 
     private long pending() {
@@ -84,7 +84,7 @@ final class ResponseWriter {
             return;
         }
         int bytes = frame.readableBytes();
-        countedElsewhere += bytes;
+        largeResponseBytes += bytes;
         releaseWhenSent(write(frame), bytes, size);
     }
 
@@ -95,7 +95,7 @@ final class ResponseWriter {
 
     private void releaseWhenSent(ChannelFuture written, int bytes, long size) {
         ChannelFuture unused = written.addListener(sent -> {
-            countedElsewhere -= bytes;
+            largeResponseBytes -= bytes;
             services.front().mailbox().internal(new ReplicaInput.ResponsesSent(connection, size));
             whenDrained.run();
         });

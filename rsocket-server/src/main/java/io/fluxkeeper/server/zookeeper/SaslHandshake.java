@@ -30,7 +30,7 @@ final class SaslHandshake {
         this.exchange = exchange;
     }
 
-    /** Whether a token is awaiting its response. */
+    /** Whether the client has sent a SASL token that this peer has not answered yet. */
     boolean isBusy() {
         return busy;
     }
@@ -38,7 +38,7 @@ final class SaslHandshake {
     /**
      * Evaluates a token asynchronously.
      *
-     * @param completed receives whether the client may continue
+     * @param completed called with false if authentication has failed, and with true otherwise
      * @param rejected called instead if too many tokens are queued
      */
     void evaluate(byte @Nullable [] token, Consumer<Boolean> completed, Runnable rejected) {
@@ -62,7 +62,7 @@ final class SaslHandshake {
         return !step.refused() && (step.identity() == null || identities.add(step.identity()));
     }
 
-    /** Returns the response to the last token, and allows the next token. */
+    /** Returns and clears the response to the last SASL token. The connection may then read input again. */
     byte @Nullable [] pollResponse() {
         byte[] taken = answer;
         answer = null;

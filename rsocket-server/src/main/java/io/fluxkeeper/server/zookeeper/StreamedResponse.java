@@ -17,10 +17,13 @@ abstract class StreamedResponse {
 
     private static final int STEP_BYTES = 32 << 10;
 
-    /** The most snapshot elements, each about one page of work, that a step reads. */
+    /**
+     * The maximum number of names or partial counts that one step reads from the tree snapshot. Each costs about as
+     * much as reading one page of the tree.
+     */
     private static final int STEP_ELEMENTS = 512;
 
-    /** The xid, the zxid and the error code. */
+    /** The size of the response header, which holds the xid, the zxid and the error code. */
     private static final int HEADER_BYTES = 16;
 
     private static final int STAT_BYTES = 68;
@@ -75,7 +78,10 @@ abstract class StreamedResponse {
         }
     }
 
-    /** Scans the names twice, because the frame starts with its length. */
+    /**
+     * Streams a list of child names in two passes. The first computes the frame's length prefix, and the second writes
+     * the names.
+     */
     private static final class Listing extends StreamedResponse {
         private final Iterator<String> unmeasured;
         private final Iterator<String> unwritten;

@@ -54,7 +54,7 @@ final class TrafficStats {
         add(nanos, tookNanos);
     }
 
-    /** Not atomic: there must be only one writer at a time. */
+    /** Adds to a counter. The update is not atomic, so only one thread at a time may write the counter. */
     private static void add(AtomicLong counter, long more) {
         counter.lazySet(counter.getPlain() + more);
     }

@@ -16,10 +16,13 @@ import org.jspecify.annotations.Nullable;
 final class UnsentEvents {
     /** A connection with unread events. */
     interface Backlog {
-        /** The number that {@link #add} returned for the connection's oldest unsent events. Thread-safe. */
+        /**
+         * Returns the sequence number of this connection's oldest unsent events, as assigned by {@link #add}.
+         * Thread-safe.
+         */
         long oldest();
 
-        /** Closes the connection, which then removes all its events. Thread-safe. */
+        /** Closes the connection, which releases all of its unsent events. Thread-safe. */
         void evict();
     }
 
@@ -45,9 +48,10 @@ final class UnsentEvents {
     }
 
     /**
-     * Counts events that have to wait. The caller must call {@link #enforce} afterwards.
+     * Charges events that could not be sent immediately to the memory limit. The caller must call {@link #enforce}
+     * afterwards.
      *
-     * @return a number that grows with each call
+     * @return the sequence number of these events, which increases with each call
      */
     synchronized long add(Backlog backlog, EventBatch.Selection events) {
         backlogs.merge(backlog, 1, Integer::sum);
@@ -56,7 +60,7 @@ final class UnsentEvents {
         return ++lastNumber;
     }
 
-    /** Stops counting events that have been sent or dropped. */
+    /** Releases the memory charged for events that have been sent or dropped. */
     synchronized void remove(Backlog backlog, EventBatch.Selection events) {
         boolean last = batches.merge(events.batch(), -1, UnsentEvents::sumOrNone) == null;
         bytes -= events.heapBytes() + (last ? weightOf(events.batch()) : 0);

@@ -69,7 +69,10 @@ final class ZooKeeperAudit extends ConnectionAudit<PendingZooKeeperRequest> {
         }
     }
 
-    /** For a multi that was rejected during decoding, only the names and paths of its operations are known. */
+    /**
+     * Audits a multi. If the multi was rejected during decoding, only the names and paths of its operations are
+     * available for the log.
+     */
     private void multi(PendingZooKeeperRequest request, @Nullable SessionId session, ServerReply reply) {
         if (request.failedOperation() < 0 && request.request() instanceof FifoRequest.Write write) {
             if (!request.paths().isEmpty()) { // an empty multi changes nothing

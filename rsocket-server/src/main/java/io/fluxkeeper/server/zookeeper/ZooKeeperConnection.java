@@ -81,29 +81,32 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     private boolean connecting;
     private boolean connected;
     private boolean withReadOnly;
-    private boolean onEndOfInput;
+    private boolean inputEnded;
     private boolean closing;
     private boolean awaitsCapacity;
     private boolean retryScheduled;
     private long retryMillis = CAPACITY_RETRY_MILLIS;
     private boolean authenticating;
 
-    /** The {@link RequestCost#base} of the frame that is awaiting admission or has just been admitted. */
+    /** The base memory cost ({@link RequestCost#base}) of the current frame. */
     private int baseCost;
 
-    /** The total cost of the frame that is awaiting admission, or 0 until it is known. */
+    /** The bytes to charge to the request budget for the waiting frame, or 0 if not computed yet. */
     private long cost;
 
     /**
-     * The decoded form of the frame that has just been admitted, kept to avoid decoding the frame twice. Null unless
-     * computing the frame's cost required decoding it.
+     * The current frame's request, if it was already decoded to compute its memory cost; otherwise null. Keeping it
+     * avoids decoding the frame twice.
      */
     private @Nullable PendingZooKeeperRequest decoded;
 
-    /** The request that was rejected for lack of authentication. Nothing is read after it. */
+    /**
+     * The request that was rejected because the client had not authenticated, or null. Once this field is set, the
+     * connection reads no more requests.
+     */
     private @Nullable PendingZooKeeperRequest unauthenticatedRequest;
 
-    /** Null unless the connection has opened a session without meeting {@code access.required}. */
+    /** Tracks a session that was opened before the client satisfied {@code access.required}; otherwise null. */
     private @Nullable ProvisionalSession provisional;
 
     // Written by the event loop, and read by threads that list the connections.
@@ -201,7 +204,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         return sinceMillis;
     }
 
-    /** Null until the connection has a session. */
+    /** Returns this connection's session, or null if it has none yet. */
     ServerReply.@Nullable SessionOpened session() {
         return session;
     }
@@ -286,13 +289,14 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         }
     }
 
-    /** Evaluates a SASL token. Its response is still sent after those of earlier requests. */
+    /** Evaluates a SASL token asynchronously. The response is sent in request order, like any other response. */
     private void authenticateSasl(SaslHandshake handshake, PendingZooKeeperRequest pending, byte @Nullable [] token) {
         beginAuthentication();
         handshake.evaluate(
                 token,
                 accepted -> {
-                    if (channel.isActive()) { // otherwise the replica has already been told of the close
+                    // Send nothing if the channel has closed: the replica has already been notified of the disconnect.
+                    if (channel.isActive()) {
                         sendToReplica(pending, accepted ? new FifoRequest.Pass() : pending.request());
                     }
                 },
@@ -312,14 +316,17 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         submit(pending, new FifoRequest.Refuse(ErrorCode.NO_AUTH, ""));
     }
 
-    /** Pauses reading during authentication, so that later requests run as the authenticated user. */
+    /**
+     * Verifies a user's credential asynchronously. Reading is paused meanwhile, so that later requests run as the
+     * authenticated user.
+     */
     private void authenticateUser(PendingZooKeeperRequest pending, byte[] credential) {
         beginAuthentication();
         authenticating = true;
         services.front().users().authenticate(this, credential, why -> {
             authenticating = false;
             if (!channel.isActive()) {
-                return; // the replica has already been told of the close
+                return; // the replica has already been notified of the disconnect
             }
             if (why == null || why.code() == ErrorCode.NO_AUTH) {
                 sendToReplica(pending, why == null ? new FifoRequest.Pass() : pending.request());
@@ -351,7 +358,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
 
     private void answerFourLetterWord(String word, ServerReply.Overview overview) {
         if (word.equals("dirs") && overview.status().serving()) {
-            closing = true; // a half-close must not end the connection while the directories are measured
+            // Keep the connection open while the directory sizes are computed, even if the client half-closes it.
+            closing = true;
             services.directorySizes()
                     .map(FourLetterWords::directories)
                     .subscribe(answer -> channel.eventLoop().execute(() -> out.writeAndClose(answer)));
@@ -396,8 +404,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     }
 
     /**
-     * Whether another frame may be read. False under back-pressure, and while a session or an authentication is
-     * pending.
+     * Whether another frame may be read. Returns false under back-pressure, while the session is being opened, and
+     * while credentials are being checked.
      */
     private boolean mayRead() {
         return !closing
@@ -493,13 +501,13 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
 
     @Override
     public void onEndOfInput() {
-        onEndOfInput = true;
+        inputEnded = true;
         closeIfDone();
     }
 
-    /** A client that half-closes the connection gets all of its responses before we close our side. */
+    /** Closes the connection once the client has half-closed it and all of its requests have been answered. */
     private void closeIfDone() {
-        if (onEndOfInput && unanswered == 0 && !closing) {
+        if (inputEnded && unanswered == 0 && !closing) {
             closing = true;
             out.close();
         }
@@ -510,7 +518,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
     void answered(PendingZooKeeperRequest pending, ServerReply reply, Zxid applied) {
         setUnanswered(unanswered - 1);
         budget.release(pending.cost(), false);
-        awaitsCapacity = false; // this response has freed budget
+        awaitsCapacity = false; // the memory just released may be enough for the next request
         if (reply instanceof ServerReply.Overview overview) {
             answerFourLetterWord(pending.path(), overview);
             return;
@@ -577,7 +585,7 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
         if (sasl == null) {
             services.warn("the client at " + channel.remoteAddress()
                     + " was rejected: it tried SASL authentication, but this peer has no access.jaas;"
-                    + " configure that, or run the client without a Client section in its JAAS configuration, or"
+                    + " set access.jaas, or run the client without a Client section in its JAAS configuration, or"
                     + " with -Dzookeeper.sasl.client=false");
         }
         out.answer(writer.notAuthenticated(applied), new ServerReply.Synced(applied));
@@ -591,7 +599,8 @@ final class ZooKeeperConnection extends SimpleChannelInboundHandler<Object>
             out.answer(writer.connected(opened, withReadOnly), reply);
         } else if (reply instanceof ServerReply.Refused refused && refused.code() != ErrorCode.SESSION_EXPIRED) {
             services.warn("disconnected a ZooKeeper client, which will retry: " + refused.message());
-            close(refused.message()); // send no reply: clients read any connect error as "session expired"
+            // Close without a reply, because ZooKeeper clients treat every connect error as "session expired".
+            close(refused.message());
         } else {
             out.answer(writer.notConnected(withReadOnly), reply);
             closing = true;

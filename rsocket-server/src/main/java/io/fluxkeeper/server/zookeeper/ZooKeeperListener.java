@@ -33,7 +33,7 @@ public final class ZooKeeperListener {
     private final ZooKeeperServices services;
     private final LoopResources loops;
 
-    /** The protocol cannot tell a client why it is rejected, so the reason is logged for the operator. */
+    /** Logs why connections are refused, because the ZooKeeper protocol cannot send the reason to the client. */
     private final ThrottledLog refusals = new ThrottledLog(LOG, Level.WARN);
 
     /**
@@ -59,7 +59,7 @@ public final class ZooKeeperListener {
      * Starts listening on one port. All ports of a listener share its limits and statistics.
      *
      * @param address port 0 picks a free port
-     * @param beginTls prepares each new connection
+     * @param beginTls sets up TLS on each new connection, if this port uses TLS
      */
     public Mono<DisposableServer> start(InetSocketAddress address, Consumer<Channel> beginTls) {
         return TcpServer.create()

@@ -29,10 +29,13 @@ final class ZooKeeperRequestReader {
     static final FifoRequest.Write SYNC = new FifoRequest.Write(
             List.of(new Operation.Check(new ZnodePath(ConfigZnode.PATH), Operation.ANY_VERSION)), true);
 
-    /** Indexed by ZooKeeper's {@code addWatch} mode. */
+    /** The watch kind for each of ZooKeeper's {@code addWatch} modes, indexed by mode. */
     private static final List<WatchKind> WATCHES = List.of(WatchKind.PERSISTENT, WatchKind.RECURSIVE);
 
-    /** Indexed by ZooKeeper's {@code removeWatches} watcher type, minus 1. */
+    /**
+     * The watch kinds that each watcher type of {@code checkWatches} and {@code removeWatches} selects. The index is
+     * the watcher type minus 1.
+     */
     private static final List<Set<WatchKind>> FOUND_WATCHES = List.of(
             Set.of(WatchKind.CHILDREN),
             Set.of(WatchKind.DATA),
@@ -104,7 +107,8 @@ final class ZooKeeperRequestReader {
             case OpCode.PING -> new FifoRequest.Heartbeat();
             case OpCode.CLOSE -> new FifoRequest.Close();
             case OpCode.AUTH -> auth(in);
-            case OpCode.SASL -> new FifoRequest.Refuse(ErrorCode.NO_AUTH, ""); // replaced if the token is accepted
+            // Reject by default. The connection overrides the rejection if it accepts the SASL token.
+            case OpCode.SASL -> new FifoRequest.Refuse(ErrorCode.NO_AUTH, "");
             case OpCode.WHO_AM_I -> new FifoRequest.Pass();
             case OpCode.SET_WATCHES, OpCode.SET_WATCHES_2 -> restore(in, operation == OpCode.SET_WATCHES_2);
             case OpCode.SYNC -> SYNC;
@@ -146,7 +150,8 @@ final class ZooKeeperRequestReader {
         byte[] credential = in.readBytes();
         if (Users.SCHEME.equals(scheme)) {
             userCredential = credential;
-            return new FifoRequest.Refuse(ErrorCode.NO_AUTH, ""); // replaced if the credential is valid
+            // Reject by default. The connection overrides the rejection if the credential proves valid.
+            return new FifoRequest.Refuse(ErrorCode.NO_AUTH, "");
         }
         return identities.authenticate(scheme, credential == null ? new byte[0] : credential)
                 ? new FifoRequest.Pass()
@@ -171,7 +176,10 @@ final class ZooKeeperRequestReader {
                 path, readRequest(operation, path), watch ? subject : null, operation == OpCode.EXISTS);
     }
 
-    /** An invalid path is reported as NO_NODE, since no znode can exist there. */
+    /**
+     * Builds the read request for an opcode and a path. An invalid path is rejected with NO_NODE, because no znode can
+     * exist there.
+     */
     private static ClientRequest.ReadRequest readRequest(int operation, String value) {
         ZnodePath path;
         try {
@@ -195,7 +203,10 @@ final class ZooKeeperRequestReader {
         return done ? null : kind;
     }
 
-    /** Decodes all operations even if one is invalid, because the response has a result for each. */
+    /**
+     * Decodes a multi. Decoding continues after an invalid operation, because the response must contain a result for
+     * every operation.
+     */
     private PendingZooKeeperRequest multi(int xid, JuteReader in, int baseCost) {
         List<Integer> kinds = new ArrayList<>();
         List<String> paths = new ArrayList<>();

@@ -10,7 +10,7 @@ import java.util.Map;
 final class ZooKeeperStats {
     private ZooKeeperStats() {}
 
-    /** Returns strings and numbers, in the order in which tools show them. */
+    /** Returns the statistics by name, in display order. Each value is a string or a number. */
     static Map<String, Object> of(ServerReply.Overview overview, ZooKeeperServices services) {
         ServerReply.Status status = overview.status();
         TrafficStats traffic = services.traffic();
@@ -52,7 +52,10 @@ final class ZooKeeperStats {
         return figures;
     }
 
-    /** Tools expect a version to contain only letters, digits, dots and hyphens. */
+    /**
+     * Returns the version to report to ZooKeeper tools. They expect only letters, digits, dots and hyphens, so other
+     * characters are replaced.
+     */
     static String version(ServerReply.Status status) {
         return "3.9.5-Fluxkeeper-" + status.version().replaceAll("[^A-Za-z0-9.]+", "-");
     }

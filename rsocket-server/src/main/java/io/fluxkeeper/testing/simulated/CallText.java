@@ -16,7 +16,11 @@ final class CallText {
 
     private CallText() {}
 
-    /** @param outcome a reply, a failure, or text */
+    /**
+     * Describes a call and its outcome.
+     *
+     * @param outcome the reply, the exception, or a string to show unchanged
+     */
     static String of(Routes.Route<?, ?> route, ClientRequest request, Object outcome) {
         return request(route, request) + " -> " + outcome(outcome);
     }

@@ -17,7 +17,7 @@ import reactor.core.publisher.Sinks;
 final class ChannelFrames extends ChannelInboundHandlerAdapter implements DuplexConnection {
     private final WireChannel channel;
 
-    /** Buffers frames only until RSocket subscribes, since its demand is unbounded. */
+    /** The received frames. They are buffered only until RSocket subscribes, because RSocket's demand is unbounded. */
     private final Sinks.Many<ByteBuf> received = Sinks.unsafe().many().unicast().onBackpressureBuffer();
 
     private final Sinks.Empty<Void> closed = Sinks.unsafe().empty();

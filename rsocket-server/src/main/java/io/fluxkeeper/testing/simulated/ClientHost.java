@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 import reactor.core.Disposable;
 import reactor.core.publisher.Mono;
 
-/** Provides the clients of one process with its event loop, the virtual clock, and simulated connections. */
+/** Provides the clients in one simulated process with an event loop, the virtual clock and simulated connections. */
 final class ClientHost extends SimulatedHost {
     /** The SYN retransmission interval. The client's {@code connectTimeout} ends the retries. */
     private static final Duration DIAL_AGAIN = Duration.ofSeconds(1);
@@ -50,7 +50,8 @@ final class ClientHost extends SimulatedHost {
     @Override
     public <R> Mono<R> recorded(Routes.Route<?, R> route, Supplier<ClientRequest> request, Mono<R> call) {
         return Mono.defer(() -> {
-            AtomicBoolean noted = new AtomicBoolean(); // a subscriber may cancel after the reply
+            // Record only the first outcome, because a subscriber may still cancel after it has received the reply.
+            AtomicBoolean noted = new AtomicBoolean();
             Consumer<Object> note = outcome -> {
                 if (noted.compareAndSet(false, true)) {
                     world.timeline()

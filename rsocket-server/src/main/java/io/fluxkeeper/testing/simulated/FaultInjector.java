@@ -8,7 +8,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** Injects random faults for a period. Faults may overlap, and all end by the end of the period. */
+/** Injects random faults for a given period. Faults may overlap, but none lasts beyond the period. */
 final class FaultInjector {
     /** The maximum time between two faults. */
     private static final long GAP_NANOS_MAX = Duration.ofSeconds(3).toNanos();
@@ -35,9 +35,9 @@ final class FaultInjector {
 
     /** Schedules the next fault, which in turn schedules the one after it. */
     void scheduleNext() {
-        long calm = random.nextLong(GAP_NANOS_MAX);
-        if (calm < nanosLeft()) {
-            world.timeline().after(calm, () -> {
+        long gapNanos = random.nextLong(GAP_NANOS_MAX);
+        if (gapNanos < nanosLeft()) {
+            world.timeline().after(gapNanos, () -> {
                 inject(anyOf(faults));
                 scheduleNext();
             });
@@ -94,9 +94,8 @@ final class FaultInjector {
             if (random.nextBoolean()) {
                 strike.run();
             } else {
-                world.network()
-                        .injectOnNextSend(
-                                process.loop(), strike); // a random instant would rarely hit a request in flight
+                // Wait until the process sends, because a fault at a random time rarely hits a request in flight.
+                world.network().injectOnNextSend(process.loop(), strike);
             }
         }
     }

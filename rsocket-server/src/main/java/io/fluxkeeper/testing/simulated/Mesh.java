@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The links between peers: one per pair of processes, redialled after it closes. */
+/** The links between simulated peers. Each pair of peers has one link, which is reconnected whenever it closes. */
 final class Mesh {
     private static final long REDIAL_NANOS_MAX = Duration.ofMillis(200).toNanos();
 
@@ -31,7 +31,7 @@ final class Mesh {
             return;
         }
         world.timeline().after(world.random().nextLong(REDIAL_NANOS_MAX), () -> {
-            if (canTalk(one, other)) {
+            if (canCommunicate(one, other)) {
                 new PeerConnection(++lastNumber, one, other).open();
             } else {
                 keepLinked(one, other);
@@ -39,7 +39,7 @@ final class Mesh {
         });
     }
 
-    private boolean canTalk(ReplicaHost one, ReplicaHost other) {
+    private boolean canCommunicate(ReplicaHost one, ReplicaHost other) {
         return one.process().isRunning()
                 && other.process().isRunning()
                 && world.network()
@@ -63,7 +63,7 @@ final class Mesh {
     /** Returns the peer at the other end of the link, or null if it is unreachable. */
     @Nullable ReplicaHost partner(ReplicaHost of, long number) {
         PeerConnection link = links.get(number);
-        return link != null && link.isHeard() ? link.endAt(of).partner : null;
+        return link != null && link.isReachable() ? link.endAt(of).partner : null;
     }
 
     private final class PeerConnection {
@@ -89,17 +89,17 @@ final class Mesh {
             return host == first.host ? first : second;
         }
 
-        boolean isHeard() {
-            return canTalk(first.host, second.host);
+        boolean isReachable() {
+            return canCommunicate(first.host, second.host);
         }
 
-        private void keepAlive(boolean heardBefore) {
-            boolean heard = isHeard();
-            if (!heard && !heardBefore) {
+        private void keepAlive(boolean wasReachable) {
+            boolean reachable = isReachable();
+            if (!reachable && !wasReachable) {
                 first.close();
                 second.close();
             } else if (links.containsKey(number)) {
-                world.timeline().after(KEEP_ALIVE_NANOS, () -> keepAlive(heard));
+                world.timeline().after(KEEP_ALIVE_NANOS, () -> keepAlive(reachable));
             }
         }
 

@@ -12,7 +12,9 @@ final class Network {
     private static final long LATENCY_NANOS_MIN = 100_000;
     private static final long LATENCY_NANOS_MAX = 5_000_000;
 
-    /** One message in {@code LATE_ONE_IN} is delayed by up to {@code LATE_TIMES} the usual latency. */
+    /**
+     * On average, one in this many messages is slow: its latency range is {@code LATE_TIMES} times as wide as usual.
+     */
     private static final int LATE_ONE_IN = 50;
 
     private static final int LATE_TIMES = 10;
@@ -58,7 +60,7 @@ final class Network {
     /**
      * Creates one direction of a connection.
      *
-     * @param ended runs at the receiver on close, after all delivered messages
+     * @param ended runs in the receiving process when the wire closes, after the last message has been delivered
      */
     Wire wire(VirtualLoop from, VirtualLoop to, Runnable ended) {
         Wire wire = new Wire(timeline, this, from, to, ended);

@@ -90,7 +90,8 @@ final class PeerDisk {
     }
 
     private AtomicBroadcast broadcast(RecoveredLog log, SplittableRandom random) {
-        long ensembleId = random.nextLong(1, Long.MAX_VALUE) | 1; // even ids mark restored ensembles
+        // The id must be odd, because even ids are reserved for restored ensembles.
+        long ensembleId = random.nextLong(1, Long.MAX_VALUE) | 1;
         if (consensus == Algorithm.MULTI_PAXOS) {
             PaxosLimits limits = PaxosLimits.DEFAULT.withHistory(HISTORY_ENTRIES, HISTORY_BYTES, PINNED_BYTES_MAX);
             return new MultiPaxos(

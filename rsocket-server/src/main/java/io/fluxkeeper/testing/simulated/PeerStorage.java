@@ -32,7 +32,9 @@ import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Does the work of a server's journal and store threads, in the virtual time of one process. */
+/**
+ * The storage of one simulated peer. It does the work of a real server's journal and store threads, in virtual time.
+ */
 final class PeerStorage implements StoragePort {
     private static final long SYNC_NANOS_MAX = Duration.ofMillis(4).toNanos();
 
@@ -122,9 +124,9 @@ final class PeerStorage implements StoragePort {
     }
 
     @Override
-    public void readChanges(ReplicaEffect.ReadChanges asked) {
+    public void readChanges(ReplicaEffect.ReadChanges request) {
         now(() -> mailbox.internal(
-                ReplicaInput.ChangesRead.of(store.read(StateTable.CHANGES, asked.fromKey(), asked.bytesMax()))));
+                ReplicaInput.ChangesRead.of(store.read(StateTable.CHANGES, request.fromKey(), request.bytesMax()))));
     }
 
     @Override
@@ -137,13 +139,13 @@ final class PeerStorage implements StoragePort {
     }
 
     @Override
-    public void readBlob(ReplicaEffect.ReadBlob asked) {
+    public void readBlob(ReplicaEffect.ReadBlob request) {
         now(() -> {
-            if (values.read(asked.name(), asked.into()) != BlobFiles.Found.WHOLE) {
-                throw new UnreadableBlobException(asked.name());
+            if (values.read(request.name(), request.into()) != BlobFiles.Found.WHOLE) {
+                throw new UnreadableBlobException(request.name());
             }
         });
-        mailbox.internal(new ReplicaInput.BlobsRead(asked.number()));
+        mailbox.internal(new ReplicaInput.BlobsRead(request.number()));
     }
 
     @Override
@@ -161,7 +163,7 @@ final class PeerStorage implements StoragePort {
         throw new IllegalStateException("The state differs from the quorum's at " + zxid);
     }
 
-    /** Not needed for correctness: a restarted peer learns the commit position from the leader. */
+    /** Does nothing. The commit position need not be stored, because a restarted peer learns it from the leader. */
     @Override
     public void committed(Zxid zxid) {}
 

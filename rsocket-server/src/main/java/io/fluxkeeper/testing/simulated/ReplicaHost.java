@@ -30,8 +30,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
-/** One process of a simulated peer: the real replica, loop, effect executor and client port, with
- * simulated links and files. */
+/**
+ * The process of one simulated peer. It runs the production replica, replica loop, effect executor and client port on a
+ * simulated network and disk.
+ */
 final class ReplicaHost implements PeerPort, ReplicaListener {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(PeerDisk.TICK_MILLIS);
 

@@ -147,7 +147,7 @@ public final class SimulatedEnsemble {
         return peers.ids();
     }
 
-    /** Waits for a leader and returns it. A partitioned leader counts until it steps down. */
+    /** Waits for a leader and returns its id. The result may be a partitioned leader that has not stepped down yet. */
     public PeerId leader() {
         return peers.awaitLeader().id();
     }
@@ -223,8 +223,9 @@ public final class SimulatedEnsemble {
     }
 
     /**
-     * Returns the last 200 faults, leader changes, session events and notes, and the last 500 reads and writes, with
-     * their times. They are also included in the failure message.
+     * Returns the run's recent history, with timestamps. It contains the last 200 events (faults, leader changes,
+     * session events and notes) and the last 500 reads and writes. A failed run includes this history in its error
+     * message.
      */
     public List<String> history() {
         return world.timeline().history();

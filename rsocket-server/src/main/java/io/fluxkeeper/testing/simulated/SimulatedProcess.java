@@ -18,7 +18,10 @@ import reactor.util.retry.Retry;
  * {@link #client} and {@link #expireSession} advance virtual time.
  */
 public final class SimulatedProcess {
-    /** Longer than a leader needs to detect that it has lost its quorum, or that a session has expired. */
+    /**
+     * Extra time to wait beyond the session timeout. It is enough for a leader to detect an expired session or the loss
+     * of its quorum.
+     */
     private static final Duration EXPIRY_MARGIN = Duration.ofSeconds(2);
 
     private final World world;
@@ -77,7 +80,9 @@ public final class SimulatedProcess {
         return Objects.requireNonNull(client);
     }
 
-    /** Whether the program has completed since its last start. Its client stays open. */
+    /**
+     * Whether the program has completed since it was last started. The client stays open after the program completes.
+     */
     public boolean isDone() {
         return done;
     }
@@ -116,7 +121,7 @@ public final class SimulatedProcess {
         world.network().reconnect(name());
     }
 
-    /** Resets the process's connections; messages in flight may be lost. It can reconnect immediately. */
+    /** Resets the process's connections. Messages in flight may be lost, but the process can reconnect immediately. */
     public void breakConnections() {
         world.timeline().note("the connections of " + name() + " break");
         world.network().reset(loop);
@@ -128,11 +133,11 @@ public final class SimulatedProcess {
             throw new IllegalStateException("the client of " + name() + " has no session");
         }
         world.runUntil("a session of " + name(), () -> session != null);
-        SessionId doomed = session;
+        SessionId oldSession = session;
         cutOff();
         runUnderOneLeader(sessionTimeout().plus(EXPIRY_MARGIN));
         reconnect();
-        world.runUntil("the next session of " + name(), () -> session != null && !session.equals(doomed));
+        world.runUntil("the next session of " + name(), () -> session != null && !session.equals(oldSession));
     }
 
     /** Waits until one leader has led for the whole duration, because each new leader resets all session timeouts. */

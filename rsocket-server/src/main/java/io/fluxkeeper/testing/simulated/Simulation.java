@@ -116,7 +116,7 @@ public final class Simulation {
         World world = World.of(seed);
         Timeline timeline = world.timeline();
         Peers peers = new Peers(world, peerCount, consensus);
-        Disposable standIns = Disposables.composite(
+        Disposable overrides = Disposables.composite(
                 VirtualSchedulers.use(timeline),
                 RandomSource.use(world.random().split()),
                 SimulatedHost.use(() -> new ClientHost(world, peers)));
@@ -129,7 +129,7 @@ public final class Simulation {
             return new Outcome(timeline, failure);
         } finally {
             timeline.end();
-            standIns.dispose();
+            overrides.dispose();
         }
     }
 

@@ -12,8 +12,9 @@ import reactor.core.Exceptions;
 import reactor.core.publisher.Hooks;
 
 /**
- * Fails a run for errors that would not reach the scenario: a failed assertion in a subscriber or an operator, and an
- * unchecked exception that no subscriber handles. Reactor's hooks are global, so other threads keep their behaviour.
+ * Fails a simulation run when Reactor would otherwise hide an error from the scenario. This covers failed assertions in
+ * subscribers and operators, and unchecked exceptions that no subscriber handles. Reactor's hooks are global, so these
+ * hooks preserve the usual behaviour on threads outside a simulation.
  */
 final class SwallowedErrors {
     private static final Logger LOG = LoggerFactory.getLogger(SwallowedErrors.class);
@@ -21,7 +22,7 @@ final class SwallowedErrors {
 
     private SwallowedErrors() {}
 
-    /** Installs the hooks until the result is disposed of. */
+    /** Installs Reactor's error hooks. Disposing of the returned object removes them. */
     static Disposable reportTo(ThreadLocal<Timeline> runs) {
         Consumer<Throwable> before = droppedErrorHook();
         Hooks.onOperatorError(KEY, (error, value) -> {
@@ -29,7 +30,7 @@ final class SwallowedErrors {
             if (run != null && error instanceof AssertionError) {
                 fail(run, error);
             }
-            // Reactor does this only while there is no hook.
+            // Attach the earlier error as suppressed. Reactor normally does that, but not when a hook is installed.
             if (value instanceof Throwable earlier && !earlier.equals(error)) {
                 error.addSuppressed(earlier);
             }
@@ -54,7 +55,10 @@ final class SwallowedErrors {
         };
     }
 
-    /** A call whose result is ignored may well fail during the injected faults. */
+    /**
+     * Whether an unhandled error indicates a bug. A {@code FluxkeeperException} does not, because injected faults are
+     * expected to make fire-and-forget calls fail.
+     */
     private static boolean isBug(Throwable error) {
         return error instanceof RuntimeException && !(error instanceof FluxkeeperException);
     }
@@ -63,7 +67,11 @@ final class SwallowedErrors {
         run.fail("a callback of " + run.current().machine() + " has failed", error);
     }
 
-    /** Reactor can only remove all such hooks at once, and has no getter with which to save the application's. */
+    /**
+     * Returns the application's {@code onErrorDropped} hook, or null, so that it can be restored after the simulation.
+     * Reactor cannot remove one hook without removing all of them. It also has no getter for the hook, so this method
+     * uses reflection.
+     */
     @SuppressWarnings("unchecked")
     private static @Nullable Consumer<Throwable> droppedErrorHook() {
         try {

@@ -19,7 +19,10 @@ final class Timeline {
     /** The wall-clock time at which every run begins. */
     static final Instant BEGINNING = Instant.parse("2030-01-01T00:00:00Z");
 
-    /** More tasks than this at one instant indicate a busy loop, in which time would never advance. */
+    /**
+     * The maximum number of tasks at one instant of virtual time. Exceeding it indicates a busy loop, in which time
+     * would never advance.
+     */
     private static final int TASKS_AT_ONCE_MAX = 500_000;
 
     private static final int NOTES_MAX = 200;
@@ -27,14 +30,17 @@ final class Timeline {
 
     private final Thread thread = Thread.currentThread();
     private final PriorityQueue<Event> later = new PriorityQueue<>();
-    private final ArrayDeque<Runnable> atOnce = new ArrayDeque<>();
+    private final ArrayDeque<Runnable> immediateTasks = new ArrayDeque<>();
     private final ArrayDeque<Note> notes = new ArrayDeque<>();
-    /** Separate from the notes, so that a busy client cannot push the faults out of the history. */
+    /**
+     * The clients' recent reads and writes. They are kept apart from {@link #notes}, so that a busy client cannot push
+     * the faults out of the history.
+     */
     private final ArrayDeque<Note> calls = new ArrayDeque<>();
 
     /**
-     * The first failure of the run. Atomic, because a foreign thread that wrongly calls into the simulation also
-     * records a failure.
+     * The first failure of the run. The reference is atomic because other threads may set it: a call into the
+     * simulation from the wrong thread is itself a failure.
      */
     private final AtomicReference<@Nullable AssertionError> failure = new AtomicReference<>();
 
@@ -45,7 +51,7 @@ final class Timeline {
     private int tasksAtOnce;
     private long fingerprint;
     private boolean running;
-    private boolean over;
+    private boolean ended;
 
     private record Note(long nanos, long order, Supplier<String> text) {}
 
@@ -109,7 +115,7 @@ final class Timeline {
     /** Queues a task to run before time advances. */
     void soon(Runnable task) {
         requireOwnThread();
-        atOnce.add(task);
+        immediateTasks.add(task);
     }
 
     Disposable after(long delayNanos, Runnable task) {
@@ -152,13 +158,13 @@ final class Timeline {
             tasksAtOnce = event.nanos == nanos ? tasksAtOnce : 0;
             nanos = event.nanos;
             fingerprint = 31 * fingerprint + nanos;
-            atOnce.add(task);
+            immediateTasks.add(task);
             runImmediateTasks();
         }
     }
 
     private void runImmediateTasks() {
-        for (Runnable task = atOnce.poll(); task != null; task = atOnce.poll()) {
+        for (Runnable task = immediateTasks.poll(); task != null; task = immediateTasks.poll()) {
             if (++tasksAtOnce > TASKS_AT_ONCE_MAX) {
                 throw new AssertionError(TASKS_AT_ONCE_MAX
                         + " tasks ran without any time passing: something repeats or retries without a delay");
@@ -190,13 +196,13 @@ final class Timeline {
             fail("the thread " + Thread.currentThread().getName() + " has called into the simulation", foreign);
             throw foreign;
         }
-        if (over) {
+        if (ended) {
             throw new IllegalStateException("this run is over: create clients and programs inside the scenario");
         }
     }
 
     void end() {
-        over = true;
+        ended = true;
     }
 
     void note(String text) {
@@ -204,7 +210,7 @@ final class Timeline {
         add(notes, NOTES_MAX, () -> text);
     }
 
-    /** Notes a client's read or write. The text is built only if the history is read. */
+    /** Records a client's read or write in the history. The text is built only if the history is read. */
     void noteCall(Supplier<String> text) {
         add(calls, CALLS_MAX, text);
     }
@@ -216,7 +222,7 @@ final class Timeline {
         ring.add(new Note(nanos, noted++, text));
     }
 
-    /** The last notes and calls, each with its time. */
+    /** Returns the recent events and client calls in order, each with its virtual time. */
     List<String> history() {
         return Stream.concat(notes.stream(), calls.stream())
                 .sorted(Comparator.comparingLong(Note::order))
@@ -228,7 +234,7 @@ final class Timeline {
                 .toList();
     }
 
-    /** Returns a hash of all event times so far, which detects when two runs diverge. */
+    /** Returns a hash of all event times so far. Comparing the hashes of two runs shows whether they diverged. */
     long fingerprint() {
         return fingerprint;
     }

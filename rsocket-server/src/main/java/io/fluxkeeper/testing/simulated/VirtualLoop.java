@@ -148,7 +148,7 @@ final class VirtualLoop extends AbstractEventLoop {
         kill();
     }
 
-    /** A timer, for Netty and for Reactor. */
+    /** A virtual timer that serves as both a Netty {@code ScheduledFuture} and a Reactor {@code Disposable}. */
     final class VirtualTimer extends DefaultPromise<@Nullable Void>
             implements ScheduledFuture<@Nullable Void>, Disposable {
         private final long dueNanos;

@@ -15,7 +15,7 @@ import reactor.core.scheduler.Schedulers;
 final class VirtualSchedulers implements Schedulers.Factory {
     private static final ThreadLocal<Timeline> OF_THREAD = new ThreadLocal<>();
 
-    /** The number of runs in progress on any thread. This field and the next two are guarded by the class lock. */
+    /** The number of simulation runs in progress in this JVM. The class lock guards all mutable static fields. */
     private static int runs;
 
     private static Schedulers.@Nullable Snapshot before;

@@ -38,7 +38,7 @@ final class Wire {
         }
     }
 
-    /** Closes the wire after the messages already sent. */
+    /** Closes the wire. Messages that were already sent arrive before the receiver sees the close. */
     void close() {
         send(ended);
         closed = true;

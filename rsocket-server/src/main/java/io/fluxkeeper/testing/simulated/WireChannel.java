@@ -106,7 +106,7 @@ final class WireChannel extends AbstractChannel {
 
     @Override
     protected void doBeginRead() {
-        // the wire pushes frames without a read request
+        // Nothing to do: the simulated wire delivers frames without waiting for a read request.
     }
 
     @Override

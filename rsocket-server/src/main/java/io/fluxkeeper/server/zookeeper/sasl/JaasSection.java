@@ -19,8 +19,8 @@ import javax.security.auth.login.Configuration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the {@code Server} section of a JAAS file, as ZooKeeper servers do. The login modules that it names are not
- * loaded, because the password module is a ZooKeeper class.
+ * Reads the {@code Server} section of a JAAS file, as ZooKeeper servers do. Only the options of the login modules are
+ * read. The modules are not loaded, because the one for passwords is a class in ZooKeeper's jar.
  */
 final class JaasSection {
     private static final String NAME = "Server";
@@ -49,8 +49,8 @@ final class JaasSection {
             });
         }
         if (passwords.isEmpty()) {
-            throw configError("the section " + NAME + " of " + settings.jaas() + " has neither users, as in "
-                    + USER_PREFIX + "anna=\"PASSWORD\", nor the module " + KERBEROS);
+            throw configError("the section " + NAME + " of " + settings.jaas() + " must define users, as in "
+                    + USER_PREFIX + "anna=\"PASSWORD\", or use the module " + KERBEROS);
         }
         return new DigestUsers(passwords);
     }

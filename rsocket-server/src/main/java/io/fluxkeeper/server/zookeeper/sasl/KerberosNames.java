@@ -12,10 +12,13 @@ import org.jspecify.annotations.Nullable;
  * @param withoutRealm whether {@code anna@REALM} becomes {@code anna}
  */
 record KerberosNames(String realm, boolean withoutHost, boolean withoutRealm) {
-    /** Excludes backslashes: an escaped slash or at sign could make one principal look like another. */
+    /**
+     * Matches a principal of the form {@code name[/host]@REALM}. Backslashes are not allowed, because an escaped {@code
+     * /} or {@code @} could make one principal look like another.
+     */
     private static final Pattern NAME = Pattern.compile("([^/@\\\\]+)(/[^/@\\\\]+)?(@[^/@\\\\]+)");
 
-    /** Returns the principal's name in ACLs, or null unless the principal has one or two components and a realm. */
+    /** Returns the principal's name in ACLs, or null if the principal is not of the form {@code name[/host]@REALM}. */
     @Nullable String aclName(String principal) {
         Matcher name = NAME.matcher(principal);
         if (!name.matches()) {

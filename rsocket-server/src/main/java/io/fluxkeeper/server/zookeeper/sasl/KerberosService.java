@@ -43,8 +43,8 @@ final class KerberosService implements SaslMechanism {
         SaslServer server;
         try {
             server = Subject.doAs(self, create);
-        } catch (PrivilegedActionException cannot) {
-            throw new SaslException("the Kerberos keys in this peer's keytab cannot be used", cannot.getException());
+        } catch (PrivilegedActionException failure) {
+            throw new SaslException("the Kerberos keys in this peer's keytab cannot be used", failure.getException());
         }
         if (server == null) {
             throw new SaslException("this JVM does not support GSSAPI");
@@ -62,7 +62,10 @@ final class KerberosService implements SaslMechanism {
         return names.aclName(authenticated);
     }
 
-    /** Kerberos errors are safe to log: they mention clocks, keys and encryption types, but not ticket contents. */
+    /**
+     * Returns the Kerberos error message, if there is one. These messages are safe to log: they mention clocks, keys
+     * and encryption types, but never the contents of a ticket.
+     */
     @Override
     public String describeFailure(SaslException refused) {
         for (Throwable cause = refused; cause != null; cause = cause.getCause()) {

@@ -16,14 +16,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One client's SASL authentication; a connection gets only one. Tokens are evaluated one at a time. */
+/** The SASL exchange with one client. A connection has at most one exchange, which evaluates one token at a time. */
 public final class SaslExchange {
     private static final Logger LOG = LoggerFactory.getLogger(SaslExchange.class);
 
     /** The limit on tokens per exchange, more than twice what any supported mechanism needs. */
     static final int TOKENS_MAX = 8;
 
-    /** Tickets from Windows domains can be up to 48,000 bytes long. */
+    /**
+     * The maximum size of a SASL token. It allows for Kerberos tickets from Windows domains, which can be 48,000 bytes
+     * long.
+     */
     static final int TOKEN_BYTES_MAX = 64 << 10;
 
     private static final int LOGGED_CHARS_MAX = 200;
@@ -32,7 +35,7 @@ public final class SaslExchange {
     private final SaslMechanism mechanism;
     private final InetSocketAddress client;
 
-    // Used by the service's thread, for one token at a time.
+    // These fields are accessed only on the SaslService thread, which evaluates one token at a time.
     private @Nullable SaslServer server;
     private int tokens;
     private boolean finished;
@@ -45,10 +48,10 @@ public final class SaslExchange {
     }
 
     /**
-     * Evaluates a token on another thread. The next token may be passed only after this one is answered.
+     * Evaluates a token on the SASL thread. The caller must wait for the result before passing the next token.
      *
-     * @param answered called on that thread
-     * @param rejected called instead, on any thread, if too many tokens are queued
+     * @param answered receives the result, on the SASL thread
+     * @param rejected called instead of {@code answered}, on any thread, if too many tokens are queued
      */
     public void evaluate(byte[] token, Consumer<SaslStep> answered, Runnable rejected) {
         service.execute(client.getAddress(), token.length, () -> answered.accept(step(token)), rejected);
@@ -70,8 +73,8 @@ public final class SaslExchange {
             return saslServer.isComplete()
                     ? succeed(saslServer.getAuthorizationID(), answer)
                     : new SaslStep(false, answer, null);
-        } catch (SaslException wrong) {
-            return reject(mechanism.describeFailure(wrong));
+        } catch (SaslException failure) {
+            return reject(mechanism.describeFailure(failure));
         } catch (RuntimeException malformed) { // the JDK's mechanisms do not validate their input
             return reject("the client sent a malformed token");
         }
@@ -101,8 +104,8 @@ public final class SaslExchange {
         if (ended != null) {
             try {
                 ended.dispose();
-            } catch (SaslException left) {
-                LOG.debug("could not dispose of the SASL server", left);
+            } catch (SaslException disposeFailure) {
+                LOG.debug("could not dispose of the SASL server", disposeFailure);
             }
         }
     }

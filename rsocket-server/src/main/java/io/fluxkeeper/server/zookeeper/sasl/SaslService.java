@@ -6,7 +6,7 @@ import io.fluxkeeper.server.front.FairExecutor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-/** Evaluates SASL tokens on a dedicated thread, because that is slow and may read files. */
+/** Evaluates SASL tokens on a dedicated thread, because evaluation is slow and may read files. */
 public final class SaslService {
     private final SaslMechanism mechanism;
     private final FairExecutor executor =

@@ -1,6 +1,6 @@
 /**
- * SASL authentication of ZooKeeper clients, configured by the same JAAS file as ZooKeeper. Independent of connections.
- * Start with {@link io.fluxkeeper.server.zookeeper.sasl.SaslService}.
+ * SASL authentication of ZooKeeper clients, configured by the same JAAS file as ZooKeeper. This package does not depend
+ * on the connection classes. Start with {@link io.fluxkeeper.server.zookeeper.sasl.SaslService}.
  */
 @NullMarked
 package io.fluxkeeper.server.zookeeper.sasl;

@@ -13,7 +13,10 @@ import picocli.CommandLine.ParameterException;
 
 /** Runs a workload or a comparison, and prints a table. Exit codes: 0 success, 1 failure, 2 usage error. */
 public final class Benchmark {
-    /** Fixes two event loops for the echo server, as for the clients. The default is one per processor, with a minimum of four. */
+    /**
+     * The JVM option that gives the echo server two event loops, the same number as the clients have. Reactor Netty's
+     * default is one per processor, and at least four.
+     */
     static final String EVENT_LOOPS = "-Dreactor.netty.ioWorkerCount=2";
 
     private static final int WARM_SECONDS_MIN = 20;
@@ -33,7 +36,7 @@ public final class Benchmark {
         System.exit(run(args, out, System.err));
     }
 
-    /** @return the exit code */
+    /** Runs the benchmark and returns the exit code. */
     static int run(String[] args, PrintStream out, PrintStream err) {
         Options options;
         List<Options> stages;
@@ -114,7 +117,12 @@ public final class Benchmark {
         }
     }
 
-    /** @param own the ensemble that this run started, or null for existing peers, which are left as they were found */
+    /**
+     * Benchmarks an ensemble and prints the results.
+     *
+     * @param own the ensemble that this run started; null for existing peers, from which the benchmark's znodes are
+     *     deleted afterwards
+     */
     private void ofEnsemble(List<String> addresses, EnsembleLauncher.@Nullable Running own)
             throws IOException, InterruptedException {
         List<ProcessHandle> servers = own == null ? List.of() : own.handles();

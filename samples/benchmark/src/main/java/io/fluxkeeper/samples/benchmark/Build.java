@@ -15,7 +15,7 @@ record Build(Path directory) {
         return new Build(ownJar().resolve("../../../..").normalize());
     }
 
-    /** {@code samples/benchmark/target/benchmark.jar}. */
+    /** Returns the path of this program's jar, {@code samples/benchmark/target/benchmark.jar}. */
     static Path ownJar() throws IOException {
         try {
             return Path.of(Build.class
@@ -37,7 +37,10 @@ record Build(Path directory) {
         return directory.resolve("samples/benchmark/target/benchmark.jar");
     }
 
-    /** The most recently built release archive. The first release has none. */
+    /**
+     * Returns the most recently built release archive, if any. A checkout of Fluxkeeper's first release builds no
+     * archive.
+     */
     Optional<Path> archive() throws IOException {
         try (Stream<Path> files = Files.list(directory.resolve("rsocket-server/target"))) {
             return files.filter(file -> file.toString().endsWith(".tar.gz"))

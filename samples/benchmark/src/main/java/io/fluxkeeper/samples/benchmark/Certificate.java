@@ -17,7 +17,7 @@ final class Certificate {
 
     private Certificate() {}
 
-    /** @return a PEM file in the directory, holding the certificate and its private key */
+    /** Writes a new certificate and its private key to a PEM file in the directory, and returns that file. */
     static Path in(Path directory) throws IOException, InterruptedException {
         Path store = directory.resolve("certificate.p12");
         Process keytool = new ProcessBuilder(List.of(
@@ -40,9 +40,9 @@ final class Certificate {
                         store.toString()))
                 .redirectErrorStream(true)
                 .start();
-        String said = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(keytool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         if (keytool.waitFor() != 0) {
-            throw new IOException("keytool failed to create a certificate: " + said);
+            throw new IOException("keytool failed to create a certificate: " + output);
         }
         try (InputStream in = Files.newInputStream(store)) {
             KeyStore keys = KeyStore.getInstance("PKCS12");

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 final class Comparison {
     private static final long ROUND_MILLIS = 1_000;
 
-    /** The length of one warm-up turn. The services also alternate during warm-up. */
+    /** How long one service is warmed up before the next service takes its turn. */
     private static final long TURN_MILLIS = 5_000;
 
     private final Options options;
@@ -39,7 +39,7 @@ final class Comparison {
         this.out = out;
     }
 
-    /** Prints the tables after every launch, so that an interrupted run still has results. */
+    /** Runs the comparison. The tables are printed after every launch, so that an interrupted run still has results. */
     void run(String against) throws IOException, InterruptedException {
         try (ProcessGroup group = new ProcessGroup("fluxkeeper-installations")) {
             List<ServiceSpec> competitors = new Competitors(options, group).resolve(against);
@@ -126,7 +126,9 @@ final class Comparison {
         out.println(ComparisonTable.floor(floors));
     }
 
-    /** Collects one part of the results into a list of launches for each service. */
+    /**
+     * Extracts one value from each result, and groups the values by service. Each inner list has one value per launch.
+     */
     private static <T> List<List<T>> byService(List<List<Result>> launches, Function<Result, T> part) {
         return IntStream.range(0, launches.get(0).size())
                 .mapToObj(service -> launches.stream()

@@ -37,14 +37,22 @@ final class ComparisonTable {
                 + (stage.warmupSeconds == 0 ? ", no warm-up" : "");
     }
 
-    /** @param launches the launches of each service, in the same order as {@code names} */
+    /**
+     * Formats the results of one workload, with one row per service.
+     *
+     * @param launches the launches of each service, in the same order as {@code names}
+     */
     static List<String> rows(Options stage, List<String> names, List<List<Launch>> launches) {
         return IntStream.range(0, names.size())
                 .mapToObj(i -> row(label(stage), names.get(i), launches.get(i), launches.get(0)))
                 .toList();
     }
 
-    /** @param launches the launches of each service, in the same order as {@code names} */
+    /**
+     * Formats the table of startup costs, with one row per service.
+     *
+     * @param launches the launches of each service, in the same order as {@code names}
+     */
     static List<String> starts(List<String> names, List<List<StartCost>> launches) {
         List<String> lines = new ArrayList<>(withRuler(START_HEADER));
         for (int i = 0; i < names.size(); i++) {
@@ -66,14 +74,14 @@ final class ComparisonTable {
                 + withSpread(floors.stream().map(LatencyFloor::writeMillis).toList()) + " ms, for one fsync of "
                 + median("%.3f", floors, LatencyFloor::fsyncMillis) + " ms and two round trips of "
                 + median("%.3f", floors, LatencyFloor::roundTripMillis)
-                + " ms. A write through a follower adds a third.";
+                + " ms. A write through a follower adds a third round trip.";
     }
 
     private static List<String> withRuler(String header) {
         return List.of(header, header.replaceAll("[^|]+", "---"));
     }
 
-    /** Two cells: the value, and its ratio to the baseline in the same launch. */
+    /** Formats two table cells: a startup cost, and its ratio to the baseline's cost in the same launch. */
     private static String withRatio(List<StartCost> of, List<StartCost> first, Function<StartCost, Double> value) {
         List<Double> ratios = IntStream.range(0, of.size())
                 .mapToObj(i -> value.apply(of.get(i)) / value.apply(first.get(i)))
@@ -114,7 +122,7 @@ final class ComparisonTable {
                 + " |";
     }
 
-    /** The median throughput ratio to the baseline, comparing adjacent rounds. */
+    /** Divides each round's throughput by the baseline's throughput in the same round, and returns the median ratio. */
     private static double ratio(Launch launch, Launch first) {
         List<Double> ratios = new ArrayList<>();
         for (int i = 0; i < launch.rates().size(); i++) {
@@ -131,7 +139,7 @@ final class ComparisonTable {
         return text(format, Statistics.least(values)) + " to " + text(format, Statistics.greatest(values));
     }
 
-    /** A negative value is unknown. */
+    /** Formats the median over all launches. A negative median means that the value is unknown, and is shown as "-". */
     private static <T> String median(String format, List<T> launches, ToDoubleFunction<T> value) {
         double median =
                 Statistics.median(launches.stream().map(value::applyAsDouble).toList());

@@ -24,13 +24,16 @@ final class Competitors {
     private final ProcessGroup group;
     private @Nullable Installation own;
 
-    /** @param group holds the installations, so it must outlive the services */
+    /** @param group the process group into whose directory the builds are unpacked; it must outlive the services */
     Competitors(Options options, ProcessGroup group) {
         this.options = options;
         this.group = group;
     }
 
-    /** The first service is the baseline: the first other product or build, or else this build without TLS. */
+    /**
+     * Returns the services to compare, with the baseline first. The baseline is the first product or build named in
+     * {@code against}. If only {@code tls} is named, the baseline is this build without TLS.
+     */
     List<ServiceSpec> resolve(String against) throws IOException, InterruptedException {
         String jar = Build.ownJar().toString();
         List<ServiceSpec> services = new ArrayList<>();
@@ -65,7 +68,8 @@ final class Competitors {
             throw new IOException("the jars of ZooKeeper and Curator are not in " + directory
                     + "; download them with: mvn -q -f samples/distributions -pl zookeeper clean package");
         }
-        // ZooKeeper must not pay for searching jars that its distribution lacks.
+        // Omit Curator and Guava from the server's class path. ZooKeeper's distribution does not include them, and
+        // searching extra jars would slow it down unfairly.
         String server = Stream.of(jars.split(File.pathSeparator))
                 .filter(jar -> !new File(jar).getName().matches("(curator|guava)-.*"))
                 .collect(Collectors.joining(File.pathSeparator));
@@ -76,7 +80,10 @@ final class Competitors {
                         "Fluxkeeper, by ZooKeeper's client", ownLauncher(Client.ZOOKEEPER), Client.ZOOKEEPER, load));
     }
 
-    /** Another build uses its own launcher, server and client, with this build's load generator. */
+    /**
+     * Describes the Fluxkeeper build in another directory. The launcher, server and client come from that build, but
+     * the load generator comes from this one.
+     */
     private ServiceSpec otherBuild(String directory) throws IOException, InterruptedException {
         Build build = new Build(Path.of(directory).toAbsolutePath());
         for (Path needed : List.of(build.server(), build.benchmark())) {

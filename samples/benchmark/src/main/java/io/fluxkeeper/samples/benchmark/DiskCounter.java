@@ -32,7 +32,7 @@ final class DiskCounter {
         return (device >> 8 & 0xfff) + ":" + (device & 0xff | device >> 12 & 0xfff00);
     }
 
-    /** @param stat the contents of a Linux block device's {@code stat} file */
+    /** Parses the number of bytes written from the contents of a Linux block device's {@code stat} file. */
     static long writtenBytes(String stat) {
         return Long.parseLong(stat.strip().split("\\s+")[SECTORS_WRITTEN_FIELD]) * SECTOR_BYTES;
     }

@@ -20,7 +20,7 @@ interface EnsembleLauncher {
      * @param pauses the GC log of each server; empty if the servers are not JVMs
      * @param addresses where the load generator connects
      * @param certificate the peers' certificate, which is also their CA; null without TLS
-     * @param command reads one key with the product's command line
+     * @param command a command that reads one key with the product's command-line client
      */
     record Running(
             List<ChildProcess> peers,

@@ -16,7 +16,7 @@ final class EtcdConnection implements LoadConnection {
     private static final int LEASE_TTL = 1;
     private static final int LEASE_ID = 2;
 
-    /** Longer than any run, so that the lease needs no renewal. */
+    /** The TTL of the etcd lease. It is longer than any run, so the lease never needs to be renewed. */
     private static final Duration LEASE_TIME = Duration.ofDays(1);
 
     private static final AtomicLong LEASES = new AtomicLong();
@@ -53,14 +53,14 @@ final class EtcdConnection implements LoadConnection {
 
     @Override
     public Mono<?> lockAndUnlock(String path) {
-        // etcd names the holder's key after its lease.
+        // etcd stores the lock under the key PATH/LEASE_ID, with the lease id in hexadecimal.
         return channel.call(LOCK + "Lock", key(path).add(LEASE_ID, lease))
                 .then(channel.call(LOCK + "Unlock", key(path + "/" + Long.toHexString(lease))));
     }
 
     @Override
     public Mono<?> clear(String root) {
-        // '0' is the character after '/'.
+        // '0' follows '/' in ASCII, so this range includes every key below the root.
         return channel.call(KV + "DeleteRange", key(root).add(RANGE_END, root + "0"));
     }
 

@@ -11,7 +11,10 @@ import java.util.stream.IntStream;
 
 /** Launches the etcd on the {@code PATH}, version 3.4 or later. */
 final class EtcdLauncher implements EnsembleLauncher {
-    /** etcd keeps every revision until it is compacted, so large values would exceed the default quota of 2 GiB. */
+    /**
+     * The storage quota for etcd. The default of 2 GiB is too small for large values, because etcd keeps every revision
+     * until compaction.
+     */
     private static final long QUOTA_BYTES = 8L << 30;
 
     @Override

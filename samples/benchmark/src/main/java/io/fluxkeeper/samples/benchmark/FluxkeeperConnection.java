@@ -10,8 +10,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Mono;
 
-/** A connection of Fluxkeeper's native client. It also runs with the clients of earlier releases. */
-@SuppressWarnings("deprecation") // earlier releases lack the replacements
+/**
+ * A connection that uses Fluxkeeper's native client. This class must also work with the client jars of earlier
+ * releases.
+ */
+@SuppressWarnings("deprecation") // the methods that replace the deprecated ones do not exist in earlier releases
 final class FluxkeeperConnection implements LoadConnection {
     private final FluxkeeperClient client;
 
@@ -19,7 +22,7 @@ final class FluxkeeperConnection implements LoadConnection {
     FluxkeeperConnection(String address, @Nullable Path ca) {
         FluxkeeperClientBuilder builder =
                 FluxkeeperClient.builder().addresses(address).sessionTimeout(SESSION_TIMEOUT);
-        if (ca != null) { // the first release has no TLS
+        if (ca != null) { // call tls() only when needed: the first release's client does not have it
             builder.tls(ca);
         }
         client = Objects.requireNonNull(builder.connect().block(SETUP_TIME));

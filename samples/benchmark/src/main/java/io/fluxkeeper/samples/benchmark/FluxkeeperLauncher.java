@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 /**
  * Launches Fluxkeeper.
  *
- * @param client decides whether the peers open their ZooKeeper port
+ * @param client the load generator's client library; the peers open their ZooKeeper port only for ZooKeeper's client
  * @param flags extra flags for each peer
  */
 record FluxkeeperLauncher(

@@ -25,7 +25,7 @@ final class GcLog {
         return "-Xlog:gc:file=" + file + ":uptime,level,tags:filecount=0";
     }
 
-    /** Milliseconds of all pauses since the last call. */
+    /** Returns the total GC pause time since the last call, in milliseconds. */
     double pausedMillis() throws IOException {
         List<String> lines = Files.readAllLines(file);
         double sum = lines.subList(linesRead, lines.size()).stream()

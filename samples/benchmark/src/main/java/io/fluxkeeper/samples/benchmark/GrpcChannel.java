@@ -48,7 +48,11 @@ final class GrpcChannel {
                 .channel();
     }
 
-    /** @param method such as {@code /package.Service/Method} */
+    /**
+     * Makes a unary gRPC call.
+     *
+     * @param method the method's path, such as {@code /package.Service/Method}
+     */
     Mono<Void> call(String method, ProtobufMessage request) {
         return Mono.create(result -> new Http2StreamChannelBootstrap(connection)
                 .handler(new Call(method, request.toBytes(), result))

@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  * further attempt.
  */
 final class Herd implements AutoCloseable {
-    /** Limited by the number of ephemeral ports of one address. */
+    /** The maximum number of clients. Each needs one of the ephemeral ports of a single IP address. */
     static final int CLIENTS_MAX = 25_000;
 
-    /** The limit on concurrent initial connections. Reconnects are not limited. */
+    /** The maximum number of clients that open their sessions at the same time. Reconnects are not limited. */
     private static final int OPENING_MAX = 500;
 
     private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
@@ -46,7 +46,7 @@ final class Herd implements AutoCloseable {
     private @Nullable String failure;
     private int tries;
 
-    private volatile int left = -1;
+    private volatile int lostServer = -1;
     private volatile boolean closed;
 
     /** @param home the index of the server on which all clients open their sessions */
@@ -91,7 +91,7 @@ final class Herd implements AutoCloseable {
     synchronized void leave(int server) {
         served.clear();
         tries = 0;
-        left = server;
+        lostServer = server;
     }
 
     synchronized int tries() {
@@ -153,7 +153,7 @@ final class Herd implements AutoCloseable {
         synchronized (this) {
             tries++;
         }
-        int lost = left;
+        int lost = lostServer;
         int next = lost < 0 ? home : (client.number() + client.tries()) % servers.size();
         client.connect(selector, servers.get(next == lost ? (next + 1) % servers.size() : next));
     }

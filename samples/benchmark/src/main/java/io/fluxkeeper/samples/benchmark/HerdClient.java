@@ -61,7 +61,7 @@ final class HerdClient {
         channel.connect(server);
     }
 
-    /** @return whether this was the first attempt since the last response */
+    /** Closes the socket, and returns true if the client has not tried to reconnect since its last response. */
     boolean disconnected() throws IOException {
         if (channel != null) {
             channel.close();
@@ -72,7 +72,7 @@ final class HerdClient {
     /**
      * Performs as much I/O as is possible without blocking.
      *
-     * @return whether a response has just arrived within the client's session
+     * @return whether the response to the {@code exists} request has just arrived, which shows that the session works
      * @throws IOException if the connection is lost
      */
     boolean ready(SelectionKey key) throws IOException {
@@ -130,7 +130,7 @@ final class HerdClient {
         return request;
     }
 
-    /** Needs only one write, because a request always fits in the send buffer of a new connection. */
+    /** Sends a request. One write is enough, because a request always fits in the send buffer of a new connection. */
     private static void send(SocketChannel connection, ByteBuffer request) throws IOException {
         request.putInt(0, request.position() - Integer.BYTES).flip();
         connection.write(request);

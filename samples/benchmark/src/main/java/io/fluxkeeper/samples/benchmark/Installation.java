@@ -19,7 +19,10 @@ record Installation(Build build, @Nullable Path launcher) {
     private static final String SERVER_OPTIONS = "FLUXKEEPER_SERVER_OPTS";
     private static final Duration INSTALL_TIME = Duration.ofMinutes(3);
 
-    /** Unpacks the build into the group's directory, and creates its class archives before anything is measured. */
+    /**
+     * Unpacks the build into the group's directory. Also creates the class data sharing (CDS) archives, so that this
+     * work is not measured later.
+     */
     static Installation of(Build build, ProcessGroup group) throws IOException, InterruptedException {
         Optional<Path> archive = build.archive();
         if (archive.isEmpty()) {
@@ -38,7 +41,10 @@ record Installation(Build build, @Nullable Path launcher) {
         return new Installation(build, home.resolve("bin/fluxkeeper"));
     }
 
-    /** A peer. Options in this process's {@value #SERVER_OPTIONS} override {@code jvmOptions}. */
+    /**
+     * Returns the command that starts a peer. Options in the environment variable {@value #SERVER_OPTIONS} override
+     * {@code jvmOptions}.
+     */
     ProcessBuilder server(List<String> jvmOptions, List<String> args) {
         if (launcher == null) {
             return new JavaProgram(build.server().toString(), jvmOptions, "io.fluxkeeper.server.Main", args).builder();
@@ -50,7 +56,7 @@ record Installation(Build build, @Nullable Path launcher) {
         return server;
     }
 
-    /** One command of the command line. */
+    /** Returns the command that runs the command-line client with these arguments. */
     ProcessBuilder command(List<String> args) {
         if (launcher == null) {
             Path jar = build.directory().resolve("reactive-client/target/fluxkeeper-cli.jar");

@@ -23,12 +23,19 @@ record LatencyFloor(double fsyncMillis, double roundTripMillis) {
     private static final int RECORD_BYTES = 128;
     private static final int ECHO_MILLIS_MAX = 10_000;
 
-    /** @param directory on the servers' disk */
+    /**
+     * Measures this machine's fsync and loopback latencies.
+     *
+     * @param directory a directory on the disk that the servers use
+     */
     static LatencyFloor measure(Path directory) throws IOException {
         return new LatencyFloor(fsync(directory.resolve("fsync")), roundTrip());
     }
 
-    /** One fsync, and round trips from client to leader and from leader to follower. */
+    /**
+     * Returns the minimum latency of a replicated write: one fsync, one round trip between client and leader, and one
+     * between leader and follower.
+     */
     double writeMillis() {
         return fsyncMillis + 2 * roundTripMillis;
     }

@@ -30,14 +30,18 @@ final class Load {
 
     private volatile boolean running;
 
-    /** @param slotOperations one source of requests for each slot of the connection */
+    /**
+     * Adds a connection to the load.
+     *
+     * @param slotOperations one source of operations for each request that the connection keeps in flight
+     */
     void connection(List<OperationSource> slotOperations) {
         SingleWriterRecorder recorder = new SingleWriterRecorder(1_000, LATENCY_NANOS_MAX, 3);
         recorders.add(recorder);
         slotOperations.forEach(operations -> slots.add(new Slot(operations, recorder)));
     }
 
-    /** Must not be called while the load is running. */
+    /** Starts sending requests. The load must not be running already. */
     void start() {
         stopped = new CompletableFuture<>();
         running = true;
@@ -60,7 +64,11 @@ final class Load {
         return operations;
     }
 
-    /** @throws LoadFailedException if a request has failed */
+    /**
+     * Checks that no request has failed so far.
+     *
+     * @throws LoadFailedException if a request has failed
+     */
     void check() {
         if (stopped.isCompletedExceptionally()) {
             stop();
@@ -86,7 +94,7 @@ final class Load {
         }
     }
 
-    /** The run is invalid. The message gives the reason. */
+    /** Thrown when the load fails, which makes the run's results invalid. */
     static final class LoadFailedException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -95,7 +103,10 @@ final class Load {
         }
     }
 
-    /** Keeps one request in flight. The first is sent on the starting thread; all callbacks run on one event loop. */
+    /**
+     * Keeps one request in flight. The thread that starts the load sends the first request. All callbacks run on one
+     * event loop.
+     */
     private final class Slot implements CoreSubscriber<Object> {
         private final OperationSource operations;
         private final SingleWriterRecorder recorder;
@@ -122,7 +133,7 @@ final class Load {
             subscription.request(Long.MAX_VALUE);
         }
 
-        /** Echo payloads are reference-counted and must be released. The client's replies are not. */
+        /** Releases the reply if it is reference-counted, which only the echo server's payloads are. */
         @Override
         public void onNext(Object reply) {
             ReferenceCountUtil.release(reply);

@@ -3,7 +3,10 @@ package io.fluxkeeper.samples.benchmark;
 import java.time.Duration;
 import reactor.core.publisher.Mono;
 
-/** One connection to one server, with the operations that the workloads are made of. Nothing is sent until subscribed. */
+/**
+ * A connection to one server, with the operations that the workloads use. An operation sends its request only when the
+ * returned {@code Mono} is subscribed to.
+ */
 interface LoadConnection {
     Duration SESSION_TIMEOUT = Duration.ofSeconds(30);
 

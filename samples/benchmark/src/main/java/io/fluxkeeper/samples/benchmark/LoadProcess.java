@@ -21,12 +21,16 @@ public final class LoadProcess {
     /** The prefix of every result line. */
     static final String ANSWER = "load: ";
 
-    /** Separates the options in an input line. A path may contain spaces. */
+    /** Separates the options in an input line. It is a tab, because a path may contain spaces. */
     static final String SEPARATOR = "\t";
 
     private LoadProcess() {}
 
-    /** @param args the {@link Client} */
+    /**
+     * Runs the load generator.
+     *
+     * @param args one argument, the name of a {@link Client} constant
+     */
     public static void main(String[] args) {
         System.setProperty("reactor.netty.ioWorkerCount", "2");
         try {

@@ -25,8 +25,8 @@ record Measurement(
     }
 
     /**
-     * The median ratio of each round's rate to the rate of the adjacent round in {@code other}. Slowdowns that affect
-     * both cancel out.
+     * Divides each round's throughput by that of the corresponding round in {@code other}, and returns the median
+     * ratio. A slowdown of the machine that affects both rounds cancels out.
      */
     double medianRatioTo(Measurement other) {
         List<Double> ratios = new ArrayList<>();

@@ -2,8 +2,8 @@ package io.fluxkeeper.samples.benchmark;
 
 import reactor.core.publisher.Mono;
 
-/** Supplies the requests of one slot. Not thread-safe. */
+/** Supplies a sequence of requests, of which one is in flight at a time. Not thread-safe. */
 interface OperationSource {
-    /** The next request, not subscribed to yet. */
+    /** Returns the next request, which is sent when the caller subscribes. */
     Mono<?> next();
 }

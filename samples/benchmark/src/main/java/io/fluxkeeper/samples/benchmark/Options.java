@@ -60,7 +60,7 @@ final class Options {
             names = "--warmup-seconds",
             paramLabel = "N",
             description =
-                    "Seconds of load before measuring; with fewer, JIT compilation skews the results. Default: 20")
+                    "Seconds of load before measuring; JIT compilation skews results if too short. Default: 20")
     int warmupSeconds = 20;
 
     @Option(names = "--no-echo", description = "Skip the RSocket echo baseline; no ratio is printed.")
@@ -106,7 +106,8 @@ final class Options {
             names = "--plan",
             paramLabel = "FILE",
             description = "With --against, run several workloads in sequence on the same ensembles. Each line holds"
-                    + " the options of one workload, from --workload to --warmup-seconds.")
+                    + " the options of one workload: --workload, --connections, --in-flight, --value-bytes, --keys,"
+                    + " --seconds and --warmup-seconds.")
     @Nullable Path plan;
 
     @Option(
@@ -125,7 +126,11 @@ final class Options {
     @Spec
     CommandSpec spec = CommandSpec.create();
 
-    /** @throws ParameterException if the arguments cannot be parsed */
+    /**
+     * Parses the command-line arguments.
+     *
+     * @throws ParameterException if the arguments cannot be parsed
+     */
     static Options parse(String... args) {
         Options options = new Options();
         new CommandLine(options).setCaseInsensitiveEnumValuesAllowed(true).parseArgs(args);
@@ -139,7 +144,11 @@ final class Options {
                 .toList();
     }
 
-    /** @throws ParameterException if an option is invalid; the message names it and its allowed values */
+    /**
+     * Validates the options.
+     *
+     * @throws ParameterException if an option is invalid; the message names the option and its allowed values
+     */
     void check() {
         require(plan != null || given().contains("--workload"), "Missing required option: '--workload=NAME'");
         require(plan == null || against != null, "--plan requires --against");

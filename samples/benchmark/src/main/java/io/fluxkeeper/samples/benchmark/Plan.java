@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Set;
 import picocli.CommandLine.ParameterException;
 
-/** Reads the workloads that a comparison runs in sequence, so that they share the servers' JIT warm-up. */
+/**
+ * Reads the {@code --plan} file, which lists the workloads of a comparison. They run in sequence on the same servers,
+ * so that they share the JIT warm-up.
+ */
 final class Plan {
     private static final Set<String> WORKLOAD_OPTIONS = Set.of(
             "--workload", "--connections", "--in-flight", "--value-bytes", "--keys", "--seconds", "--warmup-seconds");
@@ -16,7 +19,8 @@ final class Plan {
     private Plan() {}
 
     /**
-     * Returns the lines of {@code --plan}, or else the command line's only workload.
+     * Returns one workload for each line of the {@code --plan} file. Without a plan, returns the workload given on the
+     * command line.
      *
      * @throws ParameterException if the plan is unreadable or invalid
      */

@@ -27,7 +27,7 @@ import picocli.CommandLine.ParameterException;
                 "Kills the leader that all clients are connected to, and measures how long they take to reconnect.")
 public final class Reconnect {
     private static final Duration OPEN_TIME = Duration.ofSeconds(100);
-    private static final Duration BACK_TIME = Duration.ofSeconds(60);
+    private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(60);
 
     @Option(
             names = "--clients",
@@ -58,7 +58,7 @@ public final class Reconnect {
         System.exit(run(args, out, System.err));
     }
 
-    /** @return the exit code */
+    /** Runs the measurement and returns the exit code. */
     static int run(String[] args, PrintStream out, PrintStream err) {
         Reconnect reconnect = new Reconnect(out);
         CommandLine commandLine = new CommandLine(reconnect);
@@ -100,7 +100,7 @@ public final class Reconnect {
                             List.of("--config", configuration.toString()))
                     .start(group);
             List<String> addresses = ensemble.addresses();
-            int leader = ServerModes.awaitLeader(addresses, BACK_TIME);
+            int leader = ServerModes.awaitLeader(addresses, RECONNECT_TIMEOUT);
             try (Herd herd = new Herd(addresses, leader, clients)) {
                 long begin = System.nanoTime();
                 herd.awaitAll(OPEN_TIME);
@@ -111,17 +111,17 @@ public final class Reconnect {
                         leader + 1,
                         (System.nanoTime() - begin) / 1e9);
                 herd.leave(leader);
-                long death = System.nanoTime();
+                long killNanos = System.nanoTime();
                 ensemble.peers().get(leader).kill();
-                List<Long> back = herd.awaitAll(BACK_TIME);
+                List<Long> back = herd.awaitAll(RECONNECT_TIMEOUT);
                 out.printf(
                         Locale.ROOT,
                         "Killed the leader. Clients resumed their sessions and got a response:"
                                 + " half of them after %.2f s, 99 %% after"
                                 + " %.2f s, all after %.2f s; %,d connection attempts%n",
-                        seconds(back.get(back.size() / 2) - death),
-                        seconds(back.get(back.size() * 99 / 100) - death),
-                        seconds(back.get(back.size() - 1) - death),
+                        seconds(back.get(back.size() / 2) - killNanos),
+                        seconds(back.get(back.size() * 99 / 100) - killNanos),
+                        seconds(back.get(back.size() - 1) - killNanos),
                         herd.tries());
             }
         } finally {

@@ -29,8 +29,9 @@ final class ResourceUsage {
     }
 
     /**
-     * The part of {@link #cpuMicros} used by the JIT compiler. Compilation continues for minutes, and longer on a busy
-     * machine. Negative if unknown, for example outside Linux.
+     * Returns the CPU time of the JIT compiler threads in microseconds, or a negative value if it is unknown, as
+     * outside Linux. This time is part of {@link #cpuMicros}. It is also reported separately, because compilation
+     * continues for minutes, and longer on a busy machine.
      */
     static long compilerMicros(List<ProcessHandle> processes) {
         long sum = 0;
@@ -67,7 +68,11 @@ final class ResourceUsage {
         }
     }
 
-    /** @param status the lines of {@code /proc/PID/status}, which gives sizes in kB */
+    /**
+     * Parses the peak resident memory in MiB. Returns -1 if it is not listed.
+     *
+     * @param status the lines of {@code /proc/PID/status}, which gives sizes in kB
+     */
     static long peakMegabytes(List<String> status) {
         return status.stream()
                 .filter(line -> line.startsWith(PEAK))

@@ -81,7 +81,7 @@ final class RunningService implements AutoCloseable {
         return startCost;
     }
 
-    /** Replaces the connections and znodes of the previous workload with those of this one. */
+    /** Sets up the connections and znodes for a workload, replacing those of the previous workload. */
     void prepare(Options stage) throws IOException {
         send(String.join(LoadProcess.SEPARATOR, stage.ofLoad(ensemble.addresses(), ensemble.certificate())));
     }
@@ -117,7 +117,10 @@ final class RunningService implements AutoCloseable {
         return answer;
     }
 
-    /** Starts measuring the servers. The time between rounds counts too, because servers may defer work for seconds. */
+    /**
+     * Resets the counters and starts measuring. Server CPU time between rounds is included, because servers may defer
+     * work for seconds.
+     */
     void beginCounting() {
         rates.clear();
         latencies.reset();

@@ -9,35 +9,35 @@ import java.util.List;
 /** Queries the mode of servers, such as leader or follower, on their ZooKeeper port. */
 final class ServerModes {
     private static final int ANSWER_MILLIS_MAX = 5_000;
-    private static final long LOOK_MILLIS = 100;
+    private static final long POLL_MILLIS = 100;
 
     private ServerModes() {}
 
-    /** @return the leader's index in {@code addresses} */
-    static int awaitLeader(List<String> addresses, Duration patience) throws IOException, InterruptedException {
-        return await(addresses, "Mode: leader", patience);
+    /** Waits until a server reports that it is the leader, and returns its index in {@code addresses}. */
+    static int awaitLeader(List<String> addresses, Duration timeout) throws IOException, InterruptedException {
+        return await(addresses, "Mode: leader", timeout);
     }
 
-    static void awaitServing(List<String> addresses, Duration patience) throws IOException, InterruptedException {
+    static void awaitServing(List<String> addresses, Duration timeout) throws IOException, InterruptedException {
         for (String address : addresses) {
-            await(List.of(address), "Mode: ", patience);
+            await(List.of(address), "Mode: ", timeout);
         }
     }
 
-    private static int await(List<String> addresses, String words, Duration patience)
+    private static int await(List<String> addresses, String expected, Duration timeout)
             throws IOException, InterruptedException {
-        long end = System.nanoTime() + patience.toNanos();
+        long end = System.nanoTime() + timeout.toNanos();
         String last = "";
         while (System.nanoTime() < end) {
             for (int i = 0; i < addresses.size(); i++) {
                 last = answerOf(addresses.get(i));
-                if (last.contains(words)) {
+                if (last.contains(expected)) {
                     return i;
                 }
             }
-            Thread.sleep(LOOK_MILLIS);
+            Thread.sleep(POLL_MILLIS);
         }
-        throw new IOException("none of " + addresses + " reported '" + words + "' within " + patience.toSeconds()
+        throw new IOException("none of " + addresses + " reported '" + expected + "' within " + timeout.toSeconds()
                 + " s; the last answer was: " + last);
     }
 

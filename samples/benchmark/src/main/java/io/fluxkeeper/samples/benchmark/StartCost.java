@@ -10,23 +10,28 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What it costs to start a product's programs.
+ * The CPU time and memory that a product needs to start its server and its command-line client.
  *
- * @param serverSeconds mean CPU time of an empty server until shortly after it listens
- * @param serverMegabytes mean peak resident memory of the servers at that time
- * @param commandSeconds median CPU time of one read with the command line, including its launcher
+ * @param serverSeconds the mean CPU time of a server without data, measured shortly after it starts listening
+ * @param serverMegabytes the mean peak resident memory of the servers, measured at the same moment
+ * @param commandSeconds the median CPU time of one read with the command-line client, including its launcher
  */
 record StartCost(double serverSeconds, double serverMegabytes, double commandSeconds) {
-    /** Includes the election and any warm-up that a server runs once it listens. */
+    /**
+     * How long to wait before measuring, so that the startup cost includes the leader election and any server warm-up.
+     */
     private static final Duration SETTLE_TIME = Duration.ofSeconds(4);
 
     private static final int COMMANDS = 3;
     private static final Duration COMMAND_TIME = Duration.ofMinutes(1);
 
-    /** Java cannot read the CPU time of a process that has exited, so a shell writes it to the file {@code $0}. */
+    /**
+     * A bash script that runs a command and writes its CPU time to the file named by {@code $0}. Java cannot read the
+     * CPU time of a process that has exited.
+     */
     private static final String TIMED = "TIMEFORMAT='%U %S'; { time \"$@\" 2>&1; } 2> \"$0\"";
 
-    /** @param ensemble must have just started */
+    /** Measures the startup cost of an ensemble, which must have just started. */
     static StartCost measure(EnsembleLauncher.Running ensemble, ProcessGroup group)
             throws IOException, InterruptedException {
         Thread.sleep(SETTLE_TIME.toMillis());

@@ -7,7 +7,7 @@ import java.util.List;
 final class Statistics {
     private Statistics() {}
 
-    /** For an even number of values, returns the mean of the two middle ones. */
+    /** Returns the median. For an even number of values, that is the mean of the two middle ones. */
     static double median(List<Double> values) {
         List<Double> sorted = values.stream().sorted().toList();
         int middle = sorted.size() / 2;

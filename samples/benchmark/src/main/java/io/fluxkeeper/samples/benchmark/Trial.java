@@ -8,7 +8,7 @@ import org.HdrHistogram.Histogram;
 
 /** Runs a load in rounds and collects the results. The load pauses between rounds, so two trials can alternate. */
 final class Trial {
-    /** Time for background work to finish, so that it does not slow the other trial's next round. */
+    /** The pause between rounds. It lets the background work of one round finish before the next round is measured. */
     static final long SETTLE_MILLIS = 300;
 
     private final Load load;
@@ -41,7 +41,7 @@ final class Trial {
         load.drainInto(new Histogram(3));
     }
 
-    /** One second of load. */
+    /** Runs the load for one second and records the results. */
     void round() throws InterruptedException {
         TimeUnit.MILLISECONDS.sleep(SETTLE_MILLIS);
         long serverBefore = serverCpu.getAsLong();

@@ -6,7 +6,10 @@ enum Workload {
     GET,
     /** Overwrites the data of existing znodes. */
     SET,
-    /** Alternately creates and deletes a znode, so the tree does not grow. Each counts as one operation. */
+    /**
+     * Alternately creates and deletes a znode, so the tree does not grow. A create and a delete count as two
+     * operations.
+     */
     CREATE,
     /** Nine reads for every write. */
     MIXED,

@@ -36,7 +36,7 @@ final class ZnodeLoad {
         first.create(Keys.ROOT, EMPTY)
                 .thenMany(Flux.fromIterable(keys.all())
                         .flatMap(path -> first.create(path, value), LoadConnection.SETUP_IN_FLIGHT))
-                // A connection's write returns only when its server has applied all the creates.
+                // Write once through each connection, to ensure that its server has applied all the creates.
                 .thenMany(Flux.fromIterable(clients).flatMap(client -> client.set(Keys.ROOT, EMPTY)))
                 .blockLast(LoadConnection.SETUP_TIME);
     }

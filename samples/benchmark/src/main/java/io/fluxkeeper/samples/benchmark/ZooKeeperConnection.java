@@ -26,17 +26,17 @@ final class ZooKeeperConnection implements LoadConnection {
 
     /** The context object of each callback is the subscriber that waits for the response. */
     private static final AsyncCallback.DataCallback GOT =
-            (code, path, waits, data, stat) -> answered(code, path, waits);
+            (code, path, context, data, stat) -> answered(code, path, context);
 
-    private static final AsyncCallback.StatCallback SET = (code, path, waits, stat) -> answered(code, path, waits);
+    private static final AsyncCallback.StatCallback SET = (code, path, context, stat) -> answered(code, path, context);
     private static final AsyncCallback.StringCallback CREATED =
-            (code, path, waits, name) -> answered(code, path, waits);
-    private static final AsyncCallback.VoidCallback DELETED = (code, path, waits) -> answered(code, path, waits);
+            (code, path, context, name) -> answered(code, path, context);
+    private static final AsyncCallback.VoidCallback DELETED = (code, path, context) -> answered(code, path, context);
 
     private final CuratorFramework curator;
     private final ZooKeeper client;
 
-    /** Curator's lock blocks its caller. */
+    /** A dedicated thread for lock operations, because Curator's lock blocks the calling thread. */
     private final Scheduler lockThread = Schedulers.newBoundedElastic(1, SETUP_IN_FLIGHT, "lock");
 
     ZooKeeperConnection(String address) {
@@ -59,23 +59,23 @@ final class ZooKeeperConnection implements LoadConnection {
 
     @Override
     public Mono<?> get(String path) {
-        return new Request(waits -> client.getData(path, false, GOT, waits));
+        return new Request(context -> client.getData(path, false, GOT, context));
     }
 
     @Override
     public Mono<?> set(String path, byte[] value) {
-        return new Request(waits -> client.setData(path, value, ANY_VERSION, SET, waits));
+        return new Request(context -> client.setData(path, value, ANY_VERSION, SET, context));
     }
 
     @Override
     public Mono<?> create(String path, byte[] value) {
-        return new Request(waits ->
-                client.create(path, value, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT, CREATED, waits));
+        return new Request(context ->
+                client.create(path, value, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT, CREATED, context));
     }
 
     @Override
     public Mono<?> delete(String path) {
-        return new Request(waits -> client.delete(path, ANY_VERSION, DELETED, waits));
+        return new Request(context -> client.delete(path, ANY_VERSION, DELETED, context));
     }
 
     @Override
@@ -104,8 +104,8 @@ final class ZooKeeperConnection implements LoadConnection {
         lockThread.dispose();
     }
 
-    private static void answered(int code, String path, Object waits) {
-        CoreSubscriber<?> subscriber = (CoreSubscriber<?>) waits;
+    private static void answered(int code, String path, Object context) {
+        CoreSubscriber<?> subscriber = (CoreSubscriber<?>) context;
         if (code == 0) {
             subscriber.onComplete();
         } else {
@@ -113,7 +113,10 @@ final class ZooKeeperConnection implements LoadConnection {
         }
     }
 
-    /** Calls the subscriber directly, without Reactor operators, so that only ZooKeeper's client is measured. */
+    /**
+     * Adapts an asynchronous ZooKeeper call to a {@code Mono}. It uses no Reactor operators, so that only ZooKeeper's
+     * client is measured.
+     */
     private static final class Request extends Mono<Object> {
         private final Consumer<CoreSubscriber<?>> send;
 

@@ -12,7 +12,7 @@ import java.util.List;
 
 /** Launches ZooKeeper, configured as in its manual but without the AdminServer. */
 record ZooKeeperLauncher(String classPath, String heap) implements EnsembleLauncher {
-    /** ZooKeeper's distribution logs to the console at this level. */
+    /** A Logback configuration that logs to the console at INFO level, as ZooKeeper's distribution does. */
     private static final String LOGGING = """
             <configuration>
               <appender name="out" class="ch.qos.logback.core.ConsoleAppender">

@@ -25,7 +25,7 @@ final class Cluster implements AutoCloseable {
     static final String ROOT = "/flink";
 
     private static final int JOB_MANAGERS = 2;
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final String JOB_MANAGER = "org.apache.flink.runtime.entrypoint.StandaloneSessionClusterEntrypoint";
     private static final String TASK_MANAGER = "org.apache.flink.runtime.taskexecutor.TaskManagerRunner";
     private static final String COMMAND_LINE = "org.apache.flink.client.cli.CliFrontend";
@@ -69,10 +69,10 @@ final class Cluster implements AutoCloseable {
             taskManagers.add(group.start("TaskManager " + id, program, "Successful registration at resource manager"));
         }
         for (ChildProcess jobManager : jobManagers) {
-            jobManager.awaitReady(PATIENCE);
+            jobManager.awaitReady(TIMEOUT);
         }
         for (ChildProcess taskManager : taskManagers) {
-            taskManager.awaitReady(PATIENCE);
+            taskManager.awaitReady(TIMEOUT);
         }
     }
 
@@ -133,7 +133,7 @@ final class Cluster implements AutoCloseable {
     void submit(Path jar, Class<?> job, String... args) throws IOException, InterruptedException {
         List<String> all = new ArrayList<>(List.of("run", "--detached", "--class", job.getName(), jar.toString()));
         all.addAll(List.of(args));
-        group.run("flink run", program(COMMAND_LINE, all.toArray(String[]::new)), PATIENCE);
+        group.run("flink run", program(COMMAND_LINE, all.toArray(String[]::new)), TIMEOUT);
     }
 
     /** The REST address of each JobManager, ordered by id. */

@@ -23,7 +23,11 @@ public final class CountJob {
 
     private CountJob() {}
 
-    /** @param args the count of numbers, the rate per second, and the output directory */
+    /**
+     * Runs the job.
+     *
+     * @param args how many numbers to generate, how many to generate per second, and the output directory
+     */
     public static void main(String[] args) throws Exception {
         StreamExecutionEnvironment environment = StreamExecutionEnvironment.getExecutionEnvironment();
         DataGeneratorSource<Long> numbers = new DataGeneratorSource<>(

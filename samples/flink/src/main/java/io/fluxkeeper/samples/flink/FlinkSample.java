@@ -21,11 +21,11 @@ import java.util.stream.Stream;
  * number was counted exactly once.
  */
 public final class FlinkSample {
-    private static final Duration AT_MOST = Duration.ofMinutes(8);
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration RUN_TIMEOUT = Duration.ofMinutes(8);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final String ELECTION = Cluster.ROOT + "/default/leader";
     private static final int NUMBERS = 60_000;
-    private static final int A_SECOND = 1000;
+    private static final int NUMBERS_PER_SECOND = 1000;
     private static final int CHECKPOINTS = 3;
     /** This module's jar, without its dependencies. */
     private static final String JOB_JAR = "count-job.jar";
@@ -43,7 +43,7 @@ public final class FlinkSample {
     }
 
     public static void main(String[] args) {
-        Story.tell("flink", AT_MOST, FlinkSample::run);
+        Story.tell("flink", RUN_TIMEOUT, FlinkSample::run);
     }
 
     private static void run(Story story) throws Exception {
@@ -51,13 +51,13 @@ public final class FlinkSample {
         try (Peers peers = Peers.start(story, "fluxkeeper-flink-peers")) {
             story.say("Starting Flink with high-availability.zookeeper.quorum=%s ...", peers.connectString());
             try (Cluster cluster = Cluster.start(jars, peers.connectString())) {
-                new FlinkSample(story, peers, cluster).tell();
+                new FlinkSample(story, peers, cluster).runScenario();
             }
         }
         story.say("All processes stopped, their data removed.");
     }
 
-    private void tell() throws IOException, InterruptedException {
+    private void runScenario() throws IOException, InterruptedException {
         story.say(
                 "JobManager %d leads, the other is its standby; %d TaskManagers run.", leader(), Cluster.TASK_MANAGERS);
         Path result = cluster.directory().resolve("result");
@@ -65,21 +65,21 @@ public final class FlinkSample {
                 Distribution.besideJarOf(FlinkSample.class, JOB_JAR),
                 CountJob.class,
                 Integer.toString(NUMBERS),
-                Integer.toString(A_SECOND),
+                Integer.toString(NUMBERS_PER_SECOND),
                 result.toUri().toString());
-        awaitCheckpoints("The job counts %,d numbers by their last digit, %,d per second.", NUMBERS, A_SECOND);
+        awaitCheckpoints("The job counts %,d numbers by their last digit, %,d per second.", NUMBERS, NUMBERS_PER_SECOND);
         killPeer();
         story.say("Flink's znodes in Fluxkeeper while a job runs:");
         peers.subtree(Cluster.ROOT).print(story);
         killJobManager();
-        await("the job has finished", PATIENCE, () -> rest.job().state().equals("FINISHED"));
+        await("the job has finished", TIMEOUT, () -> rest.job().state().equals("FINISHED"));
         check(rest.job().restored() > 0, "the job did not resume from a checkpoint");
         verify(result);
     }
 
     /** Waits until the job has completed enough checkpoints, then prints the message. */
     private void awaitCheckpoints(String format, Object... args) throws InterruptedException {
-        await("the job has completed checkpoints", PATIENCE, () -> rest.job().checkpoints() >= CHECKPOINTS);
+        await("the job has completed checkpoints", TIMEOUT, () -> rest.job().checkpoints() >= CHECKPOINTS);
         story.say(format, args);
     }
 
@@ -89,7 +89,7 @@ public final class FlinkSample {
         peers.killLeader(ELECTION, Cluster.SESSION_TIMEOUT);
         await(
                 "the job has completed more checkpoints",
-                PATIENCE,
+                TIMEOUT,
                 () -> rest.job().checkpoints() >= before + CHECKPOINTS);
         check(rest.job().restored() == 0, "the job was restarted unexpectedly");
         story.say(
@@ -101,12 +101,12 @@ public final class FlinkSample {
         int leader = leader();
         story.say("Killing JobManager %d, the leader, with SIGKILL ...", leader);
         cluster.killJobManager(leader);
-        await("the standby leads", PATIENCE, () -> leader() != leader);
-        await("the job runs again", PATIENCE, () -> rest.job().restored() > 0);
+        await("the standby leads", TIMEOUT, () -> leader() != leader);
+        await("the job runs again", TIMEOUT, () -> rest.job().restored() > 0);
         story.say("JobManager %d leads, and the job has resumed from its last checkpoint.", leader());
     }
 
-    /** The id of the JobManager whose address is published as the leader's. */
+    /** Returns the id of the leading JobManager, according to the address that Flink has published in Fluxkeeper. */
     private int leader() {
         String address = peers.subtree(ELECTION).text(ELECTION + "/rest_server/connection_info");
         if (address == null) {

@@ -22,7 +22,11 @@ final class Rest {
      */
     record Job(String state, int checkpoints, int restored) {}
 
-    /** @throws IOException if no JobManager can respond, for example during failover */
+    /**
+     * Fetches the job's status.
+     *
+     * @throws IOException if no JobManager can respond, for example during failover
+     */
     Job job() throws IOException, InterruptedException {
         JsonNode job = flink.get("/jobs/overview").path("jobs").path(0);
         if (job.isMissingNode()) {

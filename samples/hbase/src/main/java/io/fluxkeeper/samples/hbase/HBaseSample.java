@@ -21,9 +21,9 @@ import java.util.stream.IntStream;
  * every acknowledged row is present.
  */
 public final class HBaseSample {
-    private static final Duration AT_MOST = Duration.ofMinutes(8);
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
-    private static final int BETWEEN_DEATHS = 1000;
+    private static final Duration RUN_TIMEOUT = Duration.ofMinutes(8);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+    private static final int WRITES_BETWEEN_KILLS = 1000;
 
     private final Story story;
     private final Peers peers;
@@ -38,7 +38,7 @@ public final class HBaseSample {
     }
 
     public static void main(String[] args) {
-        Story.tell("hbase", AT_MOST, HBaseSample::run);
+        Story.tell("hbase", RUN_TIMEOUT, HBaseSample::run);
     }
 
     private static void run(Story story) throws Exception {
@@ -48,13 +48,13 @@ public final class HBaseSample {
             story.say("Starting an HBase master and two region servers with hbase.zookeeper.quorum=%s ...", zooKeeper);
             try (Servers servers = Servers.start(jars, zooKeeper);
                     Numbers numbers = Numbers.create(zooKeeper)) {
-                new HBaseSample(story, peers, servers, numbers).tell();
+                new HBaseSample(story, peers, servers, numbers).runScenario();
             }
         }
         story.say("All processes stopped, their data removed.");
     }
 
-    private void tell() throws IOException, InterruptedException {
+    private void runScenario() throws IOException, InterruptedException {
         story.say("Created a table of %d regions.", Numbers.REGIONS);
         try (NumberFeed feed = NumberFeed.into(numbers::put)) {
             awaitMore(feed);
@@ -71,10 +71,10 @@ public final class HBaseSample {
         kept.print(story);
     }
 
-    /** Waits until another {@code BETWEEN_DEATHS} rows are written and visible to a scan. */
+    /** Waits until another {@code WRITES_BETWEEN_KILLS} rows are written and visible to a scan. */
     private void awaitMore(NumberFeed feed) throws IOException, InterruptedException {
         int before = feed.taken();
-        await("more rows are written", PATIENCE, () -> feed.taken() >= before + BETWEEN_DEATHS);
+        await("more rows are written", TIMEOUT, () -> feed.taken() >= before + WRITES_BETWEEN_KILLS);
         int written = feed.taken();
         int scanned = numbers.scan().size();
         check(scanned >= written, "%d rows were written, and a scan sees only %d", written, scanned);
@@ -94,7 +94,7 @@ public final class HBaseSample {
         servers.killRegionServer(victim);
         await(
                 "the other region server has all regions",
-                PATIENCE,
+                TIMEOUT,
                 () -> !numbers.regionServers().contains(victim));
         story.say("The other region server has taken over all regions.");
         awaitMore(feed);

@@ -24,8 +24,8 @@ import org.apache.hadoop.hbase.client.Table;
 import org.apache.hadoop.hbase.client.TableDescriptorBuilder;
 
 /**
- * An HBase table of numbers. Number n is stored in region n modulo the region count, and its row key contains both. The
- * HBase client discovers the servers through Fluxkeeper.
+ * An HBase table of numbers. Number n is stored in region {@code n % REGIONS}, under the row key "region-n". The HBase
+ * client discovers the servers through Fluxkeeper.
  */
 final class Numbers implements AutoCloseable {
     static final int REGIONS = 4;
@@ -71,7 +71,7 @@ final class Numbers implements AutoCloseable {
         return number % REGIONS + "-" + number;
     }
 
-    /** Returns once the row is in the region server's write-ahead log. */
+    /** Writes the number's row, and returns once the row is in the region server's write-ahead log. */
     void put(int number) throws IOException {
         table.put(new Put(bytes(row(number))).addColumn(FAMILY, COLUMN, bytes(square(number))));
     }
@@ -101,7 +101,7 @@ final class Numbers implements AutoCloseable {
         return numbers;
     }
 
-    /** The port of the region server of each region. */
+    /** Returns one port per region of the table: the port of the server that hosts the region. */
     List<Integer> regionServers() throws IOException {
         return portsOf(NAME);
     }

@@ -26,7 +26,7 @@ final class Servers implements AutoCloseable {
     /** The parent of all of HBase's znodes. */
     static final String ROOT = "/hbase";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(180);
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
     private static final String ADDRESS = "127.0.0.1";
     private static final String MASTER = "org.apache.hadoop.hbase.master.HMaster";
     private static final String REGION_SERVER = "org.apache.hadoop.hbase.regionserver.HRegionServer";
@@ -70,9 +70,9 @@ final class Servers implements AutoCloseable {
             JavaProgram program = program(REGION_SERVER, "-D", "hbase.regionserver.port=" + port, "start");
             regionServers.put(port, group.start("region server " + port, program, "Serving as "));
         }
-        master.awaitReady(PATIENCE);
+        master.awaitReady(TIMEOUT);
         for (ChildProcess regionServer : regionServers.values()) {
-            regionServer.awaitReady(PATIENCE);
+            regionServer.awaitReady(TIMEOUT);
         }
     }
 

@@ -14,7 +14,7 @@ import java.util.Map;
 
 /** A local HDFS cluster of separate processes: two NameNodes, a failover controller for each, and a DataNode. */
 final class Hdfs implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     private static final String NAME_NODE = "org.apache.hadoop.hdfs.server.namenode.NameNode";
     private static final String CONTROLLER = "org.apache.hadoop.hdfs.tools.DFSZKFailoverController";
     private static final String DATA_NODE = "org.apache.hadoop.hdfs.server.datanode.DataNode";
@@ -48,11 +48,11 @@ final class Hdfs implements AutoCloseable {
         String second = Settings.NAME_NODES.get(1);
         run("formatting", NAME_NODE, as(first, "-format", "-nonInteractive"));
         run("preparing the election", CONTROLLER, as(first, "-formatZK", "-nonInteractive"));
-        startNameNode(first).awaitReady(PATIENCE);
+        startNameNode(first).awaitReady(TIMEOUT);
         run("copying to the standby", NAME_NODE, as(second, "-bootstrapStandby", "-nonInteractive"));
         ChildProcess standby = startNameNode(second);
         ChildProcess dataNode = group.start("the DataNode", program(DATA_NODE, List.of()), "successfully registered");
-        standby.awaitReady(PATIENCE);
+        standby.awaitReady(TIMEOUT);
         for (String nameNode : Settings.NAME_NODES) {
             controllers.put(
                     nameNode,
@@ -62,9 +62,9 @@ final class Hdfs implements AutoCloseable {
                             "Entering state SERVICE_HEALTHY"));
         }
         for (ChildProcess controller : controllers.values()) {
-            controller.awaitReady(PATIENCE);
+            controller.awaitReady(TIMEOUT);
         }
-        dataNode.awaitReady(PATIENCE);
+        dataNode.awaitReady(TIMEOUT);
     }
 
     private ChildProcess startNameNode(String id) throws IOException {
@@ -87,7 +87,7 @@ final class Hdfs implements AutoCloseable {
     }
 
     private void run(String what, String mainClass, List<String> args) throws IOException, InterruptedException {
-        group.run(what, program(mainClass, args), PATIENCE);
+        group.run(what, program(mainClass, args), TIMEOUT);
     }
 
     /** Runs {@code hdfs dfs} with these arguments. */

@@ -21,8 +21,8 @@ import java.util.Set;
  * and every file reads back intact.
  */
 public final class HdfsSample {
-    private static final Duration AT_MOST = Duration.ofMinutes(8);
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration RUN_TIMEOUT = Duration.ofMinutes(8);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final String ROOT = "/hadoop-ha";
     private static final String LOCK = ROOT + "/" + Settings.NAME_SERVICE + "/ActiveStandbyElectorLock";
     private static final int FILE_BYTES = 5_000_000;
@@ -39,7 +39,7 @@ public final class HdfsSample {
     }
 
     public static void main(String[] args) {
-        Story.tell("hdfs", AT_MOST, HdfsSample::run);
+        Story.tell("hdfs", RUN_TIMEOUT, HdfsSample::run);
     }
 
     private static void run(Story story) throws Exception {
@@ -47,14 +47,14 @@ public final class HdfsSample {
         try (Peers peers = Peers.start(story, "fluxkeeper-hdfs-peers")) {
             story.say("Creating an HDFS file system with ha.zookeeper.quorum=%s ...", peers.connectString());
             try (Hdfs hdfs = Hdfs.start(jars, peers.connectString())) {
-                new HdfsSample(story, peers, hdfs).tell();
+                new HdfsSample(story, peers, hdfs).runScenario();
             }
         }
         story.say("All processes stopped, their data removed.");
     }
 
-    private void tell() throws IOException, InterruptedException {
-        await("a NameNode is active", PATIENCE, () -> !active().isEmpty());
+    private void runScenario() throws IOException, InterruptedException {
+        await("a NameNode is active", TIMEOUT, () -> !active().isEmpty());
         story.say("Two NameNodes, two fail-over controllers and a DataNode run; %s is active.", active());
         write("before");
         killLeader();
@@ -80,7 +80,7 @@ public final class HdfsSample {
         String active = active();
         story.say("Killing %s and its fail-over controller, as if their machine had crashed ...", active);
         hdfs.kill(active);
-        await("the standby takes over", PATIENCE, () -> !active().isEmpty() && !active().equals(active));
+        await("the standby takes over", TIMEOUT, () -> !active().isEmpty() && !active().equals(active));
         story.say("%s is active.", active());
     }
 

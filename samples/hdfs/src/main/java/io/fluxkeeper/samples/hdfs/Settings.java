@@ -15,7 +15,7 @@ import java.util.Objects;
 final class Settings {
     static final String NAME_SERVICE = "cluster";
     static final List<String> NAME_NODES = List.of("nn1", "nn2");
-    /** The standby takes over from a NameNode on a dead host after this timeout. */
+    /** If the active NameNode's host dies, the standby takes over after this timeout. */
     static final int SESSION_TIMEOUT_MILLIS = 5000;
 
     private static final String ADDRESS = "127.0.0.1:";

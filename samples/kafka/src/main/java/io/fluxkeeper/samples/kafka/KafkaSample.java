@@ -23,15 +23,15 @@ import org.apache.kafka.clients.admin.NewTopic;
  * exactly once.
  */
 public final class KafkaSample {
-    private static final Duration AT_MOST = Duration.ofMinutes(6);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration RUN_TIMEOUT = Duration.ofMinutes(6);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     /** The parent of all of Kafka's znodes. */
     private static final String ROOT = "/kafka";
 
     private static final String CONTROLLER = ROOT + "/controller";
     private static final String TOPIC = "numbers";
     private static final int PARTITIONS = 4;
-    private static final int BETWEEN_DEATHS = 1000;
+    private static final int WRITES_BETWEEN_KILLS = 1000;
 
     private final Story story;
     private final Peers peers;
@@ -46,7 +46,7 @@ public final class KafkaSample {
     }
 
     public static void main(String[] args) {
-        Story.tell("kafka", AT_MOST, KafkaSample::run);
+        Story.tell("kafka", RUN_TIMEOUT, KafkaSample::run);
     }
 
     private static void run(Story story) throws Exception {
@@ -57,13 +57,13 @@ public final class KafkaSample {
             try (Brokers brokers = Brokers.start(jars, zooKeeper);
                     Admin admin = Admin.create(
                             Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, brokers.bootstrapServers()))) {
-                new KafkaSample(story, peers, brokers, admin).tell();
+                new KafkaSample(story, peers, brokers, admin).runScenario();
             }
         }
         story.say("All processes stopped, their data removed.");
     }
 
-    private void tell() throws Exception {
+    private void runScenario() throws Exception {
         admin.createTopics(List.of(new NewTopic(TOPIC, PARTITIONS, (short) Brokers.COUNT)))
                 .all()
                 .get();
@@ -74,7 +74,7 @@ public final class KafkaSample {
             killLeader(numbers, readers);
             killController(numbers, readers);
             int count = numbers.stop();
-            await("the consumer has read all numbers", PATIENCE, () -> readers.seen() == count);
+            await("the consumer has read all numbers", TIMEOUT, () -> readers.seen() == count);
             story.say("The consumer group has read all %d numbers.", count);
             readAgain(count);
         }
@@ -82,11 +82,11 @@ public final class KafkaSample {
         peers.subtree(ROOT).print(story);
     }
 
-    /** Waits until another {@code BETWEEN_DEATHS} numbers are produced and consumed. */
+    /** Waits until another {@code WRITES_BETWEEN_KILLS} numbers are produced and consumed. */
     private void awaitMore(Numbers numbers, Readers readers) throws InterruptedException {
         int before = numbers.acknowledged();
-        await("more numbers are acknowledged", PATIENCE, () -> numbers.acknowledged() >= before + BETWEEN_DEATHS);
-        await("more numbers are read", PATIENCE, () -> readers.seen() >= before + BETWEEN_DEATHS);
+        await("more numbers are acknowledged", TIMEOUT, () -> numbers.acknowledged() >= before + WRITES_BETWEEN_KILLS);
+        await("more numbers are read", TIMEOUT, () -> readers.seen() >= before + WRITES_BETWEEN_KILLS);
         story.say("%d numbers produced, %d consumed.", numbers.acknowledged(), readers.seen());
     }
 
@@ -102,13 +102,13 @@ public final class KafkaSample {
     }
 
     private void killController(Numbers numbers, Readers readers) throws Exception {
-        await("both brokers have all numbers", PATIENCE, () -> inSync(Brokers.COUNT));
+        await("both brokers have all numbers", TIMEOUT, () -> inSync(Brokers.COUNT));
         int controller = controller();
         story.say("Killing broker %d, Kafka's controller, with SIGKILL ...", controller);
         brokers.kill(controller);
         int other = Brokers.COUNT + 1 - controller;
-        await("broker " + other + " is the controller", PATIENCE, () -> controller() == other);
-        await("broker " + other + " leads all partitions", PATIENCE, () -> inSync(1));
+        await("broker " + other + " is the controller", TIMEOUT, () -> controller() == other);
+        await("broker " + other + " leads all partitions", TIMEOUT, () -> inSync(1));
         story.say("Broker %d has taken over.", other);
         awaitMore(numbers, readers);
     }

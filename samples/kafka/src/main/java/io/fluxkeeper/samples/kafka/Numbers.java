@@ -15,13 +15,13 @@ import org.apache.kafka.common.serialization.IntegerSerializer;
 final class Numbers implements AutoCloseable {
     private static final Duration PACE = Duration.ofMillis(5);
     /** How long the producer retries before it reports that a number was not delivered. */
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final String topic;
     private final int partitions;
     private final KafkaProducer<Integer, Integer> producer;
     private final Thread thread = new Thread(this::produce, "producer");
-    /** Guarded by its own monitor. */
+    /** The numbers that Kafka has acknowledged. Synchronize on this set to access it. */
     private final BitSet acknowledged = new BitSet();
 
     private final AtomicReference<Exception> failure = new AtomicReference<>();
@@ -38,7 +38,7 @@ final class Numbers implements AutoCloseable {
                         ProducerConfig.ACKS_CONFIG,
                         "all",
                         ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG,
-                        (int) PATIENCE.toMillis()),
+                        (int) TIMEOUT.toMillis()),
                 new IntegerSerializer(),
                 new IntegerSerializer());
     }
@@ -97,7 +97,7 @@ final class Numbers implements AutoCloseable {
     /** Stops producing, waits for all acknowledgements, and returns the count n. The numbers sent are 0 to n - 1. */
     int stop() throws InterruptedException {
         isStopping = true;
-        thread.join(PATIENCE.toMillis());
+        thread.join(TIMEOUT.toMillis());
         int taken = acknowledged();
         if (thread.isAlive() || taken != sent) {
             throw new IllegalStateException("Kafka acknowledged only " + taken + " of " + sent + " numbers");

@@ -17,11 +17,11 @@ import org.apache.kafka.common.serialization.IntegerDeserializer;
 /** Consumes the numbers, either live in a consumer group or again from the start of the topic. */
 final class Readers implements AutoCloseable {
     private static final Duration POLL = Duration.ofMillis(200);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final KafkaConsumer<Integer, Integer> consumer;
     private final Thread thread;
-    /** Guarded by its own monitor. */
+    /** The numbers consumed so far. Synchronize on this set to access it. */
     private final BitSet seen = new BitSet();
 
     private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
@@ -77,13 +77,13 @@ final class Readers implements AutoCloseable {
         try (KafkaConsumer<Integer, Integer> consumer = consumer(bootstrapServers, Map.of())) {
             consumer.assign(all);
             consumer.seekToBeginning(all);
-            Map<TopicPartition, Long> ends = consumer.endOffsets(all, PATIENCE);
-            long end = System.nanoTime() + PATIENCE.toNanos();
+            Map<TopicPartition, Long> ends = consumer.endOffsets(all, TIMEOUT);
+            long end = System.nanoTime() + TIMEOUT.toNanos();
             while (ends.entrySet().stream()
-                    .anyMatch(last -> consumer.position(last.getKey(), PATIENCE) < last.getValue())) {
+                    .anyMatch(last -> consumer.position(last.getKey(), TIMEOUT) < last.getValue())) {
                 if (System.nanoTime() - end > 0) {
                     throw new IllegalStateException(
-                            "could not re-read the topic within " + PATIENCE.toSeconds() + " s");
+                            "could not re-read the topic within " + TIMEOUT.toSeconds() + " s");
                 }
                 for (ConsumerRecord<Integer, Integer> record : consumer.poll(POLL)) {
                     numbers.get(record.partition()).add(record.value());
@@ -103,6 +103,6 @@ final class Readers implements AutoCloseable {
     @Override
     public void close() throws InterruptedException {
         isStopping = true;
-        thread.join(PATIENCE.toMillis());
+        thread.join(TIMEOUT.toMillis());
     }
 }

@@ -27,8 +27,8 @@ import reactor.core.publisher.Sinks;
 import reactor.util.retry.Retry;
 
 /**
- * The state that all pages show. It is observed once, regardless of the number of pages. Each page asks for
- * {@link #after the state after} the last one it received, so a slow page skips states and needs no buffer.
+ * The state that all open browser pages show. The pages share one set of watches. Each page calls {@link #after} when
+ * it is ready for a newer state, so a slow page skips states and needs no buffer.
  */
 final class Board implements AutoCloseable {
     /** The parent of all of this sample's znodes. */
@@ -38,12 +38,15 @@ final class Board implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Board.class);
 
-    /** The minimum interval between two states, which limits a burst of changes to twenty states per second. */
+    /**
+     * The minimum interval between published states. Even during a burst of changes, a page gets at most twenty updates
+     * per second.
+     */
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     private static final Duration RETRY = Duration.ofSeconds(1);
 
-    /** @param number increases with every new state */
+    /** A state as JSON, with a sequence number that increases with every new state. */
     record Numbered(long number, byte[] json) {}
 
     private final Ensemble ensemble;
@@ -63,7 +66,8 @@ final class Board implements AutoCloseable {
     }
 
     /**
-     * Emits the latest state as soon as its number is greater than {@code number}. Fails when the application stops.
+     * Waits for a state whose sequence number is greater than {@code number}, and emits the latest one. Fails when the
+     * application stops.
      */
     Mono<Numbered> after(long number) {
         return latest.asFlux().filter(state -> state.number() > number).next().single();

@@ -16,12 +16,12 @@ final class Ensemble implements AutoCloseable {
     private static final int PEERS = 3;
 
     /** The timeout for starting and stopping. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** The timeout for a change requested by a page. */
     private static final Duration REQUEST_TIME = Duration.ofSeconds(10);
 
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     private final @Nullable EmbeddedEnsemble own;
     private final List<String> addresses;
@@ -35,25 +35,29 @@ final class Ensemble implements AutoCloseable {
                 .requestTimeout(REQUEST_TIME)
                 .lasting()
                 .connect()
-                .blockOptional(PATIENCE)
+                .blockOptional(TIMEOUT)
                 .orElseThrow();
-        Board.prepare(client).block(PATIENCE);
+        Board.prepare(client).block(TIMEOUT);
     }
 
-    /** @param addresses the addresses of running peers, or empty to start an embedded ensemble */
+    /**
+     * Connects to an ensemble.
+     *
+     * @param addresses the addresses of running peers, or empty to start an embedded ensemble
+     */
     static Ensemble of(List<String> addresses) {
         return addresses.isEmpty() ? start() : new Ensemble(null, addresses);
     }
 
     private static Ensemble start() {
         EmbeddedEnsemble peers =
-                EmbeddedEnsemble.start(PEERS).blockOptional(PATIENCE).orElseThrow();
+                EmbeddedEnsemble.start(PEERS).blockOptional(TIMEOUT).orElseThrow();
         try {
-            peers.ready().block(PATIENCE);
+            peers.ready().block(TIMEOUT);
             return new Ensemble(
                     peers, peers.addresses().stream().map(Object::toString).toList());
         } catch (RuntimeException failed) {
-            peers.close().block(PATIENCE);
+            peers.close().block(TIMEOUT);
             throw failed;
         }
     }
@@ -92,11 +96,11 @@ final class Ensemble implements AutoCloseable {
 
     /** The status of the peers, polled once per second and shared by all pages. */
     Flux<List<State.Peer>> peers() {
-        return Flux.interval(Duration.ZERO, LOOK)
+        return Flux.interval(Duration.ZERO, POLL_INTERVAL)
                 .onBackpressureDrop()
                 .concatMap(
                         tick -> client.admin()
-                                .statusOfAllPeers(LOOK)
+                                .statusOfAllPeers(POLL_INTERVAL)
                                 .map(this::peer)
                                 .collectList(),
                         0)
@@ -127,9 +131,9 @@ final class Ensemble implements AutoCloseable {
     /** Closes the session, and stops the peers if they are embedded. */
     @Override
     public void close() {
-        client.close().onErrorComplete().block(PATIENCE);
+        client.close().onErrorComplete().block(TIMEOUT);
         if (own != null) {
-            own.close().block(PATIENCE);
+            own.close().block(TIMEOUT);
             System.out.println("All peers stopped, their data removed.");
         }
     }

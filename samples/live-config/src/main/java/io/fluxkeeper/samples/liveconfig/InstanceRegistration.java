@@ -33,14 +33,17 @@ class InstanceRegistration {
         Group.of(Board.MEMBERS)
                 .join(ensemble.client(), name, about(port, 0))
                 .flatMapMany(member ->
-                        pages.counts().onBackpressureLatest().concatMap(count -> tell(member, about(port, count)), 0))
+                        pages.counts().onBackpressureLatest().concatMap(count -> publish(member, about(port, count)), 0))
                 .subscribe(
-                        told -> {},
+                        ignored -> {},
                         failed -> LOG.warn("instance {} is not registered in the group: {}", name, failed.toString()));
     }
 
-    /** Ignores a failed update, because the next change in the page count publishes the data again. */
-    private static Mono<Void> tell(Membership member, byte[] about) {
+    /**
+     * Updates this member's data. A failure is ignored, because the next change in the page count publishes the data
+     * again.
+     */
+    private static Mono<Void> publish(Membership member, byte[] about) {
         return member.update(about).onErrorComplete();
     }
 

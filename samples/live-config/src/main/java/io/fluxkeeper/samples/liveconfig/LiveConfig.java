@@ -29,7 +29,7 @@ public class LiveConfig {
             return;
         }
         try {
-            say(start(Options.of(args)));
+            printInstructions(start(Options.of(args)));
         } catch (RuntimeException failed) {
             System.err.println("live-config: " + reason(failed).getMessage());
             System.exit(1);
@@ -50,7 +50,7 @@ public class LiveConfig {
         return (ReactiveWebServerApplicationContext) application.run("--server.port=" + options.port());
     }
 
-    private static void say(ReactiveWebServerApplicationContext started) {
+    private static void printInstructions(ReactiveWebServerApplicationContext started) {
         Ensemble ensemble = started.getBean(Ensemble.class);
         String peers = String.join(",", ensemble.addresses());
         System.out.printf(

@@ -23,7 +23,11 @@ record Options(int port, List<String> peers, @Nullable String name) {
     private static final int PORT_MAX = 65_535;
     private static final Pattern PEER = Pattern.compile("\\S+:\\d+");
 
-    /** @throws IllegalArgumentException if an argument is invalid */
+    /**
+     * Parses the command-line arguments.
+     *
+     * @throws IllegalArgumentException if an argument is invalid
+     */
     static Options of(String... args) {
         Options options = new Options(0, List.of(), null);
         Iterator<String> rest = Arrays.asList(args).iterator();

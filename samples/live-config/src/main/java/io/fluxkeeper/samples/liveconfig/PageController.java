@@ -80,34 +80,34 @@ class PageController {
 
     @ExceptionHandler
     ResponseEntity<String> refused(FluxkeeperException failure) {
-        if (failure instanceof BadVersionException faster) {
-            return say(
+        if (failure instanceof BadVersionException conflict) {
+            return textResponse(
                     HttpStatus.CONFLICT,
-                    "Someone else changed this entry: it is at version " + faster.actual() + ", but you edited version "
-                            + faster.expected() + ".");
+                    "Someone else changed this entry: it is at version " + conflict.actual() + ", but you edited version "
+                            + conflict.expected() + ".");
         }
         if (failure instanceof NoNodeException) {
-            return say(HttpStatus.NOT_FOUND, "Somebody has deleted this entry.");
+            return textResponse(HttpStatus.NOT_FOUND, "Somebody has deleted this entry.");
         }
         if (failure instanceof OutcomeUnknownException) {
-            return say(HttpStatus.GATEWAY_TIMEOUT, "The request timed out; the change may still be applied.");
+            return textResponse(HttpStatus.GATEWAY_TIMEOUT, "The request timed out; the change may still be applied.");
         }
         if (failure instanceof RetryableException) {
-            return say(
+            return textResponse(
                     HttpStatus.SERVICE_UNAVAILABLE,
                     "Nothing was changed, because a majority of the peers is unavailable.");
         }
-        return say(HttpStatus.BAD_REQUEST, String.valueOf(failure.getMessage()));
+        return textResponse(HttpStatus.BAD_REQUEST, String.valueOf(failure.getMessage()));
     }
 
     @ExceptionHandler
     ResponseEntity<String> refused(IllegalArgumentException wrong) {
-        return say(HttpStatus.BAD_REQUEST, String.valueOf(wrong.getMessage()));
+        return textResponse(HttpStatus.BAD_REQUEST, String.valueOf(wrong.getMessage()));
     }
 
     @ExceptionHandler
     ResponseEntity<String> refused(IllegalStateException notNow) {
-        return say(HttpStatus.CONFLICT, String.valueOf(notNow.getMessage()));
+        return textResponse(HttpStatus.CONFLICT, String.valueOf(notNow.getMessage()));
     }
 
     /** Handles requests that Spring rejects as invalid, and requests over the limit on open pages. */
@@ -116,12 +116,12 @@ class PageController {
         MethodParameter parameter =
                 refusal instanceof ServerWebInputException wrong ? wrong.getMethodParameter() : null;
         String what = parameter == null ? "" : "parameter " + parameter.getParameterName() + ": ";
-        return say(refusal.getStatusCode(), what + refusal.getReason());
+        return textResponse(refusal.getStatusCode(), what + refusal.getReason());
     }
 
-    private static ResponseEntity<String> say(HttpStatusCode status, String words) {
+    private static ResponseEntity<String> textResponse(HttpStatusCode status, String message) {
         return ResponseEntity.status(status)
                 .contentType(new MediaType(MediaType.TEXT_PLAIN, StandardCharsets.UTF_8))
-                .body(words);
+                .body(message);
     }
 }

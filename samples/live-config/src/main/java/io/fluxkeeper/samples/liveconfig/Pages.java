@@ -43,8 +43,8 @@ final class Pages {
     }
 
     /**
-     * Streams events until the browser disconnects or the application stops. Writes directly to Reactor Netty, which
-     * would prefetch up to 128 buffers from a stream passed through Spring.
+     * Streams events until the browser disconnects or the application stops. Each event is written directly to Reactor
+     * Netty. If the stream were returned through Spring, Reactor Netty would prefetch up to 128 buffers.
      */
     Mono<Void> serve(HttpServerResponse browser) {
         return Mono.using(this::open, page -> page.follow(browser), page -> close());
@@ -56,16 +56,16 @@ final class Pages {
             throw new ResponseStatusException(
                     HttpStatus.SERVICE_UNAVAILABLE, "the limit of " + PAGES_MAX + " open pages is reached");
         }
-        tell();
+        publishCount();
         return new Page();
     }
 
     private void close() {
         open.decrementAndGet();
-        tell();
+        publishCount();
     }
 
-    private synchronized void tell() {
+    private synchronized void publishCount() {
         counts.emitNext(open.get(), Sinks.EmitFailureHandler.FAIL_FAST);
     }
 

@@ -21,7 +21,11 @@ record Settings(String greeting, Limits limits, boolean maintenance) {
         this.maintenance = maintenance;
     }
 
-    /** @param requests per second */
+    /**
+     * The application's limits.
+     *
+     * @param requests the maximum number of requests per second
+     */
     record Limits(int requests, int connections) {
         Limits {
             if (requests < 1 || requests > REQUESTS_MAX) {

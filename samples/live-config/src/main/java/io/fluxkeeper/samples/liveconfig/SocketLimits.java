@@ -9,7 +9,10 @@ import org.springframework.stereotype.Component;
 /** Limits the resources that a browser can hold by not reading from its connection. */
 @Component
 class SocketLimits implements WebServerFactoryCustomizer<NettyReactiveWebServerFactory> {
-    /** Without a limit, the kernel grows the send buffer to megabytes, which fill up with stale states. */
+    /**
+     * The size of each socket's send buffer. Without this limit, the kernel would buffer megabytes of stale events for
+     * a slow browser.
+     */
     private static final int SEND_BUFFER_BYTES = 64 * 1024;
 
     /** A browser that takes this long to accept one event is disconnected. It reconnects automatically. */

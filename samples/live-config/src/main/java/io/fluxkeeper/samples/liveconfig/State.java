@@ -30,7 +30,10 @@ record State(
         boolean connected) {
     static final State EMPTY = new State(List.of(), 0, null, null, List.of(), List.of(), true);
 
-    /** A longer value is shown truncated, and cannot be edited on the page. */
+    /**
+     * The maximum number of characters shown for a value. A longer value is truncated, and cannot be edited on the
+     * page.
+     */
     static final int VALUE_MAX = 2_000;
 
     private static final int ENTRIES_MAX = 50;
@@ -38,11 +41,17 @@ record State(
     private static final int ABOUT_MAX = 200;
 
     /**
+     * A configuration znode as the page shows it.
+     *
      * @param changed the zxid of the last change
      * @param whole whether {@code value} holds the znode's complete data as text
      */
     record Entry(String path, String value, int version, long changed, boolean whole) {
-        /** @param data null if the znode has no data */
+        /**
+         * Creates the entry for a znode.
+         *
+         * @param data null if the znode has no data
+         */
         static Entry of(ZnodePath znode, Stat stat, byte @Nullable [] data) {
             String path = znode.value().substring(Settings.PATH.length() + 1);
             long changed = stat.mzxid().value();
@@ -62,6 +71,8 @@ record State(
     record Member(String name, String about) {}
 
     /**
+     * A peer as the page shows it.
+     *
      * @param number the peer's number, starting at 1
      * @param ours whether the peer is embedded in this process, and so can be killed and restarted
      */
@@ -78,7 +89,12 @@ record State(
         return new State(shown, all - shown.size(), applied, failure, members, peers, connected);
     }
 
-    /** @param good the new valid configuration, or null to keep the previous one */
+    /**
+     * Returns a copy with the result of applying the stored configuration.
+     *
+     * @param good the new valid configuration, or null to keep the previous one
+     * @param why the reason that the stored configuration is invalid, or null if it is valid
+     */
     State withApplied(@Nullable Settings good, @Nullable String why) {
         Settings used = good == null ? applied : good;
         return new State(entries, more, used, why == null ? null : cut(why, VALUE_MAX), members, peers, connected);
@@ -100,7 +116,7 @@ record State(
         return new State(entries, more, applied, failure, members, peers, now);
     }
 
-    /** A parent znode without data has no value to show. */
+    /** Whether the page lists this znode. The configuration's root and parent znodes without data are omitted. */
     private static boolean isEntry(Cached znode) {
         return !znode.path().value().equals(Settings.PATH)
                 && (znode.data() != null || znode.stat().numChildren() == 0);

@@ -26,7 +26,10 @@ public final class ChildProcess {
     private final String name;
     private final Process process;
     private final CompletableFuture<String> ready = new CompletableFuture<>();
-    /** Guarded by its own monitor. The reader thread appends, and other threads read the lines to report a failure. */
+    /**
+     * The most recent output lines, for error messages. The reader thread appends to this deque while other threads
+     * read it, so all access must synchronize on it.
+     */
     private final Deque<String> lastLines = new ArrayDeque<>();
 
     private ChildProcess(String name, Process process) {

@@ -12,7 +12,10 @@ import java.util.List;
  * temporary directory. When this process exits, except by SIGKILL, the peers are stopped and the directory is deleted.
  */
 public final class LocalEnsemble implements AutoCloseable {
-    /** A string, because the server is a dependency of the samples but not of this module. */
+    /**
+     * The server's main class. It is given by name, because this module does not depend on the server; only the samples
+     * do.
+     */
     private static final String SERVER = "io.fluxkeeper.server.Main";
 
     private static final String READY = ": clients at ";
@@ -94,7 +97,11 @@ public final class LocalEnsemble implements AutoCloseable {
         return group.directory();
     }
 
-    /** @param id the peer's id, starting at 1 */
+    /**
+     * Returns a peer's process.
+     *
+     * @param id the peer's id, starting at 1
+     */
     public ChildProcess peer(int id) {
         if (id < 1 || id > peers.size()) {
             throw new IllegalArgumentException("there is no peer " + id);

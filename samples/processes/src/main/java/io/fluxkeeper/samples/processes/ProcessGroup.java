@@ -23,10 +23,17 @@ public final class ProcessGroup implements AutoCloseable {
 
     private final List<ChildProcess> processes = new CopyOnWriteArrayList<>();
     private final Thread onShutdown;
-    /** Guarded by this. Prevents starting a process during cleanup, which would leave it running. */
+    /**
+     * Whether forced cleanup has begun. No process may start after that, because nothing would stop it. Guarded by
+     * this.
+     */
     private boolean isAbandoned;
 
-    /** @param name the prefix of the temporary directory's name */
+    /**
+     * Creates an empty group and its temporary directory.
+     *
+     * @param name the prefix of the temporary directory's name
+     */
     public ProcessGroup(String name) throws IOException {
         directory = Files.createTempDirectory(name);
         temporary = Files.createDirectory(directory.resolve("tmp"));

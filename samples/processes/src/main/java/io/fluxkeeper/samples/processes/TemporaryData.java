@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class TemporaryData {
     private TemporaryData() {}
 
-    /** Does nothing if the directory does not exist. */
+    /** Deletes the directory and its contents, if it exists. */
     static void delete(Path directory) throws IOException {
         if (!Files.exists(directory)) {
             return;

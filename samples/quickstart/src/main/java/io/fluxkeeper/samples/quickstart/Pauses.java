@@ -13,10 +13,11 @@ final class Pauses {
     private int count;
     private boolean isKilled;
     private long longestBefore;
-    /** The longest and second-longest gap between acknowledgements after the kill, in nanoseconds. */
+    /** The longest gap between acknowledgements after the leader was killed, in nanoseconds. */
     private long longestAfter;
 
-    private long nextToIt;
+    /** The second-longest gap between acknowledgements after the leader was killed, in nanoseconds. */
+    private long secondLongestAfter;
 
     Pauses() {
         this(System::nanoTime);
@@ -35,10 +36,10 @@ final class Pauses {
         if (!isKilled) {
             longestBefore = count == 1 ? 0 : Math.max(longestBefore, pause);
         } else if (pause > longestAfter) {
-            nextToIt = longestAfter;
+            secondLongestAfter = longestAfter;
             longestAfter = pause;
         } else {
-            nextToIt = Math.max(nextToIt, pause);
+            secondLongestAfter = Math.max(secondLongestAfter, pause);
         }
     }
 
@@ -52,13 +53,15 @@ final class Pauses {
         return count;
     }
 
-    /** The longest gap since the kill. The first gap is measured from the kill itself. */
+    /**
+     * Returns the longest gap between acknowledgements since the leader was killed. The first gap starts at the kill.
+     */
     synchronized Duration afterKill() {
         return Duration.ofNanos(longestAfter);
     }
 
-    /** The longest gap apart from {@link #afterKill}. */
+    /** Returns the longest gap of the whole run, excluding the one that {@link #afterKill} returns. */
     synchronized Duration otherwise() {
-        return Duration.ofNanos(Math.max(longestBefore, nextToIt));
+        return Duration.ofNanos(Math.max(longestBefore, secondLongestAfter));
     }
 }

@@ -32,7 +32,7 @@ public final class Quickstart {
     private static final Duration PACE = Duration.ofMillis(10);
 
     /** The timeout for every wait in this sample. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final PrintStream out;
 
@@ -43,7 +43,11 @@ public final class Quickstart {
         this.flags = flags;
     }
 
-    /** @param args flags for each peer, such as {@code --consensus=multi-paxos}; usually none */
+    /**
+     * Runs the quickstart.
+     *
+     * @param args flags for each peer, such as {@code --consensus=multi-paxos}; usually none
+     */
     public static void main(String[] args) {
         try {
             new Quickstart(System.out, List.of(args)).run();
@@ -64,8 +68,8 @@ public final class Quickstart {
             String[] addresses = ensemble.addresses().toArray(String[]::new);
             FluxkeeperClient writer = connect(addresses);
             FluxkeeperClient watcher = connect(addresses);
-            tell(ensemble, writer, watcher);
-            Mono.when(writer.close(), watcher.close()).block(PATIENCE);
+            runScenario(ensemble, writer, watcher);
+            Mono.when(writer.close(), watcher.close()).block(TIMEOUT);
         }
         out.println();
         out.println("All peers stopped, their data removed.");
@@ -75,7 +79,7 @@ public final class Quickstart {
         return value(FluxkeeperClient.builder().addresses(addresses).connect());
     }
 
-    private void tell(LocalEnsemble ensemble, FluxkeeperClient writer, FluxkeeperClient watcher)
+    private void runScenario(LocalEnsemble ensemble, FluxkeeperClient writer, FluxkeeperClient watcher)
             throws InterruptedException {
         ServerReply.Status leader = leader(writer);
         out.printf("Peers 1, 2 and 3 listen at %s.%n", String.join(", ", ensemble.addresses()));
@@ -89,7 +93,8 @@ public final class Quickstart {
         // Watch from the zxid of the create, so that no update is missed.
         Mono<Void> allSeen = watcher.watch(WatchSpec.znode(PATH).after(created).includingData())
                 .ofType(TreeEvent.Changed.class)
-                .publishOn(Schedulers.boundedElastic()) // printing may block, and the client's event loop must not
+                // Print on another thread, because printing could block the client's event loop.
+                .publishOn(Schedulers.boundedElastic())
                 .doOnNext(event -> show(event, seen.size()))
                 .doOnNext(seen::add)
                 .take(UPDATES)
@@ -106,7 +111,7 @@ public final class Quickstart {
         victim.kill();
         update(writer, pauses, KILL_AFTER + 1, UPDATES);
 
-        allSeen.block(PATIENCE);
+        allSeen.block(TIMEOUT);
         ServerReply.Status successor = leader(writer);
         out.printf("Peer %s leads epoch %d.%n%n", successor.peer(), successor.epoch());
         report(seen, pauses);
@@ -120,7 +125,7 @@ public final class Quickstart {
                         .doOnNext(done -> pauses.acknowledged())
                         .delayElement(PACE))
                 .then()
-                .block(PATIENCE);
+                .block(TIMEOUT);
     }
 
     private void show(TreeEvent.Changed event, int before) {
@@ -162,7 +167,7 @@ public final class Quickstart {
     }
 
     private static <T> T value(Mono<T> mono) {
-        T value = mono.block(PATIENCE);
+        T value = mono.block(TIMEOUT);
         if (value == null) {
             throw new IllegalStateException("the request completed without a result");
         }

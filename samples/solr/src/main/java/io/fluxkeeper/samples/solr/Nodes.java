@@ -20,7 +20,7 @@ final class Nodes implements AutoCloseable {
     /** The remaining nodes take over from a dead node after this timeout. */
     static final Duration SESSION_TIMEOUT = Duration.ofSeconds(6);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
     /** The main class that Solr's start script also runs. */
     private static final String JETTY = "org.eclipse.jetty.xml.XmlConfiguration";
 
@@ -52,7 +52,7 @@ final class Nodes implements AutoCloseable {
                 nodes.startOne(id);
             }
             for (ChildProcess node : nodes.nodes) {
-                node.awaitReady(PATIENCE);
+                node.awaitReady(TIMEOUT);
             }
             return nodes;
         } catch (IOException | InterruptedException | RuntimeException failed) {
@@ -117,7 +117,7 @@ final class Nodes implements AutoCloseable {
                 Integer.toString(replicas),
                 "--zk-host",
                 zooKeeper);
-        group.run("solr create", create, PATIENCE);
+        group.run("solr create", create, TIMEOUT);
     }
 
     /** The HTTP base URL of each node, ordered by id. */

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** A Solr collection with one document per number, whose digits are indexed as words. Requests go to any live node. */
+/**
+ * A Solr collection with one document per number. Each digit of the number is indexed as a word. Requests go to any
+ * live node.
+ */
 final class Numbers {
     private static final String ALL = "*:*";
 
@@ -19,7 +22,7 @@ final class Numbers {
         this.collection = "/" + collection;
     }
 
-    /** Returns once every live replica has the document in its transaction log. */
+    /** Indexes the number, and returns once every live replica has the document in its transaction log. */
     void index(int number) throws IOException, InterruptedException {
         String digits = String.join(" ", Integer.toString(number).split(""));
         solr.post(collection + "/update", List.of(Map.of("id", Integer.toString(number), "digits", digits)));

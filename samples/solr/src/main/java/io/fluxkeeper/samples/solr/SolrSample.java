@@ -22,15 +22,15 @@ import java.util.stream.IntStream;
  * found exactly once.
  */
 public final class SolrSample {
-    private static final Duration AT_MOST = Duration.ofMinutes(8);
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration RUN_TIMEOUT = Duration.ofMinutes(8);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
     /** The parent of all of Solr's znodes. */
     private static final String ROOT = "/solr";
 
     private static final String OVERSEER = ROOT + "/overseer_elect/leader";
     private static final String COLLECTION = "numbers";
     private static final int SHARDS = 2;
-    private static final int BETWEEN_DEATHS = 1000;
+    private static final int WRITES_BETWEEN_KILLS = 1000;
 
     private final Story story;
     private final Peers peers;
@@ -45,7 +45,7 @@ public final class SolrSample {
     }
 
     public static void main(String[] args) {
-        Story.tell("solr", AT_MOST, SolrSample::run);
+        Story.tell("solr", RUN_TIMEOUT, SolrSample::run);
     }
 
     private static void run(Story story) throws Exception {
@@ -54,13 +54,13 @@ public final class SolrSample {
             String zooKeeper = peers.connectString() + ROOT;
             story.say("Starting two Solr nodes with zkHost=%s ...", zooKeeper);
             try (Nodes nodes = Nodes.start(jars, zooKeeper)) {
-                new SolrSample(story, peers, nodes).tell();
+                new SolrSample(story, peers, nodes).runScenario();
             }
         }
         story.say("All processes stopped, their data removed.");
     }
 
-    private void tell() throws IOException, InterruptedException {
+    private void runScenario() throws IOException, InterruptedException {
         showEnsemble("green");
         nodes.create(COLLECTION, SHARDS, Nodes.COUNT);
         story.say("Created the collection %s: %d shards, each replicated on both nodes.", COLLECTION, SHARDS);
@@ -96,11 +96,11 @@ public final class SolrSample {
         }
     }
 
-    /** Waits until another {@code BETWEEN_DEATHS} documents are indexed and searchable. */
+    /** Waits until another {@code WRITES_BETWEEN_KILLS} documents are indexed and searchable. */
     private void awaitMore(NumberFeed feed) throws IOException, InterruptedException {
         int before = feed.taken();
-        await("more documents are indexed", PATIENCE, () -> feed.taken() >= before + BETWEEN_DEATHS);
-        await("more documents are found", PATIENCE, () -> numbers.found() >= before + BETWEEN_DEATHS);
+        await("more documents are indexed", TIMEOUT, () -> feed.taken() >= before + WRITES_BETWEEN_KILLS);
+        await("more documents are found", TIMEOUT, () -> numbers.found() >= before + WRITES_BETWEEN_KILLS);
         story.say("%d documents indexed, %d found.", feed.taken(), numbers.found());
     }
 
@@ -117,8 +117,8 @@ public final class SolrSample {
         story.say("Killing node %d, Solr's overseer, with SIGKILL ...", overseer);
         nodes.kill(overseer);
         int other = Nodes.COUNT + 1 - overseer;
-        await("node " + other + " is the overseer", PATIENCE, () -> overseer() == other);
-        await("node " + other + " leads all shards", PATIENCE, () -> leadsAll(other));
+        await("node " + other + " is the overseer", TIMEOUT, () -> overseer() == other);
+        await("node " + other + " leads all shards", TIMEOUT, () -> leadsAll(other));
         story.say("Node %d has taken over.", other);
         awaitMore(feed);
     }

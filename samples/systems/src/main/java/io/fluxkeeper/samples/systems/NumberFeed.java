@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicReference;
 public final class NumberFeed implements AutoCloseable {
     private static final Duration PACE = Duration.ofMillis(5);
     /** How long a failed write is retried. */
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static final Duration TRY_AGAIN = Duration.ofMillis(500);
 
@@ -25,7 +25,7 @@ public final class NumberFeed implements AutoCloseable {
     @FunctionalInterface
     public interface Taker {
         /**
-         * Returns once the number is durable. Must be idempotent.
+         * Writes the number, and returns once it is durable. The write must be idempotent, because it may be retried.
          *
          * @throws Exception if the number may not have been written
          */
@@ -53,7 +53,7 @@ public final class NumberFeed implements AutoCloseable {
     }
 
     private void take(int number) throws Exception {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             try {
                 taker.take(number);
@@ -70,7 +70,7 @@ public final class NumberFeed implements AutoCloseable {
     }
 
     /**
-     * The count n of numbers written so far, which are 0 to n - 1.
+     * Returns how many numbers have been written. A result of n means that 0 to n - 1 are written.
      *
      * @throws IllegalStateException if a write did not succeed in time
      */
@@ -85,7 +85,7 @@ public final class NumberFeed implements AutoCloseable {
     /** Stops writing, and returns the count of numbers written. */
     public int stop() throws InterruptedException {
         isStopping = true;
-        thread.join(PATIENCE.toMillis());
+        thread.join(TIMEOUT.toMillis());
         int count = taken();
         if (thread.isAlive()) {
             throw new IllegalStateException("writing number " + count + " timed out");

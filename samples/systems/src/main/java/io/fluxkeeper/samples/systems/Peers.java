@@ -19,13 +19,19 @@ import reactor.util.retry.Retry;
 public final class Peers implements AutoCloseable {
     public static final int COUNT = 3;
 
-    /** Processes that live for a minute start faster without the optimising compiler. */
+    /**
+     * The peers' JVM options. The optimising compiler is disabled, because short-lived processes start faster without
+     * it.
+     */
     private static final List<String> JVM_OPTIONS = List.of("-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Duration ASK_AGAIN = Duration.ofMillis(200);
-    /** An upper bound on the leader election. The new leader then restarts every session's timeout. */
-    private static final Duration TAKE_OVER = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+    /**
+     * The time allowed for a leader election. It delays session expiry, because the new leader restarts every session's
+     * timeout.
+     */
+    private static final Duration ELECTION_TIME = Duration.ofSeconds(5);
 
     private final Story story;
     private final LocalEnsemble ensemble;
@@ -82,9 +88,9 @@ public final class Peers implements AutoCloseable {
      */
     public Set<String> killLeader(String path, Duration sessionTimeout) throws InterruptedException {
         Map<String, Subtree.Kept> kept = subtree(path).ephemerals();
-        check(!kept.isEmpty(), "there is no session: no znode below %s is ephemeral", path);
+        check(!kept.isEmpty(), "cannot check that sessions survive: there is no ephemeral znode below %s", path);
         killLeader();
-        Thread.sleep(sessionTimeout.plus(TAKE_OVER).toMillis());
+        Thread.sleep(sessionTimeout.plus(ELECTION_TIME).toMillis());
         Map<String, Subtree.Kept> now = subtree(path).ephemerals();
         check(now.equals(kept), "sessions were lost: before %s, now %s", kept, now);
         return kept.keySet();
@@ -98,11 +104,11 @@ public final class Peers implements AutoCloseable {
                 .filter(status -> status.role().equals("LEADING"))
                 .next()
                 .switchIfEmpty(Mono.error(() -> new IllegalStateException("no peer is the leader")))
-                .retryWhen(Retry.fixedDelay(PATIENCE.dividedBy(ASK_AGAIN), ASK_AGAIN)));
+                .retryWhen(Retry.fixedDelay(TIMEOUT.dividedBy(POLL_INTERVAL), POLL_INTERVAL)));
     }
 
     private static <T> T value(Mono<T> mono) {
-        T value = mono.block(PATIENCE);
+        T value = mono.block(TIMEOUT);
         if (value == null) {
             throw new IllegalStateException("the Fluxkeeper request completed without a result");
         }
@@ -111,7 +117,7 @@ public final class Peers implements AutoCloseable {
 
     @Override
     public void close() throws IOException, InterruptedException {
-        client.close().block(PATIENCE);
+        client.close().block(TIMEOUT);
         ensemble.close();
     }
 }

@@ -10,7 +10,11 @@ import java.util.stream.Collectors;
 public final class SiteFile {
     private SiteFile() {}
 
-    /** @param settings the properties to write; names and values must not need XML escaping */
+    /**
+     * Writes the settings to an XML configuration file.
+     *
+     * @param settings the properties to write; names and values must not need XML escaping
+     */
     public static void write(Path file, Map<String, Object> settings) throws IOException {
         Files.writeString(
                 file,

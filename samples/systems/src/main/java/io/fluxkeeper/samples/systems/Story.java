@@ -6,7 +6,7 @@ import java.util.concurrent.Callable;
 
 /** Runs a sample: prints its progress with the elapsed seconds, and exits the process with its result. */
 public final class Story {
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     private final PrintStream out;
     private final long startNanos = System.nanoTime();
@@ -18,7 +18,11 @@ public final class Story {
     /** The body of a sample. */
     @FunctionalInterface
     public interface Plot {
-        /** @throws Exception if a check fails; the message says which */
+        /**
+         * Runs the sample's steps and checks.
+         *
+         * @throws Exception if a check fails; the message says which
+         */
         void run(Story story) throws Exception;
     }
 
@@ -66,14 +70,14 @@ public final class Story {
      * Polls a condition until it holds.
      *
      * @param what describes the condition in the timeout message
-     * @param isSo the condition; an exception counts as false
+     * @param condition the condition to poll; an exception counts as false
      */
-    public static void await(String what, Duration timeout, Callable<Boolean> isSo) throws InterruptedException {
+    public static void await(String what, Duration timeout, Callable<Boolean> condition) throws InterruptedException {
         long end = System.nanoTime() + timeout.toNanos();
         String last = "";
         do {
             try {
-                if (isSo.call()) {
+                if (condition.call()) {
                     return;
                 }
                 last = "";
@@ -82,14 +86,18 @@ public final class Story {
             } catch (Exception notYet) {
                 last = "; last error: " + notYet.getMessage();
             }
-            Thread.sleep(LOOK_AGAIN.toMillis());
+            Thread.sleep(POLL_INTERVAL.toMillis());
         } while (System.nanoTime() - end < 0);
         throw new IllegalStateException("timed out after " + timeout.toSeconds() + " s waiting until " + what + last);
     }
 
-    /** @throws IllegalStateException with the formatted message if the condition is false */
-    public static void check(boolean isSo, String format, Object... args) {
-        if (!isSo) {
+    /**
+     * Fails the sample unless the condition holds.
+     *
+     * @throws IllegalStateException with the formatted message if the condition is false
+     */
+    public static void check(boolean condition, String format, Object... args) {
+        if (!condition) {
             throw new IllegalStateException(String.format(format, args));
         }
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A point-in-time copy of a znode and its descendants, read with the native client. */
 public final class Subtree {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static final int SHOWN_MAX = 80;
 
@@ -38,7 +38,7 @@ public final class Subtree {
         client.observe(ObserveSpec.subtree(path).includingData())
                 .takeUntil(TreeEvent.Exact.class::isInstance)
                 .doOnNext(event -> apply(znodes, event))
-                .blockLast(PATIENCE);
+                .blockLast(TIMEOUT);
         return new Subtree(znodes);
     }
 
@@ -77,7 +77,7 @@ public final class Subtree {
                         TreeMap::new));
     }
 
-    /** Prints one line per znode, with the start of the printable text in its data. */
+    /** Prints each znode's path and a short preview of its data, omitting unprintable characters. */
     public void print(Story story) {
         znodes.keySet().forEach(path -> story.detail("%s", (path + "  " + readable(text(path))).stripTrailing()));
     }

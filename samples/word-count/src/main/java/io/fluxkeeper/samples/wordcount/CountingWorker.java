@@ -28,12 +28,19 @@ final class CountingWorker {
 
     private CountingWorker() {}
 
-    /** The tasks: each maps a file to its word counts. All processes that use the same path share them. */
+    /**
+     * Returns the word-count tasks. A task's input is a file name, and its result is the file's word counts. All
+     * processes that use the same znode path share these tasks.
+     */
     static Tasks<String, Map<String, Long>> tasks() {
         return Tasks.of("/word-count", new TypeReference<>() {}, new TypeReference<>() {});
     }
 
-    /** @param args the worker's name, then the addresses of the peers */
+    /**
+     * Runs a worker.
+     *
+     * @param args the worker's name, then the addresses of the peers
+     */
     public static void main(String[] args) {
         Mono<FluxkeeperClient> connecting = FluxkeeperClient.builder()
                 .addresses(args[1])

@@ -34,26 +34,33 @@ public final class WordCount {
     private static final int KILLS = 4;
     private static final int KILLS_PER_LEADER = 2;
     private static final int FILES_PER_KILL = FILES / (KILLS + 1);
-    private static final int LOOK_MILLIS = 20;
+    private static final int POLL_MILLIS = 20;
     private static final int SHOWN = 3;
 
     /** The timeout for every wait in this sample. */
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-    /** Processes that live for seconds start faster without the optimising compiler. */
+    /**
+     * The JVM options of the child processes. The optimising compiler is disabled, because short-lived processes start
+     * faster without it.
+     */
     private static final List<String> JVM_OPTIONS = List.of("-Xmx192m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
     private final PrintStream out = System.out;
     private final Random random;
-    private final ProgressDisplay picture;
+    private final ProgressDisplay display;
     private final Map<String, ChildProcess> workers = new HashMap<>();
 
     private WordCount(Random random) {
         this.random = random;
-        this.picture = new ProgressDisplay(out, isTerminal(), WORKERS, FILES);
+        this.display = new ProgressDisplay(out, isTerminal(), WORKERS, FILES);
     }
 
-    /** @param args an optional random seed, which determines the generated files and the processes to kill */
+    /**
+     * Runs the sample.
+     *
+     * @param args an optional random seed, which determines the generated files and the processes to kill
+     */
     public static void main(String[] args) {
         try {
             long seed = args.length == 0 ? new Random().nextInt(1_000_000) : seed(args);
@@ -66,7 +73,10 @@ public final class WordCount {
         }
     }
 
-    /** Since Java 22, a console may exist for files and pipes too, so ask it whether it is a terminal. */
+    /**
+     * Whether the output goes to a terminal. Since Java 22, a console may also exist for redirected output, so this
+     * method calls {@code Console.isTerminal} where it is available.
+     */
     @SuppressWarnings("SystemConsoleNull")
     private static boolean isTerminal() {
         Console console = System.console();
@@ -98,10 +108,10 @@ public final class WordCount {
                     .addresses(ensemble.addresses().toArray(String[]::new))
                     .lasting()
                     .connect()
-                    .blockOptional(PATIENCE)
+                    .blockOptional(TIMEOUT)
                     .orElseThrow();
             Map<String, Long> counted = count(client, corpus, ensemble, group);
-            client.close().block(PATIENCE);
+            client.close().block(TIMEOUT);
             report(corpus, counted);
         }
     }
@@ -109,27 +119,27 @@ public final class WordCount {
     private Map<String, Long> count(FluxkeeperClient client, Corpus corpus, LocalEnsemble ensemble, ProcessGroup group)
             throws IOException, InterruptedException {
         Tasks<String, Map<String, Long>> tasks = CountingWorker.tasks();
-        tasks.submit(client, corpus.files()).block(PATIENCE);
+        tasks.submit(client, corpus.files()).block(TIMEOUT);
         for (String name : WORKERS) {
             start(name, ensemble, group);
         }
         for (ChildProcess worker : workers.values()) {
-            worker.awaitReady(PATIENCE);
+            worker.awaitReady(TIMEOUT);
         }
         CompletableFuture<Map<String, Long>> counted = tasks.results(client)
                 .reduce(new TreeMap<>(), WordCount::add)
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .toFuture();
         AtomicInteger done = new AtomicInteger();
         Disposable watching = Disposables.composite(
-                tasks.shares(client).subscribe(picture::show),
+                tasks.shares(client).subscribe(display::show),
                 tasks.progress(client)
                         .doOnNext(progress -> done.set(progress.done()))
-                        .subscribe(picture::show));
+                        .subscribe(display::show));
         for (int kill = 1; kill <= KILLS; kill++) {
             int next = random.nextInt((kill - 1) * FILES_PER_KILL, kill * FILES_PER_KILL);
             while (done.get() <= next && !counted.isDone()) {
-                Thread.sleep(LOOK_MILLIS);
+                Thread.sleep(POLL_MILLIS);
             }
             if (kill % KILLS_PER_LEADER == 0) {
                 killLeader(client, ensemble);
@@ -154,7 +164,7 @@ public final class WordCount {
         if (victim != null && victim.isAlive()) {
             victim.kill();
             start(name, ensemble, group);
-            picture.say("Killed " + name + ", process " + victim.pid() + ", and started it again.");
+            display.say("Killed " + name + ", process " + victim.pid() + ", and started it again.");
         }
     }
 
@@ -165,10 +175,10 @@ public final class WordCount {
                 .filter(status -> status.role().equals("LEADING"))
                 .map(status -> status.peer().value())
                 .next()
-                .block(PATIENCE);
+                .block(TIMEOUT);
         if (leader != null) {
             ensemble.killAndRestart(leader);
-            picture.say("Killed peer " + leader + ", the leader of the ensemble, and started it again.");
+            display.say("Killed peer " + leader + ", the leader of the ensemble, and started it again.");
         }
     }
 
