@@ -28,7 +28,7 @@ public final class AcknowledgedLog {
     private String stateFile = "";
     private int format = SemanticsVersion.FOUNDING;
     private Zxid highestVote = Zxid.ZERO;
-    /** The last batch that {@link #state} covers. */
+    /** The number of the last journal batch whose effects are included in {@link #state}. */
     private long covered;
 
     private long lastHeader;
@@ -64,7 +64,7 @@ public final class AcknowledgedLog {
         boolean follows = previous == covered || start != null && lastIntact == 0 && !lostBatches;
         if (extendsState && (body == null || !follows)) {
             lostBatches |= lastIntact == 0;
-            return; // a torn tail, unless a later header reports this batch as fsynced
+            return; // treat the batch as a torn write, unless a later header shows that it was fsynced
         }
         if (body == null || previous != lastIntact && lastIntact != 0 || start == null && lastIntact == 0) {
             lostBatches = true;
@@ -112,7 +112,9 @@ public final class AcknowledgedLog {
                 && covered >= durable;
     }
 
-    /** The state file that the last intact batch names; empty if none does. */
+    /**
+     * The name of the current state file according to the intact batches; empty if no intact batch names a state file.
+     */
     public String stateFile() {
         return stateFile;
     }
@@ -150,8 +152,8 @@ public final class AcknowledgedLog {
     }
 
     /**
-     * Multi-Paxos: the highest slot that the peer voted for. Null if batches are lost and the sync marker has the old
-     * format, which does not record this slot.
+     * Multi-Paxos: the highest slot that the peer voted for; null if unknown. It is unknown if batches are lost and the
+     * sync marker has the old format, which does not record the highest slot.
      */
     public @Nullable Zxid highestVote() {
         Zxid recorded = slot == null ? null : slot.highest();

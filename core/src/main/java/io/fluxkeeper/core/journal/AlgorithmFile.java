@@ -18,7 +18,8 @@ public final class AlgorithmFile {
     private AlgorithmFile() {}
 
     /**
-     * Verifies that the directory belongs to this algorithm, and durably marks a new directory with it.
+     * Verifies that the directory was written with the given algorithm. If the directory records no algorithm yet,
+     * durably records the given one.
      *
      * @throws DataDirectoryException if another algorithm wrote the directory
      */

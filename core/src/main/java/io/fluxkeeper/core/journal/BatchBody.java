@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The records of a batch. Each is encoded as a tag followed by the record's fields.
  *
- * @param start present in the first batch of every segment, and null in all others
+ * @param start the segment's opening record if this is the first batch of a segment; otherwise null
  */
 record BatchBody(@Nullable SegmentStart start, List<DurableRecord> records) {
     private static final int EPOCHS = 1;
@@ -50,7 +50,8 @@ record BatchBody(@Nullable SegmentStart start, List<DurableRecord> records) {
     /**
      * Decodes the body of a batch.
      *
-     * @throws MalformedBytesException if the bytes are not a valid body; with a correct CRC, that indicates a bug
+     * @throws MalformedBytesException if the bytes are not a valid body; if the batch's CRC was correct, this indicates
+     *     a bug
      */
     static BatchBody read(byte[] bytes, int offset, int length) {
         BinaryReader in = new BinaryReader(bytes, offset, length);

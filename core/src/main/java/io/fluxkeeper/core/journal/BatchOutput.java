@@ -23,7 +23,10 @@ final class BatchOutput {
 
     /** The locations of large payloads that are not durable yet. */
     private final Extents unforced = new Extents();
-    /** The next chunk to append to the segment. It exceeds {@code pieceBytes} only if a single record does. */
+    /**
+     * The next chunk to append to the segment. It grows beyond {@code pieceBytes} only if a single record is larger
+     * than that.
+     */
     private final BinaryWriter chunk = new BinaryWriter(64 << 10);
 
     private int bodyCrc;
@@ -33,8 +36,8 @@ final class BatchOutput {
     /**
      * Creates the output for one segment.
      *
-     * @param pieceBytes the chunk size: buffered bytes are written out before they would exceed it
-     * @param values the same segment, as blob readers see it
+     * @param pieceBytes the maximum number of bytes to buffer before writing to the segment
+     * @param values the {@link BlobFile} through which the segment's blobs are read
      */
     BatchOutput(int pieceBytes, SegmentWriter segment, BlobFile values) {
         this.values = values;
@@ -74,7 +77,7 @@ final class BatchOutput {
             BatchBody.addTo(unforced, record, end());
             if (record instanceof DurableRecord.Append append
                     && append.entry().payload().length >= Crc.DERIVED_BYTES_MIN) {
-                int length = append.entry().payload().length; // the payload ends the record
+                int length = append.entry().payload().length; // the payload is the record's last field
                 updateCrc(chunk.size() - length);
                 appendCrc(append.entry().checksummed().crc32c(), length);
             }

@@ -24,11 +24,15 @@ public final class BlobFile {
      */
     final boolean wasSegment;
 
-    /** Writes to this field and the next two are guarded by {@code this}. */
+    /** The file's current name. Writes are guarded by {@code this}. */
     private volatile String name;
 
+    /** Guarded by {@code this}. */
     private FileSystemPort.@Nullable OpenFile open;
+
+    /** Guarded by {@code this}. */
     private boolean deleted;
+
     private volatile long bytes;
 
     /** For a segment, the end offset of its last durable batch. */
@@ -57,7 +61,9 @@ public final class BlobFile {
         batchesEnd = position;
     }
 
-    /** For a segment, whether the next startup would fail to read some of its batches. */
+    /**
+     * Whether this file is a damaged journal segment, so that the next startup would fail to read some of its batches.
+     */
     public boolean isDamagedSegment() {
         return vanished || hasDamagedBatch;
     }
@@ -72,8 +78,9 @@ public final class BlobFile {
     }
 
     /**
-     * Returns true the first time that the file is found to have been deleted externally. The method is synchronized,
-     * so that it does not mistake the peer's own rename or deletion for an external one.
+     * Checks whether another process has deleted the file. Returns true only on the call that first detects the
+     * deletion. The method is synchronized, so that it does not mistake the peer's own rename or deletion for an
+     * external one.
      */
     synchronized boolean hasJustVanished() throws IOException {
         if (isGone() || files.list().contains(name)) {
@@ -98,8 +105,8 @@ public final class BlobFile {
     }
 
     /**
-     * Returns the list positions of those blobs in {@code sorted} that this file may contain. A match is not certain
-     * until the blob has been read and its checksum verified.
+     * Returns a bit set in which bit {@code i} is set if this file may contain the blob {@code sorted.get(i)}. A match
+     * is not certain until the blob has been read and its checksum verified.
      */
     public BitSet mayContain(List<BlobRef> sorted) {
         return queryExtents(known -> known.among(sorted));
@@ -125,7 +132,7 @@ public final class BlobFile {
             }
             return open.readInto(offset, into);
         } catch (IOException unreadable) {
-            return false; // the caller repairs a bad sector or a deleted file as it does a checksum mismatch
+            return false; // the caller treats an I/O error like a checksum mismatch, and repairs the blob
         }
     }
 
@@ -135,7 +142,7 @@ public final class BlobFile {
             if (!isGone()) {
                 files.rename(name, to);
             }
-        } catch (NoSuchFileException deletedByOthers) {
+        } catch (NoSuchFileException deletedExternally) {
             // The file was deleted externally. BlobFiles.findVanished reports that on its next call.
         }
         name = to;

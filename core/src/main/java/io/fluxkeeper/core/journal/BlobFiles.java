@@ -42,18 +42,21 @@ public final class BlobFiles implements Closeable {
     private final BlobHolds holds = new BlobHolds();
     private final DamagedBlobs damage = new DamagedBlobs();
 
-    /** Newest first; copy-on-write. Writes to this field and the next three are guarded by {@code this}. */
+    /** All files, newest first. The list is copy-on-write, and writes are guarded by {@code this}. */
     private volatile List<BlobFile> all = List.of();
 
-    /** The open files, least recently read first. */
+    /** The open files, least recently read first. Guarded by {@code this}. */
     private final Set<BlobFile> open = new LinkedHashSet<>();
 
+    /** Guarded by {@code this}. */
     private long lastNumber;
+
+    /** Guarded by {@code this}. */
     private long deletions;
 
     /**
-     * Whether the state or the log may refer to blobs. While this is false, nothing can need the payloads in a trimmed
-     * segment, so trimming deletes the segment, as older releases do.
+     * Whether the state or the log may refer to blobs. If not, the payloads in a trimmed segment are no longer needed,
+     * so trimming deletes the segment, as older releases do.
      */
     private volatile boolean inUse;
 
@@ -93,14 +96,14 @@ public final class BlobFiles implements Closeable {
         try (FileSystemPort.OpenFile content = files.open(name)) {
             Extents found = BlobScan.of(content);
             if (!found.isEmpty()) {
-                content.force(); // a killed process may have left this copy only in the page cache
+                content.force(); // after a process crash, the blobs may be only in the page cache
             }
             file.addExtents(content.size(), found);
         }
         add(file);
     }
 
-    /** From now on, keeps trimmed segments that contain blobs. */
+    /** Enables blob retention: from now on, a trimmed segment is kept if it contains blobs. */
     public void enableRetention() {
         inUse = true;
     }
@@ -194,7 +197,8 @@ public final class BlobFiles implements Closeable {
     }
 
     /**
-     * Marks the file as recently used. Returns the file to close in order to stay within {@link #OPEN_MAX}, or null.
+     * Marks the file as recently used. If more than {@link #OPEN_MAX} files are now open, returns the least recently
+     * used file for the caller to close; otherwise returns null.
      */
     private synchronized @Nullable BlobFile markUsed(BlobFile file) {
         open.remove(file);
@@ -209,7 +213,10 @@ public final class BlobFiles implements Closeable {
         return suffix;
     }
 
-    /** Switches existing and future files to the current suffix. Durable after the next directory sync. */
+    /**
+     * Renames the existing files from {@code .log} to {@code .dat}, and uses {@code .dat} for future files. The renames
+     * are durable after the next directory sync.
+     */
     void dropOldSuffix() throws IOException {
         suffix = DataFileNames.SUFFIX;
         for (BlobFile file : all) {
@@ -217,7 +224,10 @@ public final class BlobFiles implements Closeable {
         }
     }
 
-    /** Registers a complete file, renaming it if it was created before the suffix changed. */
+    /**
+     * Makes a durable blob file visible to readers. If the file name suffix has changed since the file was created,
+     * also renames the file.
+     */
     void publish(BlobFile file) throws IOException {
         add(file);
         if (suffix.equals(DataFileNames.SUFFIX)) {
@@ -258,8 +268,8 @@ public final class BlobFiles implements Closeable {
     }
 
     /**
-     * Deletes a trimmed segment or, if it contains blobs, renames it to a blob file. Durable after the next directory
-     * sync.
+     * Deletes a trimmed segment. If the segment contains blobs, renames it to a blob file instead. Either change is
+     * durable after the next directory sync.
      */
     void retire(String segment) throws IOException {
         BlobFile file = named(segment);

@@ -9,7 +9,7 @@ import java.util.function.Predicate;
  * Thread-safe, and never blocks on disk I/O.
  */
 public final class BlobHolds {
-    /** By hold id, the zxid up to which blobs are protected. */
+    /** Maps the id of each hold to the highest zxid whose blobs the hold protects from compaction. */
     private final TreeMap<Long, Long> holds = new TreeMap<>();
 
     private long last;
@@ -30,15 +30,18 @@ public final class BlobHolds {
         holds.remove(number);
     }
 
-    /** Records that the in-memory log was trimmed up to this zxid, and will not read those payloads again. */
+    /**
+     * Records that the in-memory log was trimmed up to this zxid. The log no longer needs the payloads of the trimmed
+     * entries.
+     */
     public synchronized void logTrimmed(Zxid upTo) {
         historyBase = upTo;
     }
 
     /**
-     * Returns a predicate that tests whether the in-memory log or an existing hold needs a file. The predicate ignores
-     * holds created after this call. Their readers see a newer state, and so cannot need a blob that was already
-     * unreferenced at the time of this call.
+     * Returns a predicate that tests whether a file is still needed by the in-memory log or by a reader's hold. The
+     * predicate ignores holds that are created after this call. A later reader sees a newer state, so it cannot need a
+     * blob that is already unreferenced now.
      */
     public synchronized Predicate<BlobFile> neededByCurrentReaders() {
         long present = last;

@@ -17,7 +17,7 @@ public final class BlobWriter implements Closeable {
     private static final int PIECE_BYTES = 256 << 10;
     private static final byte[] PADDING = new byte[8];
 
-    /** A file being written, with its unpublished blobs. */
+    /** A blob file that is being written. {@code extents} locates the blobs that are not yet visible to readers. */
     private static final class OpenBlobFile {
         final BlobFile file;
         final FileSystemPort.OpenFile open;
@@ -40,10 +40,10 @@ public final class BlobWriter implements Closeable {
 
     private boolean unpublished;
 
-    /** Unpublished blobs that replace damaged ones. */
+    /** The damaged blobs for which an intact copy was added since the last {@link #publish}. */
     private final List<BlobRef> repairs = new ArrayList<>();
 
-    /** Unpublished markers for lost blobs. */
+    /** The blobs that were recorded as lost since the last {@link #publish}. */
     private final List<BlobRef> losses = new ArrayList<>();
 
     BlobWriter(FileSystemPort files, BlobFiles values) {

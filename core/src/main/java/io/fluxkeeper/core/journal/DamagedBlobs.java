@@ -16,7 +16,10 @@ public final class DamagedBlobs {
     private BiConsumer<BlobRef, BlobCondition> listener = (ref, condition) -> {};
     private long repaired;
 
-    /** Reports the known damage, then each change. The listener runs under the lock, so it sees changes in order. */
+    /**
+     * Registers the listener, and calls it for every blob that is already damaged or lost. After that, the listener is
+     * called for each change. It runs under this object's lock, so it sees the changes in order.
+     */
     public synchronized void reportTo(BiConsumer<BlobRef, BlobCondition> newListener) {
         listener = newListener;
         conditions.forEach(listener);
@@ -44,7 +47,10 @@ public final class DamagedBlobs {
         }
     }
 
-    /** Marks a blob as lost because a blob file records that some peer declared it lost earlier. */
+    /**
+     * Marks a blob as lost. Called when a blob file holds a loss marker in place of the blob's data, which means that
+     * some peer declared the blob lost earlier.
+     */
     public synchronized void lost(BlobRef ref) {
         set(ref, BlobCondition.LOST);
     }

@@ -16,7 +16,10 @@ public final class DamagedJournal implements FileSystemPort {
 
     private static final String PREFIX = "damaged-";
 
-    /** The copy must leave enough free space for the live journal. */
+    /**
+     * The copy is made only if the free disk space is at least this many times the copy's size. This leaves room for
+     * the live journal.
+     */
     private static final int FREE_BYTES_PER_COPIED_BYTE = 2;
 
     private final FileSystemPort files;
@@ -60,7 +63,10 @@ public final class DamagedJournal implements FileSystemPort {
         }
     }
 
-    /** The peer's membership state when it lost its vote; null unless there is a complete copy. */
+    /**
+     * Returns the membership state that the peer had when it found the damage and stopped voting; null if there is no
+     * complete copy of the journal.
+     */
     public @Nullable PersistedMembership membership() throws IOException {
         try {
             return list().contains(EnsembleFile.NAME) ? EnsembleFile.read(this) : null;

@@ -1,6 +1,9 @@
 package io.fluxkeeper.core.journal;
 
-/** The suffix of journal segments and blob files. It depends on the semantics version; readers accept both. */
+/**
+ * The file name suffixes of journal segments and blob files. The semantics version determines which suffix is written.
+ * Readers accept both suffixes.
+ */
 final class DataFileNames {
     static final String SUFFIX = ".dat";
     static final String OLD_SUFFIX = ".log";

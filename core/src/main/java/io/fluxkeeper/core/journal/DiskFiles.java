@@ -31,7 +31,7 @@ public final class DiskFiles implements FileSystemPort {
     private static final int READ_BYTES_MAX = 256 << 10;
 
     private final Path directory;
-    /** Cached, because Java reads the whole mount table to look it up. */
+    /** The directory's file store. It is cached, because Java reads the whole mount table for each lookup. */
     private final FileStore fileStore;
 
     private final boolean posix;

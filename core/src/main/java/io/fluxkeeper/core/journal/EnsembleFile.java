@@ -45,7 +45,7 @@ public final class EnsembleFile {
         }
     }
 
-    /** Returns {@link PersistedMembership#NONE} if the file does not exist. */
+    /** Reads the stored membership state. Returns {@link PersistedMembership#NONE} if the file does not exist. */
     public static PersistedMembership read(FileSystemPort files) throws IOException, Damaged {
         if (!files.list().contains(NAME)) {
             return PersistedMembership.NONE;
@@ -62,7 +62,9 @@ public final class EnsembleFile {
         }
     }
 
-    /** Returns {@link PersistedMembership#NONE} if the file is missing or damaged. */
+    /**
+     * Reads the stored membership state. Returns {@link PersistedMembership#NONE} if the file is missing or damaged.
+     */
     public static PersistedMembership readIfIntact(FileSystemPort files) throws IOException {
         try {
             return read(files);
@@ -77,7 +79,8 @@ public final class EnsembleFile {
     }
 
     /**
-     * Whether the stored member list has other voters, whatever {@code --ensemble} says; false if the file is damaged.
+     * Whether the stored member list contains a voter other than this peer; false if the file is damaged.
+     * {@code --ensemble} is not consulted.
      */
     public static boolean listsOtherVoters(FileSystemPort files, PeerId self) throws IOException {
         return readIfIntact(files).listsVotersOtherThan(self);
@@ -144,7 +147,7 @@ public final class EnsembleFile {
                 .append('\n');
     }
 
-    /** Ignores unknown lines, which a later release may have added. */
+    /** Parses the lines of the file. Unknown lines are ignored, because a later release may have added them. */
     private static PersistedMembership parse(List<String> lines) {
         VoterSet committed = null;
         List<VoterSet> proposed = new ArrayList<>();

@@ -8,11 +8,11 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * An index of the byte ranges (extents) of log entries that a file contains, sorted by zxid. There is an extent for
- * every blob, so the index uses one primitive array to save heap.
+ * An index of one file's extents, sorted by zxid. An extent maps a byte range of a log entry to an offset in the file.
+ * There is an extent for every blob, so the index uses one primitive array to save heap.
  */
 final class Extents {
-    /** The offset of a blob that the file records as lost. */
+    /** A sentinel offset, which means that the file records the blob as lost. */
     static final long LOST_OFFSET = -1;
 
     /**
@@ -74,7 +74,7 @@ final class Extents {
         return offsets;
     }
 
-    /** Returns the list positions of those blobs in {@code sorted} that this file may contain. */
+    /** Returns a bit set in which bit {@code i} is set if the file may contain the blob {@code sorted.get(i)}. */
     BitSet among(List<BlobRef> sorted) {
         BitSet found = new BitSet();
         for (int i = 0; i < count; i++) {

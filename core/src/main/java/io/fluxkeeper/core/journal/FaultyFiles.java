@@ -278,12 +278,12 @@ public final class FaultyFiles implements FileSystemPort {
 
     private final class Handle implements OpenFile {
         private final Content content;
-        private final int born;
+        private final int openedInGeneration;
         private boolean closed;
 
-        Handle(Content content, int born) {
+        Handle(Content content, int openedInGeneration) {
             this.content = content;
-            this.born = born;
+            this.openedInGeneration = openedInGeneration;
         }
 
         @Override
@@ -333,7 +333,7 @@ public final class FaultyFiles implements FileSystemPort {
         }
 
         private void requireAlive() throws IOException {
-            if (closed || born != generation) {
+            if (closed || openedInGeneration != generation) {
                 throw new IOException("the file is closed");
             }
         }

@@ -31,8 +31,9 @@ public final class FileJournal implements Journal {
     private BatchOutput output;
     private HardState state;
     /**
-     * The format of new batches. It never decreases. Otherwise, once the batches in the higher format were trimmed, an
-     * older release could start on a directory whose data it does not understand.
+     * The format version of new batches. It never decreases, because it keeps older releases from opening data that
+     * they do not understand. If it decreased, trimming would eventually delete every batch that shows the higher
+     * version.
      */
     private int format;
 
@@ -136,7 +137,10 @@ public final class FileJournal implements Journal {
         return Segment.nameOf(lastNumber + 1, blobs.suffix());
     }
 
-    /** Writes the membership state before the batches, which may depend on it. Returns whether they had any. */
+    /**
+     * Writes the newest membership update in the batches to {@code peer.ensemble}, and returns whether there was an
+     * update. Call this before writing the batches, because their other records may depend on the update.
+     */
     private boolean persistMembership(List<JournalBatch> batches) throws IOException {
         PersistedMembership newest = null;
         for (JournalBatch batch : batches) {
@@ -201,7 +205,10 @@ public final class FileJournal implements Journal {
         }
     }
 
-    /** Lists the sync marker and {@code peer.ensemble} if they are missing from the directory. A member needs both. */
+    /**
+     * Returns the names of the required metadata files that are missing from the directory. Every member needs the sync
+     * marker and {@code peer.ensemble}.
+     */
     public static List<String> missingMetadataFiles(FileSystemPort files) throws IOException {
         List<String> missing = new ArrayList<>(List.of(SyncMarker.NAME, EnsembleFile.NAME));
         missing.removeAll(files.list());
@@ -219,8 +226,8 @@ public final class FileJournal implements Journal {
     }
 
     /**
-     * Marks the journal as failed. The calling method clears the mark when it succeeds, so no write can follow an
-     * exception.
+     * Begins an operation by setting {@link #failed}. The caller clears the flag when the operation succeeds. After an
+     * exception the flag stays set, so the journal rejects all further operations.
      */
     private void begin() {
         Invariant.check(!failed, "the journal must not be used after an error");
@@ -333,8 +340,8 @@ public final class FileJournal implements Journal {
     /**
      * Truncates the last recovered segment after its valid batches, and retires the obsolete segments.
      *
-     * @param keepsTail whether to skip the truncation, because this or another peer may need blobs that lie after the
-     *     last readable batch
+     * @param keepsTail whether to skip the truncation. After damage, the bytes beyond the last readable batch may hold
+     *     blobs that this peer or another peer needs
      */
     private void clean(JournalContents contents, boolean keepsTail) throws IOException {
         if (!contents.segments().isEmpty() && !keepsTail) {

@@ -38,10 +38,16 @@ public interface FileSystemPort {
     /** The free disk space, in bytes. */
     long freeBytes() throws IOException;
 
-    /** Locks the file, creating it if necessary, until the result is closed. Returns null if it is already locked. */
+    /**
+     * Locks the file, creating it if necessary. Returns a handle that releases the lock when closed, or null if the
+     * file is already locked.
+     */
     @Nullable Closeable tryLock(String name) throws IOException;
 
-    /** Runs an fsync that the caller need not wait for, either inline or on another thread while writes continue. */
+    /**
+     * Runs an fsync whose completion the caller does not need to wait for. An implementation may run it inline, or on
+     * another thread while writes continue.
+     */
     default void runInBackground(Runnable fsync) {
         fsync.run();
     }

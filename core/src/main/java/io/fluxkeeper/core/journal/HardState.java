@@ -6,8 +6,8 @@ import io.fluxkeeper.core.consensus.log.ChainHash;
 import io.fluxkeeper.core.consensus.log.DurableRecord;
 
 /**
- * The journal's state at one point, apart from the entries. Immutable; applying a record yields the next state. Every
- * segment starts with a copy, so that earlier segments can be deleted.
+ * Everything that the journal persists apart from the log entries, as of one point in the journal. Immutable; applying
+ * a record yields the next state. Every segment starts with a copy, so that earlier segments can be deleted.
  *
  * @param membership this peer's membership status
  * @param ensembleId 0 until the peer has an ensemble
@@ -29,7 +29,7 @@ record HardState(
         boolean chainKnown,
         Zxid committed,
         String stateFile) {
-    /** The hard state of a new journal, whose empty state is in {@code stateFile}. */
+    /** Returns the hard state of a new journal. {@code stateFile} names the initial, empty state file. */
     static HardState first(String stateFile) {
         return new HardState(Membership.NONE, 0, 0, 0, Zxid.ZERO, ChainHash.EMPTY, true, Zxid.ZERO, stateFile);
     }

@@ -18,7 +18,10 @@ public record JournalBatch(long number, int format, Zxid committed, List<Durable
         records = List.copyOf(records);
     }
 
-    /** Returns this batch without the records that are stored in separate files. */
+    /**
+     * Returns this batch without its membership updates, which are stored in {@code peer.ensemble} instead of the
+     * journal.
+     */
     JournalBatch journalRecordsOnly() {
         List<DurableRecord> ofJournal = records.stream()
                 .filter(record -> !(record instanceof DurableRecord.MembershipUpdate))

@@ -22,7 +22,8 @@ import java.util.TreeMap;
  *     batches
  * @param lastNumber the last readable batch; 0 if there is none
  * @param lastCrc that batch's CRC
- * @param durable the last batch that any readable header, even after {@code lastNumber}, reports as fsynced
+ * @param durable the highest batch number that is known to be fsynced. Every readable header counts as evidence,
+ *     including the headers after {@code lastNumber}
  * @param highestNumber the highest number of any batch or segment file
  * @param lastHeader the last batch with a readable header, whether or not the batch is valid
  * @param segments the valid segments, in order

@@ -127,7 +127,7 @@ final class JournalReader {
     /**
      * Whether the file's first batch continues from the last batch read.
      *
-     * @param first whether this is the first segment, which continues from trimmed data and cannot be checked
+     * @param first whether this is the oldest segment, which has no predecessor to check against
      */
     private boolean isNext(byte[] bytes, boolean first) throws IOException {
         BatchHeader header = validHeader(bytes, 0);
@@ -188,8 +188,8 @@ final class JournalReader {
             baseChain = start.state().chain();
             startsAfterDeletedSegment = !start.state().chainKnown();
         } else if (start.state().last().isAfter(state.last()) && !accepted.isEmpty()) {
-            // The recovery that started this segment knew of more decided slots than the Decided records show. It
-            // stored the last decided slot in the segment's initial hard state, so decide the slots up to that one.
+            // This segment was created at startup, and its hard state marks more slots as decided than the preceding
+            // Decided records do. Turn the accepted values of those slots into log entries.
             decide(start.state().last(), start.state().chain());
         } else if (!start.state().last().equals(state.last())) {
             throw new IOException("journal segment " + name + " starts at zxid "

@@ -146,12 +146,15 @@ public final class JournalRecovery {
         return recovery;
     }
 
-    /** A message about the acknowledged batches that are unreadable, without a final period; null if there are none. */
+    /**
+     * Returns a message that describes the journal damage found at startup; null if there is no damage. The message has
+     * no final period.
+     */
     public @Nullable String damageFound() {
         return damageFound;
     }
 
-    /** Whether the peer lost its vote during this startup. */
+    /** Whether this startup demoted the peer from voter to learner. */
     public boolean hasJustLostVote() {
         return voteLost;
     }
@@ -171,7 +174,10 @@ public final class JournalRecovery {
         return format;
     }
 
-    /** Raises the format of future batches to at least the version that the state requires. */
+    /**
+     * Raises the format version of future batches to at least {@code least}, which is the version that the state file
+     * requires.
+     */
     public void raiseFormat(int least) {
         format = Math.max(format, least);
     }
@@ -243,7 +249,8 @@ public final class JournalRecovery {
     }
 
     /**
-     * Turns the accepted values that a checkpoint has already applied into entries.
+     * Multi-Paxos: turns the accepted values up to {@code applied} into log entries. The checkpoint has already applied
+     * these slots, so they must be decided.
      *
      * @return false, without changing anything, if values are missing or the chain hash does not match
      */
@@ -328,7 +335,10 @@ public final class JournalRecovery {
         return self;
     }
 
-    /** Makes this the current state file. Its checkpoint must be at the base or at a later entry. */
+    /**
+     * Makes {@code file} the current state file. The file's checkpoint must not be older than the start of the log
+     * ({@link #base}).
+     */
     public void useStateFile(String file) {
         state = state.withStateFile(file);
     }
@@ -438,9 +448,10 @@ public final class JournalRecovery {
     }
 
     /**
-     * Takes the commit position from the sync marker, because an idle peer records the position only there. If the
-     * batch that a marker slot names is unreadable, that marker slot is ignored. Its commit position may cover
-     * Multi-Paxos votes that were lost with the batch, and recovery would then treat older, surviving votes as decided.
+     * Takes the commit position from the sync marker, because an idle peer records the position only there.
+     *
+     * <p>A marker slot is ignored if it refers to an unreadable batch. That batch may have replaced older Multi-Paxos
+     * votes, and the marker's commit position would make recovery treat the older votes as decided.
      */
     private void applySyncMarkerCommitPosition() {
         for (SyncMarker.Slot slot : slots) {
@@ -513,7 +524,7 @@ public final class JournalRecovery {
     }
 
     private void handleDamage(String damage) throws DataDirectoryException {
-        // Keep any promise that survives only in the sync marker.
+        // The sync marker may record a higher promised epoch or ballot than the damaged journal. Keep that promise.
         for (SyncMarker.Slot slot : slots) {
             HardState known = slot.state();
             state = state.withEpochsAtLeast(known.accepted(), known.current());

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads every readable batch of a journal, including those after damage, where {@link JournalReader} stops. */
+/** Reads every readable batch of a journal. Unlike {@link JournalReader}, it continues past a damaged batch. */
 public final class JournalScan {
 
     private static final int ALIGNMENT = 8;
@@ -58,7 +58,10 @@ public final class JournalScan {
         }
     }
 
-    /** The intact entries and Multi-Paxos votes of a segment in a range of zxids, encoded for {@link #decode}. */
+    /**
+     * Returns the segment's intact entries and Multi-Paxos votes with zxids in the range ({@code after}, {@code upTo}].
+     * Use {@link #decode} to read the result.
+     */
     public static byte[] entries(FileSystemPort files, String segment, PeerId self, Zxid after, Zxid upTo)
             throws IOException {
         BinaryWriter out = new BinaryWriter();

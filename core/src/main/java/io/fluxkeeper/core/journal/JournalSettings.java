@@ -3,8 +3,9 @@ package io.fluxkeeper.core.journal;
 /**
  * The journal's file and buffer sizes.
  *
- * @param segmentBytes the maximum size of a segment, unless a single batch is larger. Only whole segments are trimmed,
- *     and startup loads all remaining ones into the heap, where small entries take three times their size
+ * @param segmentBytes the maximum size of a segment, unless a single batch is larger. Larger segments need more heap,
+ *     because only whole segments are trimmed and startup loads all the others. On the heap, a small entry takes three
+ *     times its size on disk
  * @param aheadBytes how much space is preallocated with zeros at a time while records are small. An fsync into
  *     preallocated space costs half as much as one that grows the file
  * @param pieceBytes the write buffer's size; larger batches are written in chunks

@@ -8,7 +8,7 @@ final class Preallocation {
     /** Above this average record size, preallocation costs more than it saves. */
     static final int LARGE_BYTES = 512;
 
-    /** The smoothing divisor of the moving average of record sizes. */
+    /** Each batch has a weight of 1/SMOOTHING in the moving average of record sizes. */
     private static final int SMOOTHING = 8;
 
     private final int bytesMax;

@@ -28,7 +28,7 @@ final class Segment {
         this.start = start;
     }
 
-    /** Segment names sort in batch order. */
+    /** Returns the file name of the segment that starts with the given batch. The names sort in batch order. */
     static String nameOf(long firstNumber, String suffix) {
         return String.format("%s%016x%s", PREFIX, firstNumber, suffix);
     }
@@ -42,7 +42,7 @@ final class Segment {
         String hex = DataFileNames.stemOf(name).substring(PREFIX.length());
         try {
             return hex.length() == 16 ? Math.max(0, Long.parseLong(hex, 16)) : 0;
-        } catch (NumberFormatException notOurs) {
+        } catch (NumberFormatException invalidName) {
             return 0;
         }
     }

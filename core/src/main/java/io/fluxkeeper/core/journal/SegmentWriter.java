@@ -33,7 +33,7 @@ final class SegmentWriter implements AutoCloseable {
     /**
      * Creates the file. Its directory entry is durable when this returns.
      *
-     * @param zeros shared by all segments of a journal
+     * @param zeros decides how much space to preallocate; all segments of a journal share one instance
      */
     static SegmentWriter create(
             FileSystemPort files, String name, JournalSettings settings, Preallocation zeros, ByteBuffer buffer)

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The sync marker: a small, separate file that records how far the journal was fsynced. Without it, corruption at the
- * end of the journal would look like a torn write. It has two slots, and the last one fsynced is never overwritten, so
- * one always survives a crash. Used by one thread, plus the background thread of {@link #forceInBackground}.
+ * end of the journal would look like a torn write. The file has two slots, which are written alternately. The most
+ * recently fsynced slot is never overwritten, so one valid slot always survives a crash. Used by one thread, plus the
+ * background thread of {@link #forceInBackground}.
  */
 final class SyncMarker implements AutoCloseable {
     static final String NAME = "journal.state";
@@ -29,7 +30,7 @@ final class SyncMarker implements AutoCloseable {
     static final int FORMAT = 2;
 
     private static final int FIRST_FORMAT = 1;
-    /** Each slot has its own disk block. */
+    /** The distance in bytes between the two slots, which puts each slot in its own disk block. */
     static final int SLOT_STRIDE = 4096;
 
     private static final int MAGIC = 0x464b4a53;
@@ -51,20 +52,23 @@ final class SyncMarker implements AutoCloseable {
      */
     private final Object forcing = new Object();
 
-    /** This field and the following ones are guarded by {@code this}. */
+    /**
+     * The index of the slot that the next write goes to. Guarded by {@code this}, like all mutable fields of this
+     * class.
+     */
     private int slotToWrite;
 
     private long sequence;
     private boolean dirty;
     private boolean forceWaiting;
 
-    /** A failed fsync's exception, which every later operation throws. */
+    /** The exception from a failed fsync; null if none has failed. Every later write or fsync rethrows it. */
     private @Nullable IOException failure;
 
     /**
      * The contents of one slot.
      *
-     * @param sequence higher in the newer slot
+     * @param sequence a write counter; the slot with the higher value is newer
      * @param lastBatch the last fsynced batch
      * @param state the hard state after that batch, without the state file's name
      * @param highest the highest zxid of any entry or Multi-Paxos vote up to that batch; null if not recorded
@@ -292,7 +296,7 @@ final class SyncMarker implements AutoCloseable {
         Membership membership = MembershipCode.membership(flags >> 1);
         HardState state =
                 new HardState(membership, ensembleId, accepted, current, last, chain, (flags & 1) == 1, committed, "");
-        boolean isZab = current > 0; // Zab has no votes beyond its last entry
+        boolean isZab = current > 0; // under Zab, the highest zxid is always that of the last entry
         return new Slot(index, sequence, lastBatch, state, isZab ? last : highest);
     }
 

@@ -34,7 +34,10 @@ public final class FairShare {
         return budget - budget / RESERVE_DIVISOR;
     }
 
-    /** The most that a client may hold and still draw on the reserve. */
+    /**
+     * Returns the usage limit for access to the reserve. A client that would hold more than this amount may not use the
+     * reserve.
+     */
     public static long reserveEligibleMax(long budget) {
         return Math.max(1, budget / RESERVE_DIVISOR / RESERVE_CLIENTS);
     }

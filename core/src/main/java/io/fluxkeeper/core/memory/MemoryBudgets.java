@@ -22,13 +22,18 @@ public record MemoryBudgets(long heap) {
      */
     public static final int HEAP_PER_REQUEST_BYTE = 16;
 
-    /** The initial value of the ensemble's setting {@code replyBytesTotalMax}. */
+    /**
+     * The budget for replies that are recorded for retried writes. It equals the initial value of the setting
+     * {@code replyBytesTotalMax}.
+     */
     private static final long RECORDED_REPLIES = 8 * MIB;
 
-    /** The default of {@code replica.changeLogMemory}. */
+    /** The budget for the in-memory change log. It equals the default of {@code replica.changeLogMemory}. */
     private static final long CHANGE_LOG = 8 * MIB;
 
-    /** The budget for past ACLs, which watches must check. */
+    /**
+     * The budget for the history of ACLs. Watches need earlier ACLs to decide whether a client may see a past change.
+     */
     public static final long ACL_HISTORY = 4 * MIB;
 
     /**
@@ -43,13 +48,14 @@ public record MemoryBudgets(long heap) {
     /** The heap that one changed page of the store takes. */
     private static final long STORE_PAGE = 4 << 10;
 
-    /** Classes, threads and fixed buffers of an idle peer. */
+    /** The heap that an idle peer uses for classes, threads and fixed buffers. */
     private static final long BASELINE = 16 * MIB;
 
     private static final long TREE_RESERVE_MAX = 8 * MIB;
 
     /**
-     * Read once: under the parallel collector, {@link Runtime#maxMemory} changes as the survivor spaces are resized.
+     * The budgets for this JVM's heap. The heap size is read only once, because under the parallel collector
+     * {@link Runtime#maxMemory} changes as the survivor spaces are resized.
      */
     private static final MemoryBudgets OF_THIS_JVM =
             new MemoryBudgets(Runtime.getRuntime().maxMemory());
@@ -58,12 +64,18 @@ public record MemoryBudgets(long heap) {
         return OF_THIS_JVM;
     }
 
-    /** The budget for znodes: the heap that the other budgets leave. It also covers the tree of a received snapshot. */
+    /**
+     * The budget for znodes, which is the heap that remains after all other budgets. The znodes of a received snapshot
+     * count against this budget too.
+     */
     public long tree() {
         return Math.max(heap / 8, heap - others() - TREE_RESERVE_MAX - MIB) - treeCacheMin();
     }
 
-    /** The sum of {@link #all} without the tree. It is spelled out because every cache miss computes it. */
+    /**
+     * The sum of all budgets except the tree's. It avoids building the map of {@link #all}, because it runs on every
+     * cache miss.
+     */
     private long others() {
         long fixed = RECORDED_REPLIES + PINNED_NAMES + CHANGE_LOG + ACL_HISTORY + BASELINE;
         long clients = sessions() + watches() + connections() + 2 * requests() + events();
@@ -72,15 +84,16 @@ public record MemoryBudgets(long heap) {
     }
 
     /**
-     * Caches and internal queues are shares of this size, which grows more slowly than the heap to leave room for
-     * znodes.
+     * The reference size from which the cache and queue budgets are computed as fractions. It grows more slowly than
+     * the heap, so that a larger heap leaves more room for znodes.
      */
     private long base() {
         return Math.max(Math.min(heap, HEAP_MIN), heap / 2);
     }
 
     /**
-     * The budget for recently used znodes, which are kept unpacked. It includes half of what the tree leaves free.
+     * The budget for the cache of recently used znodes, which holds them in decoded form. The cache gets a fixed
+     * minimum plus half of the unused tree budget.
      *
      * @param treeBytes the heap that the tree takes
      */
@@ -97,8 +110,9 @@ public record MemoryBudgets(long heap) {
     }
 
     /**
-     * The most znode rows that one checkpoint may change. The store holds every changed page in the heap until it
-     * commits, and scattered rows change a page each. The pages may use half of what the tree leaves free.
+     * The maximum number of znode rows that one checkpoint may change. The store keeps every changed page on the heap
+     * until it commits, and in the worst case each row is on a different page. The changed pages may use their own
+     * budget plus half of the unused tree budget.
      *
      * @param treeBytes the heap that the tree takes
      * @param rowBytes the heap that all pages together would take
@@ -118,12 +132,15 @@ public record MemoryBudgets(long heap) {
         for (long missing = treeBytes - new MemoryBudgets(heap).tree();
                 missing > 0;
                 missing = treeBytes - new MemoryBudgets(heap).tree()) {
-            heap += missing; // never too much, since the tree gets only a part of it
+            heap += missing; // cannot overshoot, because the tree gets only part of the added heap
         }
         return heap;
     }
 
-    /** The reserve above the tree's budget, which keeps locks and administration working while the tree is full. */
+    /**
+     * The extra bytes that the tree may use beyond its budget. This reserve keeps locks and administration working
+     * while the tree is full.
+     */
     public static long treeReserve(long treeBudget) {
         return Math.min(TREE_RESERVE_MAX, treeBudget / 8);
     }
@@ -203,7 +220,7 @@ public record MemoryBudgets(long heap) {
         return Math.max(8 * MIB, base() / 32);
     }
 
-    /** The size of the changed rows that the store commits in one checkpoint. */
+    /** The total size of the changed rows that the store commits in one checkpoint. */
     public long storeCommit() {
         return Math.min(16 * MIB, storeQueue());
     }
@@ -217,7 +234,10 @@ public record MemoryBudgets(long heap) {
         return dirtyRows() + storeQueue() + storeCommit() + storeBuffer() + STORE_CACHE;
     }
 
-    /** Everything that a serving peer holds when all budgets are full, by name. */
+    /**
+     * Returns the size of each heap budget, by name. The sum is the heap that a serving peer uses when all budgets are
+     * full.
+     */
     public Map<String, Long> all() {
         Map<String, Long> all = new LinkedHashMap<>();
         all.put("tree", tree() + treeReserve(tree()) + treeCacheMin());
@@ -225,7 +245,7 @@ public record MemoryBudgets(long heap) {
         all.put("recorded replies", RECORDED_REPLIES);
         all.put("watches", watches());
         all.put("connections", connections());
-        all.put("requests", 2 * requests()); // a request is held both decoded and as a transaction
+        all.put("requests", 2 * requests()); // each request is in memory twice: decoded and as a transaction
         all.put("ZooKeeper events", events());
         all.put("authentication", 2 * authentication());
         all.put("audit log", 4 * auditBacklog());

@@ -3,8 +3,9 @@ package io.fluxkeeper.core.memory;
 import java.util.function.LongUnaryOperator;
 
 /**
- * The heap budget for watches and observations, shared by all ports of a peer. The native port charges a watch on its
- * event loop, before the request is queued for the replica. The replica charges ZooKeeper watches.
+ * The heap budget for watches and observations, shared by all ports of a peer. A native-protocol watch is charged to
+ * the budget on the connection's event loop, before the request reaches the replica. A ZooKeeper watch is charged by
+ * the replica.
  */
 public final class WatchBudget {
     private final long max;

@@ -17,10 +17,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repairs a damaged data directory without losing acknowledged writes. It searches this peer and the other peers for
- * all rows of one checkpoint, and for the log from that checkpoint to the last entry that this peer acknowledged. The
- * search runs while the peer is up and changes no file that the peer uses. {@link RepairResult#install} installs the
- * result after the peer has stopped.
+ * Repairs a damaged data directory without losing acknowledged writes. The repair needs all rows of one checkpoint,
+ * plus every later log entry that this peer acknowledged. It searches the files of all peers for them. The search runs
+ * while the peer is up and changes no file that the peer uses. {@link RepairResult#install} installs the result after
+ * the peer has stopped.
  */
 public final class DirectoryRepair {
 
@@ -43,7 +43,8 @@ public final class DirectoryRepair {
      * Prepares a repair.
      *
      * @param stores the state files, opened without their blobs; blobs are repaired separately
-     * @return null unless this peer has lost its vote through damage and still knows its last acknowledged entry
+     * @return null if this peer was not demoted to a learner because of damage, or if its last acknowledged entry is
+     *     unknown
      */
     public static @Nullable DirectoryRepair of(
             FileSystemPort files, StateStores stores, PeerId self, Algorithm algorithm) throws IOException {

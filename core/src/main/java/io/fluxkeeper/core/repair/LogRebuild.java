@@ -17,7 +17,10 @@ import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Rebuilds the log from a checkpoint to the last acknowledged entry, from intact entries and votes on any peer. */
+/**
+ * Rebuilds the log between a checkpoint and the last acknowledged entry. It uses the intact entries and Multi-Paxos
+ * votes of all peers.
+ */
 final class LogRebuild {
 
     private final AcknowledgedLog acknowledged;
@@ -31,7 +34,7 @@ final class LogRebuild {
      */
     private final Map<Zxid, DurableRecord.Accepted> highestVotes = new HashMap<>();
     /**
-     * Multi-Paxos: the votes that any peer cast under the ballot that this peer had promised. This peer can safely use
+     * Multi-Paxos: the votes, from any peer, whose ballot equals this peer's promised ballot. This peer can safely use
      * them in place of its own lost votes, because its promise would have allowed it to accept the same proposals.
      */
     private final Map<Zxid, DurableRecord.Accepted> promisedBallotVotes = new HashMap<>();
@@ -109,9 +112,10 @@ final class LogRebuild {
 
     /**
      * Handles a checkpoint that is newer than this peer's last acknowledged entry. If the checkpoint's history includes
-     * that entry, no further entries are needed, and the result is an empty list. Otherwise the result is null. The
-     * result is also null if the checkpoint is from an epoch or ballot later than any that this peer joined, because an
-     * unsafe recovery ({@code --accept-loss}) may have started that epoch or ballot.
+     * that entry, no further entries are needed, and the result is an empty list. Otherwise the result is null.
+     *
+     * <p>The result is also null if the checkpoint's epoch or ballot is newer than this peer's. Such a checkpoint
+     * cannot be trusted, because it may result from an unsafe recovery ({@code --accept-loss}).
      */
     private @Nullable List<ReplicatedEntry> noEntriesIfDescendant() {
         Zxid applied = checkpoint.applied();
@@ -129,8 +133,8 @@ final class LogRebuild {
      * Returns the entries after {@code start} up to {@code end}; null if one is missing or the chain hash does not
      * match.
      *
-     * @param endChain the expected chain hash at {@code end}; null if unknown. Under Zab, the zxid alone identifies a
-     *     history
+     * @param endChain the expected chain hash at {@code end}; null to skip the check. Skipping is safe under Zab, where
+     *     a zxid alone identifies all the entries before it
      */
     private @Nullable List<ReplicatedEntry> chain(Zxid start, long startChain, Zxid end, @Nullable Long endChain) {
         ArrayDeque<ReplicatedEntry> unchained = new ArrayDeque<>();

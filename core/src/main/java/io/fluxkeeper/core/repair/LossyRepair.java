@@ -22,9 +22,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fallback for {@code --accept-loss} when {@link DirectoryRepair} has failed. Assembles the longest history from
- * any peer's checkpoint and entries, with all rows that can be found. The peer gets a history to continue from, but
- * does not regain its vote.
+ * The fallback for {@code --accept-loss} when {@link DirectoryRepair} has failed. It picks the checkpoint and log
+ * entries that reach the highest zxid, from any peer, and salvages as many rows as possible. The peer can continue from
+ * the result, but remains a learner.
  */
 public final class LossyRepair {
 

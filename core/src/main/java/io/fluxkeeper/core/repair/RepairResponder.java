@@ -70,9 +70,9 @@ public final class RepairResponder {
     }
 
     /**
-     * The state files that a repair may read: the current file, and the files that recovery set aside. The set-aside
-     * files are offered only if there is a complete {@link DamagedJournal}. Without that journal copy, even the
-     * readable rows of a set-aside file may hold wrong data.
+     * Returns the state files that a repair may read. The current file is always included. Files that recovery set
+     * aside as unusable are included only if a complete {@link DamagedJournal} exists. If it does not exist, even the
+     * readable rows of those files may be wrong.
      */
     private List<String> offeredStates(StateStore inUse) throws IOException {
         if (damagedState == null) {

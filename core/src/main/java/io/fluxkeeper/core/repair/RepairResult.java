@@ -33,9 +33,7 @@ public final class RepairResult {
     private final String stateFile;
     private final StateMeta state;
     private final List<DurableRecord> log;
-    /**
-     * Whether the result is verified to contain everything that the peer had acknowledged, so that the peer may vote.
-     */
+    /** Whether the repair recovered everything that the peer had acknowledged. Only then may the peer vote again. */
     private final boolean complete;
 
     RepairResult(
@@ -65,9 +63,9 @@ public final class RepairResult {
      * Appends the repaired state, log and voter status to the stopped peer's journal as one batch. To the ensemble, the
      * peer then appears merely to have been down.
      *
-     * @return false if the directory is locked, or if the peer has advanced since it lost its vote. In both cases the
-     *     journal is unchanged, and the next startup deletes the new state file. If the peer has advanced, no further
-     *     repair can use the damaged journal
+     * @return false if the directory is locked, or if the peer's log, epoch or membership has moved on since it was
+     *     demoted to a learner. In both cases the journal is unchanged, and the next startup deletes the new state
+     *     file. In the second case, the copy of the damaged journal is also marked as unusable for further repairs
      */
     public boolean install(JournalSettings settings) throws IOException {
         try (Closeable lock = files.tryLock(PeerRecovery.LOCK_FILE)) {

@@ -31,7 +31,7 @@ public final class RepairSource {
         this.transport = transport;
     }
 
-    /** The damaged state file, if there is one, followed by the current one. */
+    /** Lists the peer's state files: first the damaged file, if there is one, and then the current file. */
     List<StateCopy> states() throws IOException {
         BinaryReader in = call(request(RepairResponder.LIST_STATES));
         List<StateCopy> states = new ArrayList<>();
@@ -66,7 +66,10 @@ public final class RepairSource {
         return page;
     }
 
-    /** Passes on every intact entry and vote in that range, from both the damaged and the current journal. */
+    /**
+     * Passes every intact entry and Multi-Paxos vote in the zxid range to the consumer. Reads both the peer's damaged
+     * journal and its current journal.
+     */
     void entries(Zxid after, Zxid upTo, Consumer<DurableRecord> consumer) throws IOException {
         for (boolean damaged : List.of(true, false)) {
             BinaryReader names = call(request(RepairResponder.LIST_SEGMENTS).writeBoolean(damaged));

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 record StateCopy(RepairSource source, String file, @Nullable StateMeta meta) {
 
-    /** After this many gaps, the rest of a range counts as one gap. */
+    /**
+     * The maximum number of unreadable parts (gaps) to track in one key range. At this limit, the whole rest of the
+     * range is treated as unreadable.
+     */
     static final int GAPS_MAX = 4_096;
 
     interface RowSink {
@@ -59,7 +62,10 @@ record StateCopy(RepairSource source, String file, @Nullable StateMeta meta) {
         return gaps;
     }
 
-    /** Returns the repaired rows; null unless all of them can be repaired. */
+    /**
+     * Repairs the damaged rows with bytes from other copies of the same rows. Returns the repaired rows, or null if any
+     * row cannot be repaired.
+     */
     private static @Nullable StateChunk splice(StateTable table, Map<String, byte[]> damaged, List<StateCopy> donors)
             throws IOException {
         List<byte[]> values = new ArrayList<>();

@@ -1,7 +1,8 @@
 /**
- * Repairs a peer's state file and journal from other peers' intact rows and entries, when a majority is damaged and so
- * no leader can send a snapshot. The result is verified against what the peer had acknowledged, so the peer regains its
- * vote without involving consensus. {@code core/docs/internals/storage.md} has the rules.
+ * Repairs a peer's state file and journal from other peers' intact rows and entries. This is needed when a majority of
+ * peers is damaged, because there is then no leader to send a snapshot. The result is verified against the log that the
+ * peer had acknowledged, so the peer can vote again without a consensus round. {@code core/docs/internals/storage.md}
+ * has the rules.
  */
 @NullMarked
 package io.fluxkeeper.core.repair;

@@ -28,8 +28,8 @@ import java.util.List;
 final class Applier {
 
     /**
-     * A small transaction can change far more rows than its size suggests, so applying pauses when this many bytes of
-     * dirty rows are waiting to be flushed to the store.
+     * Applying pauses when this many bytes of dirty rows are waiting to be flushed to the store. The limit counts dirty
+     * rows rather than log bytes, because a small transaction can change many rows.
      */
     private static final long SLICE_BYTES = MemoryBudgets.ofThisJvm().dirtyRows();
 

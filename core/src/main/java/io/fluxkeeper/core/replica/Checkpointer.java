@@ -31,9 +31,11 @@ final class Checkpointer {
     private Zxid flushedZxid;
 
     /**
-     * The metadata of the last flushed state, needed to flush full change log blocks earlier than the dirty rows. Null
-     * while such an early flush is not allowed: before the current state's first flush, and under a semantics version
-     * whose releases would treat the early blocks as corruption.
+     * The metadata of the last flushed state. It is needed to flush full change log blocks early, without the dirty
+     * rows.
+     *
+     * <p>Null if early flushes are not allowed. They are not allowed until the current state has been flushed once.
+     * They also require {@link SemanticsVersion#BLOCKS_AHEAD}, because older releases treat early blocks as corruption.
      */
     private @Nullable StateMeta flushedMeta;
 
@@ -82,8 +84,8 @@ final class Checkpointer {
     }
 
     /**
-     * Flushes the dirty rows before a snapshot is sent, if there are many. The snapshot is read from the checkpoint, so
-     * without this flush it could leave the receiver far behind, or be no newer than the receiver's own state.
+     * If many rows are dirty, flushes them before a snapshot is sent. The snapshot is read from the last checkpoint. An
+     * old checkpoint could leave the receiver far behind, or could even be no newer than the receiver's own state.
      */
     void flushForSnapshot(List<ReplicaEffect> effects) {
         if (context.state.dirtyRowCount() > bounds.fewRows()) {

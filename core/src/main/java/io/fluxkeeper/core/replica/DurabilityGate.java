@@ -92,7 +92,10 @@ public final class DurabilityGate {
         });
     }
 
-    /** While the log lane is paused, this peer acknowledges no entries but still answers pings. */
+    /**
+     * Pauses or resumes sending on {@link Lane#LOG}. During the pause, this peer acknowledges no log entries but still
+     * answers pings.
+     */
     void pauseLogLane(boolean paused) {
         logLanePaused = paused;
     }
@@ -121,7 +124,7 @@ public final class DurabilityGate {
         return queuesOf(peer, link) != null;
     }
 
-    /** Returns null if that link is not up. */
+    /** Returns the send queues of the given link; null if the link is not up. */
     private @Nullable LinkQueues queuesOf(PeerId peer, long link) {
         LinkQueues queues = links.get(peer);
         return queues != null && queues.link == link ? queues : null;
@@ -134,7 +137,7 @@ public final class DurabilityGate {
     /**
      * Queues a message; drops it if the link is down.
      *
-     * @param read the number of the blob read that fills the message's payloads; 0 for none
+     * @param read the sequence number of the blob read that must complete before the message is sent; 0 for none
      */
     void send(PeerId to, long link, PeerMessage message, Effect.When when, long read) {
         LinkQueues queues = queuesOf(to, link);
@@ -150,7 +153,8 @@ public final class DurabilityGate {
     }
 
     /**
-     * Closes the open journal batch, unless it is empty, and emits it, followed by each peer's sendable frames.
+     * Emits the open journal batch for writing, unless it is empty. Then emits the peer messages that are ready to be
+     * sent.
      *
      * @param format the journal format of the batch
      */

@@ -9,15 +9,16 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The snapshots that have been received, until consensus installs or discards them. */
+/** Holds each received snapshot until the consensus layer installs or discards it. */
 final class FetchedSnapshots {
     private record Fetched(Input.SnapshotFetched snapshot, StateMachine state) {}
 
     private final Map<Long, Fetched> byTransfer = new HashMap<>();
 
     /**
-     * The snapshot that the journal names, if its tree is still to be loaded. There is at most one, because the message
-     * that leads to the next transfer waits for this installation.
+     * The snapshot whose installation is recorded in the journal but whose tree is not loaded yet; null if there is
+     * none. There is at most one, because this peer sends no message that could start another transfer until the
+     * installation is complete.
      */
     private Input.@Nullable SnapshotFetched unloaded;
 
@@ -31,7 +32,10 @@ final class FetchedSnapshots {
         byTransfer.remove(transfer);
     }
 
-    /** Notes the journal batch that makes a snapshot this peer's state. */
+    /**
+     * Called when a snapshot's installation is added to a journal batch. If the snapshot's tree is not fully in memory,
+     * remembers to load it once that batch is durable.
+     */
     void journaled(DurableRecord.SnapshotInstalled record, long batch) {
         Invariant.check(unloaded == null, "cannot install %s before the previous snapshot is loaded", record.file());
         for (Fetched fetched : byTransfer.values()) {
@@ -43,13 +47,16 @@ final class FetchedSnapshots {
         }
     }
 
-    /** Returns the snapshot to load now that this batch is durable; null for none. */
+    /**
+     * Returns the snapshot whose tree must be loaded now; null if there is none, or if its journal batch is not durable
+     * yet.
+     */
     Input.@Nullable SnapshotFetched toLoad(long durableBatch) {
         return durableBatch >= unloadedBatch ? unloaded : null;
     }
 
     void loaded(StateMachine state) {
-        add(Invariant.present(unloaded, "the state at %s was loaded without a request", state.applied()), state);
+        add(Invariant.present(unloaded, "the state at %s was loaded unexpectedly", state.applied()), state);
         unloaded = null;
     }
 

@@ -55,7 +55,7 @@ final class PeerAdminProcessor {
         return context.config.ensemble().self();
     }
 
-    /** Lists only the connections that have a session or a watch. */
+    /** Returns one page of this peer's client connections. Only connections with a session or a watch are listed. */
     private ServerReply.Clients clients(ClientRequest.ListClients page) {
         long after = page.after() == null ? 0 : page.after();
         int limit = page.limit() == null ? ClientRequest.ListClients.LIMIT_MAX : page.limit();

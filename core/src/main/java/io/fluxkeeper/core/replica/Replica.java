@@ -123,8 +123,8 @@ public final class Replica {
     }
 
     /**
-     * @param watchBudget the memory budget for watches. The host shares this object, and charges the watches of
-     *     native-protocol clients to it
+     * @param watchBudget the memory budget for watches. The host uses the same object to account for the watches of
+     *     native-protocol clients
      */
     public Replica(
             ReplicaConfig config,
@@ -315,17 +315,28 @@ public final class Replica {
         return members.warning();
     }
 
-    /** Returns the problems that both the status and the readiness probe show; null if there are none. */
+    /**
+     * Returns a warning about this peer's health problems; null if there are none. Both the status response and the
+     * readiness probe show it.
+     */
     public @Nullable String healthWarning() {
-        String disk = diskLow ? "free disk space is below journal.freeBytesMin: free space, or delete znodes" : null;
+        String disk = diskLow
+                ? "free disk space is below journal.freeBytesMin: free up disk space or delete znodes"
+                : null;
         String space = withWarning(disk, treeWarning());
 return withWarning(withWarning(membershipWarning(), space), context.status.serving() ? null : missingLinks());
 }
 
-/** Warns just below the limit, because writes that do not fit are rejected before the tree reaches it. */
+/**
+ * Returns a warning if the tree is above 99% of its size limit; otherwise null. The tree may never reach 100%, because
+ * writes that do not fit are rejected.
+ */
 private @Nullable String treeWarning() {
 long bytesMax = context.config.bounds().treeBytesMax();
-return bytesMax > 0 && treeBytes() > bytesMax - bytesMax / 100 ? "the tree takes over 99% of replica.treeBytesMax: delete znodes, or raise the heap or that limit" : null;
+        return bytesMax > 0 && treeBytes() > bytesMax - bytesMax / 100
+                ? "the tree uses over 99% of replica.treeBytesMax: delete znodes, increase the heap,"
+                        + " or raise the limit"
+                : null;
 }
 
     private @Nullable String missingLinks() {
@@ -334,10 +345,11 @@ return bytesMax > 0 && treeBytes() > bytesMax - bytesMax / 100 ? "the tree takes
                 .toList();
         return missing.isEmpty()
                 ? null
-                : "no connection to peers " + missing + ": check that they run, and have this peer's address";
+                : "no connection to peers " + missing
+                        + ": check that they are running and are configured with this peer's address";
     }
 
-    /** The number of peers of other ensembles that this peer has had contact with recently. */
+    /** The number of foreign peers, meaning peers of other ensembles, that were recently in contact with this peer. */
     public int foreignPeers() {
         return context.config.ensemble().foreign().count();
     }
@@ -410,7 +422,8 @@ return bytesMax > 0 && treeBytes() > bytesMax - bytesMax / 100 ? "the tree takes
     }
 
     /**
-     * Applies back-pressure: while the store is behind, journal acks are withheld, which delays the leader's commits.
+     * Handles a journal batch that has become durable. While the store is behind, the consensus layer is not notified
+     * yet. This delays the leader's commits, and so applies back-pressure.
      */
     private void persisted(long batch) {
         Input.SnapshotFetched toLoad = fetched.toLoad(batch);
@@ -475,7 +488,7 @@ return bytesMax > 0 && treeBytes() > bytesMax - bytesMax / 100 ? "the tree takes
                 && before.epoch() == next.epoch()
                 && before.link() == next.link();
         if (!sameTerm) {
-            applier.executeSlice(effects); // apply committed writes first, or they fail with "leader lost"
+            applier.executeSlice(effects); // apply committed writes now, so that they do not fail with "leader lost"
         }
         context.status = next;
         effects.add(new ReplicaEffect.StatusChanged(next));
@@ -492,7 +505,7 @@ return bytesMax > 0 && treeBytes() > bytesMax - bytesMax / 100 ? "the tree takes
             if (context.isLeading()) {
                 sequencer.established(context.broadcast.lastLogged());
                 versions.leading(context.broadcast.lastLogged());
-                versions.tick(sequencer); // raise a new ensemble's version before its first session opens
+                versions.tick(sequencer); // raise a new ensemble's semantics version before any session opens
             }
             processors.forEach(ReplicaProcessor::leaderFound);
         }
@@ -510,9 +523,11 @@ return bytesMax > 0 && treeBytes() > bytesMax - bytesMax / 100 ? "the tree takes
     }
 
     /**
-     * Drops the tree, to load that of a snapshot that is verified and durably named in the journal. To consensus, the
-     * load looks like a slow journal write, so it delivers nothing. The leader gets no acknowledgements, so it sends at
-     * most one window of entries and retains the rest.
+     * Drops the current tree to free memory, and asks the host to load the snapshot's tree. The snapshot has already
+     * been verified, and its installation is durable in the journal.
+     *
+     * <p>The consensus layer sees the load as a slow journal write, and delivers no entries meanwhile. The leader gets
+     * no acknowledgements, so it sends at most one window of entries and retains the rest.
      */
     private void beginLoading(Input.SnapshotFetched snapshot) {
         applier.executeAll(effects);
@@ -535,7 +550,10 @@ return bytesMax > 0 && treeBytes() > bytesMax - bytesMax / 100 ? "the tree takes
         consensus(new Input.SnapshotLoading(false));
     }
 
-    /** Frees the heap of the tree, and drops the watches. The host may call this after the last batch. */
+    /**
+     * Drops the tree and the watches to free their memory. The host may also call this after the replica's last input
+     * batch.
+     */
     public void unloadTree() {
         List.copyOf(watches.connections()).forEach(watches::connectionClosed);
         StateMachine state = context.state;
@@ -761,7 +779,7 @@ return bytesMax > 0 && treeBytes() > bytesMax - bytesMax / 100 ? "the tree takes
 
         @Override
         public void onReadIndexLost(Effect.ReadIndexLost lost) {
-            // The requester retries with the next leader.
+            // Nothing to do: the read index is requested again from the next leader.
         }
 
         @Override

@@ -96,9 +96,9 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
     }
 
     /**
-     * Rejects a write to the member list that gives a running peer a wrong address, and returns whether the write was
-     * rejected. If the client is not allowed to change the members, this check is skipped, so that the later permission
-     * check rejects the write instead.
+     * Rejects the write if it would put a wrong address for a running peer into the member list. Returns whether the
+     * write was rejected. If the client is not allowed to change the members, this check is skipped, so that the later
+     * permission check rejects the write instead.
      */
     private boolean rejectsAddresses(
             Caller caller, @Nullable WriteStamp stamp, @Nullable Attachment attachment, List<Operation> operations) {
@@ -204,7 +204,7 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
         }
     }
 
-    /** Rejects the request unless its client may perform the action. */
+    /** Returns whether the client may perform the action. If it may not, also rejects the request. */
     private boolean authorize(Requested from, Action action) {
         OperatorPolicy.Denial denial = context.operators.check(action, from.identities());
         if (denial != null) {
@@ -213,7 +213,7 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
         return denial == null;
     }
 
-    /** The connection has already checked the credential, so this only reports the client's identities. */
+    /** Replies with the client's identities. The connection's handler has already verified the credential. */
     @Override
     public void onAuthenticate(Requested from, ClientRequest.Authenticate request) {
         replyWithIdentities(from);
@@ -240,7 +240,9 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
         }
     }
 
-    /** Handles a sequenced write that failed validation on its connection. The write still consumes its cxid. */
+    /**
+     * Rejects a session's write that the connection's handler found to be invalid. The write still consumes its cxid.
+     */
     void invalidWrite(ReplicaInput.InvalidWrite invalid) {
         Attachment attachment = attachedOrReject(
                 invalid.connection(), invalid.handle(), invalid.stamp().session());
@@ -308,9 +310,10 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
     // Checks shared by all requests.
 
     /**
-     * Answers a sequenced write without logging it, and returns whether an answer was sent. A retry of an applied write
-     * gets its recorded reply, and any other write is rejected if this peer is shutting down. The retry check comes
-     * first, because the shutdown error would wrongly tell the client that an applied write was not applied.
+     * Answers a session's write immediately if it need not go through the log. Returns whether an answer was sent. A
+     * retry of an applied write gets its recorded reply, and any other write is rejected if this peer is shutting down.
+     * The retry check comes first, because the shutdown error would wrongly tell the client that an applied write was
+     * not applied.
      */
     private boolean answerEarly(long connection, ReplyHandle handle, WriteStamp stamp) {
         boolean throttled = repeats.isThrottled(connection);
@@ -347,7 +350,10 @@ public final class RequestDispatcher implements ClientRequest.Handler<Requested>
         return attachment != null && attachment.connection == connection ? attachment : null;
     }
 
-    /** A request may only use a session that is attached on the request's connection. */
+    /**
+     * Returns the session's attachment and marks the session as active. If the session is not attached on this
+     * connection, rejects the request and returns null.
+     */
     private @Nullable Attachment attachedOrReject(long connection, ReplyHandle handle, SessionId session) {
         Attachment attachment = attached(connection, session);
         if (attachment != null) {

@@ -14,7 +14,7 @@ import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the host's inspections from the replica's current state. */
+/** Implements {@link ReplicaInspector} by reading the replica's current state. */
 record StateInspector(ReplicaContext context, Attachments attachments, Watches streams, FifoProcessor fifo)
         implements ReplicaInspector {
     @Override

@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Outgoing snapshot transfers, in any role. A leader sends snapshots to its followers, and any peer may send one to the
- * candidate whose ballot it has promised. There is at most one transfer per receiver. The log after the snapshot is
- * retained, within a time and size limit, until the receiver has rejoined and caught up.
+ * Manages this peer's outgoing snapshot transfers, whatever its role. A leader sends snapshots to its followers, and
+ * any peer may send one to the candidate whose ballot it has promised. There is at most one transfer per receiver. The
+ * log after the snapshot is retained, within a time and size limit, until the receiver has rejoined and caught up.
  */
 final class PaxosSnapshotTransfers {
     private final PaxosPeer peer;
@@ -84,7 +84,10 @@ final class PaxosSnapshotTransfers {
         }
     }
 
-    /** Whether the peer, whose log ends at {@code decided}, has installed the snapshot that it was sent. */
+    /**
+     * Whether peer {@code by} has installed the snapshot that was sent to it. {@code decided} is the end of that peer's
+     * log.
+     */
     boolean hasInstalled(PeerId by, Zxid decided) {
         OutgoingSnapshot snapshot = outgoing.get(by);
         return snapshot != null

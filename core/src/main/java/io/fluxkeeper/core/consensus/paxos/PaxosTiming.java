@@ -8,7 +8,7 @@ import io.fluxkeeper.core.consensus.lead.LeaderTiming;
  *
  * @param pingTicks the interval between a leader's heartbeats
  * @param electionTicks the maximum random delay before a peer without a leader starts a pre-vote, and the minimum delay
- *     before it retries. A longer one makes dueling proposers rarer, a shorter one fails over sooner
+ *     before it retries. A longer delay makes dueling proposers rarer; a shorter delay speeds up failover
  * @param syncTicks the heartbeat timeout, after which a follower leaves its leader and a leader steps down
  * @param initTicks how long phase 1, or a follower's catch-up, may go without progress
  * @param diskStallTicks a peer stops serving or leading if a journal batch is still not durable after this long

@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
  * propose for each remaining slot. Phase 2 is {@link PaxosLeading}.
  */
 final class Proposer implements PaxosRole {
-    /** Fills a gap: a slot for which no peer in the quorum has accepted a value. */
+    /**
+     * The value to propose for a gap in the log. A gap is a slot for which no peer in the quorum has accepted a value.
+     */
     private static final byte[] NO_OP = {};
 
     private final PaxosPeer peer;
@@ -38,7 +40,7 @@ final class Proposer implements PaxosRole {
     private long progressAt;
     /** The highest decided slot reported by any peer in the quorum. */
     private Zxid decidedMax = Zxid.ZERO;
-    /** The peer that decided entries are being fetched from; null if none are. */
+    /** The peer from which this candidate is fetching decided entries; null if no fetch is in progress. */
     private @Nullable PeerId source;
 
     /** An acceptor's promise, accumulated page by page. */

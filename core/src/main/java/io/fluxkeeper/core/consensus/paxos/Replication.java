@@ -4,8 +4,9 @@ import io.fluxkeeper.core.Zxid;
 import java.util.List;
 
 /**
- * Multi-Paxos log replication. Sends each follower its missing values (phase 2a) in slot order, as its window allows,
- * followed by the decided position. A follower that lags behind the retained log gets a snapshot.
+ * Multi-Paxos log replication. Sends each follower its missing values (phase 2a) in slot order, as far as the
+ * follower's send window allows. Then tells the follower which slots are decided. A follower that lags behind the
+ * retained log gets a snapshot.
  */
 final class Replication {
     private final PaxosPeer peer;
@@ -73,8 +74,8 @@ final class Replication {
     }
 
     /**
-     * Sends the decided position, capped at the last slot sent. The message uses the same ordered channel as the
-     * values, so it cannot overtake them.
+     * Tells the follower the last decided slot, but never a slot whose value has not been sent to it yet. The message
+     * uses the same ordered channel as the values, so it cannot overtake them.
      */
     private void sendDecided(PaxosFollower follower) {
         if (follower.awaitsSnapshot) {

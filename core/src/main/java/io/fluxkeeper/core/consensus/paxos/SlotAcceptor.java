@@ -25,7 +25,8 @@ record SlotAcceptor<V>(Ballot promised, @Nullable Vote<V> vote) {
      * Phase 1(b): if {@code n} exceeds every promised ballot, promises to accept nothing below {@code n}, and reports
      * the last accepted proposal, if any.
      *
-     * <p>The same {@code n} again is a retry by the same proposer, and gets the same promise.
+     * <p>If {@code n} equals the promised ballot, the request is a retry by the same proposer and gets the same
+     * promise.
      *
      * @return the new state, whose vote is sent with the promise; null if the request is rejected
      */

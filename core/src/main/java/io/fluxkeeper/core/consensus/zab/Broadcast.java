@@ -73,14 +73,17 @@ final class Broadcast {
         }
     }
 
-    /** UPTODATE carries the leader's current commit position, not the position that the follower acknowledged. */
+    /**
+     * Sends UPTODATE, which lets the follower start serving. The message carries the leader's current commit position,
+     * not the position that the follower acknowledged.
+     */
     private void sendUpToDate(ZabFollower follower) {
         follower.phase = Phase.UP_TO_DATE;
         follower.commitSent = Zxid.min(peer.log.committed(), follower.sent());
         peer.sendNow(follower.id(), new ZabMessage.UpToDate(leading.sessionOf(follower), peer.log.committed()));
     }
 
-    /** Returns null if the epoch has run out of zxids, in which case this peer steps down. */
+    /** Proposes an entry and returns its zxid. If the epoch has run out of zxids, steps down and returns null. */
     @Nullable Zxid propose(byte[] payload) {
         Invariant.check(established, "cannot propose before epoch %d is established", epoch);
         if (counter >= peer.limits.counterMax()) {

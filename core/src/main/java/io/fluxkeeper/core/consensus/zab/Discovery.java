@@ -38,7 +38,8 @@ final class Discovery {
         if (epoch == 0) {
             proposeEpochWhenQuorum();
         } else if (follower.acceptedEpoch > epoch) {
-            // This follower could never join the epoch. Restart the election to pick a higher one.
+            // The follower has promised a higher epoch, so it can never join this leader's epoch. Restart the election
+            // to pick a higher epoch.
             peer.startElection("peer " + follower.id() + " has promised epoch " + follower.acceptedEpoch
                     + ", which is higher than this leader's epoch " + epoch);
         } else {
@@ -56,7 +57,8 @@ final class Discovery {
     private void restartIfStuck() {
         if (!done && leading.isQuorum(follower -> true) && !leading.isQuorum(this::canCount)) {
             peer.startElection("epoch " + epoch
-                    + " has no quorum: followers reconnected after promising it. Retrying with a new epoch");
+                    + " has no quorum: followers reconnected after promising it,"
+                    + " and their repeated promises do not count. Retrying with a new epoch");
         }
     }
 

@@ -25,22 +25,25 @@ final class FastLeaderElection implements ZabRole {
      * slow.
      */
     private final boolean yields;
-    /** This peer's initial vote: itself, or the successor after a leader transfer. */
+    /**
+     * The peer that this peer votes for first. Normally that is this peer itself; after a leader transfer, it is the
+     * chosen successor.
+     */
     private PeerId firstChoice;
 
     /** The votes of LOOKING peers in this round. */
     private final TreeMap<PeerId, Candidate> votes = new TreeMap<>();
     /** The last votes of peers that are already following or leading. */
     private final TreeMap<PeerId, Vote> settled = new TreeMap<>();
-    /** FOLLOWERINFO messages from peers that elected this one before it knew the result. */
+    /** The FOLLOWERINFO messages that arrived early, from peers that have already elected this peer as their leader. */
     private final TreeMap<PeerId, ZabMessage.FollowerInfo> waiting = new TreeMap<>();
 
-    /** Null while this peer may not vote. */
+    /** The candidate that this peer currently votes for; null while this peer may not vote. */
     private @Nullable Candidate vote;
 
     private long roundSince;
     private long sentAt;
-    /** The tick since which a quorum has agreed with this peer's vote; -1 if no quorum does. */
+    /** The tick at which a quorum came to agree with this peer's vote; -1 if no quorum agrees. */
     private long quorumSince = -1;
 
     /**
@@ -100,8 +103,8 @@ final class FastLeaderElection implements ZabRole {
     private Candidate candidate(PeerId id) {
         Zxid last = peer.log.last();
         if (yields && id.equals(peer.self()) && last.counter() > 0) {
-            // A slow peer advertises one entry less than it has, so that an equally up-to-date peer wins, even one
-            // running an older release. Discovery still uses the real last zxid.
+            // A slow peer advertises a last zxid that is one too low, so that an equally up-to-date peer wins. This
+            // also works if the other peers run an older release. Discovery still uses the real last zxid.
             last = new Zxid(last.value() - 1);
         }
         return new Candidate(peer.log.currentEpoch(), last, id);
@@ -230,8 +233,8 @@ final class FastLeaderElection implements ZabRole {
             return false;
         }
         PeerId leader = candidate.id();
-        Vote leadersOwn = settled.get(leader);
-        if (leadersOwn == null || leadersOwn.role() != Role.LEADING || peer.linkTo(leader) == 0) {
+        Vote leaderVote = settled.get(leader);
+        if (leaderVote == null || leaderVote.role() != Role.LEADING || peer.linkTo(leader) == 0) {
             return false;
         }
         Set<PeerId> agreeing = new TreeSet<>();
@@ -246,7 +249,7 @@ final class FastLeaderElection implements ZabRole {
         if (peer.voterTracker.quorum().isReachedBy(agreeing)) {
             // Adopt the round in which the leader was elected. If the leader later votes in a higher round, this peer
             // can then tell that the leader has stepped down.
-            peer.round = leadersOwn.round();
+            peer.round = leaderVote.round();
             peer.follow(leader);
             return true;
         }
@@ -288,7 +291,8 @@ final class FastLeaderElection implements ZabRole {
         votes.remove(other);
         settled.remove(other);
         waiting.remove(other);
-        // Start a new round; otherwise the votes still circulating would elect a peer that is gone.
+        // If this peer's candidate has disconnected, start a new round. Otherwise, the votes that are still circulating
+        // would elect a peer that is gone.
         if (vote != null && vote.id().equals(other)) {
             startRound(peer.self());
         } else {

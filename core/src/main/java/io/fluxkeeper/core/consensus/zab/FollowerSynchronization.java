@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class FollowerSynchronization {
     private final ZabPeer peer;
     private final PeerId leader;
-    /** Null if no synchronization is in progress. */
+    /** The data received so far from the leader; null if no synchronization is in progress. */
     private @Nullable StagedSync stage;
     /** A NEWLEADER that is waiting for the snapshot download to finish. */
     private ZabMessage.@Nullable NewLeader waitingNewLeader;
@@ -49,7 +49,8 @@ final class FollowerSynchronization {
     }
 
     /**
-     * Starts staging after a TRUNC. If the log cannot be truncated to that entry, sends TruncRefused and returns false.
+     * Handles a TRUNC by starting to buffer the leader's entries. If the log cannot be truncated to the requested zxid,
+     * sends TruncRefused instead and returns false.
      */
     boolean begin(ZabMessage.Trunc trunc) {
         if (history().contains(trunc.to(), trunc.chain())
@@ -118,7 +119,10 @@ final class FollowerSynchronization {
         return stage == null || waitingNewLeader == null || stage.isFetching() ? null : stage.end();
     }
 
-    /** Applies the staged data to the log once NEWLEADER and any snapshot have arrived; until then returns null. */
+    /**
+     * Applies the staged data to the log and returns the NEWLEADER message to acknowledge. Does nothing and returns
+     * null if NEWLEADER or the snapshot has not arrived yet.
+     */
     ZabMessage.@Nullable NewLeader adoptWhenComplete() {
         StagedSync complete = stage;
         ZabMessage.NewLeader newLeader = waitingNewLeader;

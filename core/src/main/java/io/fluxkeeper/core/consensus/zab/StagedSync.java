@@ -82,7 +82,7 @@ final class StagedSync {
         return bytes;
     }
 
-    /** Returns false if the entry does not continue the staged data. */
+    /** Stages the entry. Returns false, and stages nothing, if the entry does not directly follow the staged data. */
     boolean add(ReplicatedEntry entry) {
         if (!entry.zxid().follows(end()) || !entry.isChainedTo(end(), endChain())) {
             return false;
@@ -92,7 +92,7 @@ final class StagedSync {
         return true;
     }
 
-    /** The downloaded snapshot; null until it arrives, and for DIFF and TRUNC. */
+    /** The downloaded snapshot; null if the download has not finished, or if the mode is DIFF or TRUNC. */
     Input.@Nullable SnapshotFetched state() {
         return state;
     }
@@ -105,7 +105,10 @@ final class StagedSync {
         return transfer != null && transfer == fetchedTransfer;
     }
 
-    /** Returns false if the snapshot is not the one that the leader announced. */
+    /**
+     * Stores the downloaded snapshot. Returns false, and stores nothing, if it is not the snapshot that the leader
+     * announced.
+     */
     boolean fetched(Input.SnapshotFetched fetched) {
         if (!fetched.zxid().equals(begin) || fetched.chain() != beginChain || fetched.digest() != digest) {
             return false;

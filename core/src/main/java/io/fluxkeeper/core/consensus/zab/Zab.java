@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
-/** One peer of a Zab ensemble. Its roles are built from one class per phase of the paper. */
+/** One peer of a Zab ensemble. Each phase of the Zab paper is implemented in its own class. */
 public final class Zab extends RolePeer<ZabRole> {
     private final ZabPeer peer;
 

@@ -138,7 +138,9 @@ public final class ZabCodec implements PeerMessageCodec {
         return new Zxid(in.readNonNegative("a zxid"));
     }
 
-    /** A visitor, so that a new message type does not compile until it has an encoding. */
+    /**
+     * Encodes each type of Zab message. It is a visitor, so a message type without an encoding causes a compile error.
+     */
     private record Encoder(BinaryWriter out) implements ZabMessage.Handler {
         private BinaryWriter tagged(int tag, ZabFollowerSession session) {
             return out.writeByte(tag).writeLong(session.epoch()).writeLong(session.join());

@@ -21,7 +21,7 @@ final class ZabFollower extends Follower {
     /** Whether the follower's ACKEPOCH counts toward the quorum. */
     boolean epochCounts;
 
-    /** NEWLEADER is sent after this entry. */
+    /** The last entry of the initial synchronization. The leader sends NEWLEADER after this entry. */
     Zxid target = Zxid.ZERO;
     /** The last commit position sent to the follower. */
     Zxid commitSent = Zxid.ZERO;
@@ -62,7 +62,7 @@ final class ZabFollower extends Follower {
         phase = Phase.TRUNC_OFFERED;
     }
 
-    /** Starts sending the entries after {@code position}, with NEWLEADER following {@code end}. */
+    /** Starts sending the entries after {@code position}. NEWLEADER is sent once entry {@code end} has been sent. */
     void syncFrom(Zxid position, Zxid end) {
         startAt(position);
         target = end;

@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
  * Identifies one follower's session with one leader. A message that carries any other session is stale.
  *
  * @param epoch the epoch that the leader proposed
- * @param join counts how often the follower has started following, which distinguishes two sessions with the same
- *     leader on the same link
+ * @param join how many times the follower has started following a leader. This number distinguishes two sessions with
+ *     the same leader on the same link
  */
 public record ZabFollowerSession(long epoch, long join) {
     @Override
@@ -15,7 +15,10 @@ public record ZabFollowerSession(long epoch, long join) {
         return "e" + epoch + "/j" + join;
     }
 
-    /** Written out, because the generated method is slow until it is fully compiled, and every write calls it. */
+    /**
+     * Compares both fields. Every write calls this method, and a record's generated {@code equals} is slow until the
+     * JIT has fully compiled it.
+     */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof ZabFollowerSession that && epoch == that.epoch && join == that.join;

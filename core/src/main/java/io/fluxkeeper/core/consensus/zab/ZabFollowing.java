@@ -10,11 +10,14 @@ import io.fluxkeeper.core.consensus.membership.Lineage;
 import io.fluxkeeper.core.consensus.zab.ZabMessage.Vote;
 import org.jspecify.annotations.Nullable;
 
-/** The role of a Zab follower, from FOLLOWERINFO on. Learners and observers use it too, but do not count in quorums. */
+/**
+ * The role of a Zab follower, which begins when the peer sends FOLLOWERINFO. Learners and observers use this role too,
+ * but do not count in quorums.
+ */
 final class ZabFollowing implements ZabRole {
     /**
-     * The follower assumes that the logs have diverged if the leader offers more than this many snapshots in a row that
-     * are older than the follower's state.
+     * How many outdated snapshot offers in a row the follower tolerates before it assumes that the logs have diverged.
+     * An offer is outdated if the snapshot is older than the follower's state.
      */
     private static final int OLDER_SNAPSHOTS_MAX = 5;
 
@@ -27,10 +30,10 @@ final class ZabFollowing implements ZabRole {
     private final FollowerSynchronization synchronization;
 
     private Phase phase = Phase.DISCOVERY;
-    /** Null until LEADERINFO. */
+    /** This follower's session with the leader; null until LEADERINFO arrives. */
     private @Nullable ZabFollowerSession session;
 
-    /** The reason for the RESTING phase; otherwise empty. */
+    /** Why the follower is backing off; empty if it is not. */
     private String backoffReason = "";
 
     private long backoffUntil;
@@ -246,7 +249,10 @@ final class ZabFollowing implements ZabRole {
         return error != null;
     }
 
-    /** Backs off when an immediate retry would fail too. The follower still responds to pings meanwhile. */
+    /**
+     * Pauses before the next attempt to synchronize, because an immediate retry would fail too. The follower still
+     * responds to pings during the pause.
+     */
     private void backOff(String reason) {
         backoffUntil(peer.now() + peer.timing.backoffTicks(), reason);
     }
@@ -293,7 +299,10 @@ final class ZabFollowing implements ZabRole {
         return phase == Phase.SYNCED || phase == Phase.SERVING;
     }
 
-    /** Appends the next entry, or re-acknowledges an exact duplicate. Returns an error message for any other entry. */
+    /**
+     * Appends the entry to the log and returns null. If the log already has the entry, only schedules another
+     * acknowledgement. Returns an error message if the entry does not follow the end of the log.
+     */
     private @Nullable String append(ReplicatedEntry entry) {
         InMemoryLog history = peer.log.history();
         if (history.contains(entry.zxid(), entry.chain())) {
@@ -424,8 +433,8 @@ final class ZabFollowing implements ZabRole {
 
     /**
      * Starts an election after the leader has stepped down. In a leader transfer, the old leader votes for its
-     * successor, which has the whole log and free disk space. This peer also votes for the successor if its own disk is
-     * low, or if its higher id would otherwise beat the successor.
+     * successor, which has the whole log and free disk space. This peer votes for the successor too in two cases: if
+     * this peer is low on disk space, or if this peer's higher id would otherwise win the election.
      */
     private void leaderLeft(@Nullable Candidate successor) {
         String note = "leader " + leader + " has stepped down";
@@ -476,7 +485,7 @@ final class ZabFollowing implements ZabRole {
         }
         synchronization.sendProgress(mine);
         if (isSynced()) {
-            commitWhatArrived();
+            commitReceivedEntries();
             if (peer.log.last().isAfter(acknowledged)) {
                 acknowledged = peer.log.last();
                 peer.send(leader, new ZabMessage.Ack(mine, acknowledged));
@@ -484,7 +493,7 @@ final class ZabFollowing implements ZabRole {
         }
     }
 
-    private void commitWhatArrived() {
+    private void commitReceivedEntries() {
         Zxid known = Zxid.min(leaderCommitted, peer.log.last());
         if (known.isAfter(peer.log.committed())) {
             peer.log.commit(known);

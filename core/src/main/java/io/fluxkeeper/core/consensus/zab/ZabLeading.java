@@ -24,7 +24,7 @@ final class ZabLeading extends LeaderRole<ZabFollower> implements ZabRole {
     private final Discovery discovery;
     private final Synchronization synchronization;
     private final Broadcast broadcast;
-    /** The tick of the last progress toward becoming established. */
+    /** The tick at which discovery or synchronization last made progress. */
     private long progressAt;
 
     /**
@@ -250,7 +250,10 @@ final class ZabLeading extends LeaderRole<ZabFollower> implements ZabRole {
                 : peer.now() - progressAt > peer.timing.initTicks();
     }
 
-    /** Allows more time before ACKEPOCH, because a follower does not respond to pings until then. */
+    /**
+     * Returns how many ticks the follower may stay silent. The timeout is longer until the follower has sent ACKEPOCH,
+     * because it does not respond to pings before then.
+     */
     @Override
     protected int timeoutFor(ZabFollower follower) {
         return follower.phase == Phase.JOINED ? peer.timing.initTicks() : super.timeoutFor(follower);
@@ -277,7 +280,7 @@ final class ZabLeading extends LeaderRole<ZabFollower> implements ZabRole {
         synchronization.snapshotReleased(transfer);
     }
 
-    /** Returns null if the epoch has run out of zxids, in which case this peer steps down. */
+    /** Proposes an entry and returns its zxid. If the epoch has run out of zxids, steps down and returns null. */
     @Override
     public @Nullable Zxid propose(byte[] payload) {
         return broadcast.propose(payload);

@@ -7,14 +7,16 @@ import io.fluxkeeper.core.Zxid;
  * Zab's size limits.
  *
  * @param windowBytes the unacknowledged bytes in flight to one follower; further entries wait in the log
- * @param messageBytesMax the bytes of entries per message, so that it fits in a frame; a larger entry is sent alone
- * @param stageBytesMax the bytes that a follower stages during synchronization before it closes the link. Must be the
- *     same on all peers, whatever their heap size, or the leader would resend the rejected data forever
+ * @param messageBytesMax the maximum total size of the entries in one message, chosen to fit in a frame; a larger entry
+ *     is sent alone
+ * @param stageBytesMax the most bytes that a follower buffers during synchronization; above this limit, it closes the
+ *     link. The limit must be the same on all peers, whatever their heap size. Otherwise the leader would resend the
+ *     rejected data forever
  * @param historyEntriesKept the number of checkpointed entries that stay in memory for DIFF
- * @param historyBytesKept the maximum size of those entries
+ * @param historyBytesKept the maximum total size of the checkpointed entries that stay in memory
  * @param historyBytesPinnedMax the log size at which a snapshot transfer is aborted
  * @param inFlightEntriesMax the number of undelivered entries at which proposals are rejected (FULL)
- * @param inFlightBytesMax the same limit in bytes
+ * @param inFlightBytesMax the total size of undelivered entries at which proposals are rejected
  * @param counterMax the highest counter of an epoch, at which the leader steps down
  */
 public record ZabLimits(

@@ -33,9 +33,9 @@ final class ZabLog implements BroadcastLog {
     private final LogRetention retention;
     private final DeliveryCursor delivery;
 
-    /** Persistent; f.p in the paper: the highest epoch promised. */
+    /** The highest epoch that this peer has promised (f.p in the Zab paper). Stored in the journal. */
     private long acceptedEpoch;
-    /** Persistent; f.a in the paper: the epoch of the last leader that this peer synchronized with. */
+    /** The epoch of the last leader that this peer synchronized with (f.a in the Zab paper). Stored in the journal. */
     private long currentEpoch;
     /**
      * The commit position. This peer can safely forget it in a crash, because the leader sends it again. The journal
@@ -52,7 +52,7 @@ final class ZabLog implements BroadcastLog {
     /**
      * A journal batch that is not durable yet.
      *
-     * @param last the entry up to which the log is durable once this batch is
+     * @param last the last log entry that will be durable after this batch is fsynced
      */
     private record Mark(long batch, Zxid last, long tick) {}
 
@@ -66,7 +66,7 @@ final class ZabLog implements BroadcastLog {
         currentEpoch = recovered.currentEpoch();
         Invariant.check(
                 currentEpoch <= acceptedEpoch && history.last().epoch() <= currentEpoch,
-                "recovered epochs must not decrease in this order: last zxid %s, currentEpoch %d, acceptedEpoch %d",
+                "inconsistent recovered epochs: expected epoch of last zxid %s <= currentEpoch %d <= acceptedEpoch %d",
                 history.last(),
                 currentEpoch,
                 acceptedEpoch);
@@ -191,8 +191,9 @@ final class ZabLog implements BroadcastLog {
     }
 
     /**
-     * Applies the staged synchronization and the new epoch in one journal batch, so that a crash cannot leave one
-     * without the other (ZOOKEEPER-4643), or a part of either (ZOOKEEPER-3642, ZOOKEEPER-5094).
+     * Writes the staged entries and the new epoch in one atomic journal batch. A crash therefore cannot persist only
+     * the entries or only the epoch (ZOOKEEPER-4643), and cannot leave a partial synchronization (ZOOKEEPER-3642,
+     * ZOOKEEPER-5094).
      */
     void adopt(StagedSync stage, long epoch) {
         Invariant.check(

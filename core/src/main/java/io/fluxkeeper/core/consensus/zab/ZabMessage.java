@@ -78,7 +78,8 @@ public sealed interface ZabMessage extends PeerMessage {
     /**
      * A leader election message. A LOOKING peer sends its vote; other peers respond with their current leader.
      *
-     * @param round the sender's election round; from a follower or leader, the round in which it chose its leader
+     * @param round the sender's election round. A follower or leader sends the round in which the current leader was
+     *     elected
      * @param candidate null if the sender is LOOKING and may not vote
      */
     record Vote(Role role, long round, @Nullable Candidate candidate) implements ZabMessage {
@@ -118,7 +119,8 @@ public sealed interface ZabMessage extends PeerMessage {
     /**
      * Promises the proposed epoch, and reports the end of the follower's log.
      *
-     * @param counts false if the follower had already promised this epoch, possibly to another leader
+     * @param counts whether this promise counts toward the quorum; false if the follower had already promised this
+     *     epoch, possibly to another leader
      */
     record AckEpoch(ZabFollowerSession session, boolean counts, long currentEpoch, Zxid last, long chain)
             implements ZabMessage {
@@ -149,7 +151,8 @@ public sealed interface ZabMessage extends PeerMessage {
     /**
      * Rejects a TRUNC, because the follower lacks the entry to truncate to.
      *
-     * @param held the follower's closest earlier entry; null if it has none that it could truncate to
+     * @param held the follower's last entry before the requested truncation point; null if the follower cannot truncate
+     *     to such an entry
      */
     record TruncRefused(
             ZabFollowerSession session, @Nullable Zxid held, long chain) implements ZabMessage {

@@ -18,12 +18,15 @@ import org.jspecify.annotations.Nullable;
 
 /** The state that a Zab peer keeps across role changes, with helpers for sending messages and switching roles. */
 final class ZabPeer extends LinkedPeer {
-    /** Unsafe recovery waits for this many election or synchronization timeouts ({@code initTicks}). */
+    /** How long unsafe recovery waits for a leader, as a multiple of {@code initTicks}. */
     private static final int RECOVERY_TIMEOUTS = 10;
 
     private static final int EPOCHS_SKIPPED_MAX = 255;
 
-    /** {@link #epochsSkipped} takes its random bits from {@code freshEnsembleId}, starting at this bit. */
+    /**
+     * The position of the lowest bit of {@code freshEnsembleId} that is used to choose the random
+     * {@link #epochsSkipped}.
+     */
     private static final int RANDOM_BITS_AT = 40;
 
     /** The number of epochs that unsafe recovery skips, to get ahead of any epoch that other peers may be in. */
@@ -46,7 +49,7 @@ final class ZabPeer extends LinkedPeer {
     private final int epochsSkipped;
 
     /** Whether this process has already skipped epochs. */
-    private boolean hasBegunEpoch;
+    private boolean hasSkippedEpochs;
 
     /** The number of consecutive snapshot offers that were older than this peer's state. */
     int olderSnapshots;
@@ -89,7 +92,7 @@ final class ZabPeer extends LinkedPeer {
         epochSeen = recovered.acceptedEpoch();
     }
 
-    /** Call once, before the first role is entered. */
+    /** Registers the callback that switches roles. Call once, before the first role is entered. */
     void changeRolesBy(RoleChange changes) {
         roleChange = changes;
     }
@@ -108,7 +111,10 @@ final class ZabPeer extends LinkedPeer {
         send(to, message, Effect.When.DURABLE);
     }
 
-    /** Sends the message immediately. Only for messages that make no claim about this peer's disk. */
+    /**
+     * Sends the message without waiting for the journal. The message must not acknowledge or promise anything that has
+     * to be durable first.
+     */
     void sendNow(PeerId to, PeerMessage message) {
         send(to, message, Effect.When.NOW);
     }
@@ -120,10 +126,13 @@ final class ZabPeer extends LinkedPeer {
     }
 
     /**
-     * Returns an epoch higher than any reported. The first call after a restart skips a random number of epochs.
-     * Otherwise a peer whose data was rolled back would reuse zxids for different transactions, and peers and clients
-     * could not tell those from the originals. A new ensemble skips none and starts with epoch 1; a restored ensemble
-     * starts with the epoch after the one that the restore wrote.
+     * Returns a new epoch that is higher than any epoch a peer has reported.
+     *
+     * <p>The first call after a restart skips a random number of epochs. Without the skip, a peer whose data was rolled
+     * back would reuse old zxids for new transactions, and neither peers nor clients could detect the reuse.
+     *
+     * <p>An ensemble's first leader skips no epochs. A new ensemble starts at epoch 1. An ensemble that was restored
+     * from a backup starts one epoch above that of the restored state.
      */
     long nextEpoch() {
         long next = Math.max(epochSeen, log.acceptedEpoch()) + 1;
@@ -132,10 +141,10 @@ final class ZabPeer extends LinkedPeer {
                 "cannot start a new epoch: the maximum epoch, %d, has been reached",
                 Zxid.EPOCH_MAX);
         InitialState initial = InitialState.ofEnsemble(bootstrap.ensembleId());
-        if (hasBegunEpoch || next == (initial == null ? 0 : initial.epoch()) + 1) {
+        if (hasSkippedEpochs || next == (initial == null ? 0 : initial.epoch()) + 1) {
             return next;
         }
-        hasBegunEpoch = true;
+        hasSkippedEpochs = true;
         return next + epochsSkipped * (Zxid.EPOCH_MAX - next) / Zxid.EPOCH_MAX;
     }
 

@@ -11,7 +11,7 @@ import io.fluxkeeper.core.consensus.lead.LeaderTiming;
  * @param finalizeTicks how long to wait for a better vote when a quorum agrees but a reachable voter does not;
  *     ZooKeeper's finalizeWait
  * @param syncTicks the heartbeat timeout, after which a follower leaves its leader and a leader steps down; ZooKeeper's
- *     syncLimit. A longer one tolerates pauses, a shorter one fails over sooner
+ *     syncLimit. A longer timeout tolerates pauses; a shorter timeout speeds up failover
  * @param initTicks how long an election, discovery or synchronization may go without progress; ZooKeeper's initLimit
  * @param diskStallTicks a peer stops serving or leading if a journal batch is still not durable after this long
  * @param stateTransferTicksMax how long a snapshot transfer may go without progress

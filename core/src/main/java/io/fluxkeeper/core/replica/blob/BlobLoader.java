@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  * client sent later.
  */
 public final class BlobLoader implements ReplicaProcessor {
-    /** While this many bytes are being read from disk, responses and streams that might need more blobs wait. */
+    /**
+     * The limit on blob bytes that are being read from disk at one time. At the limit, a response or stream has to wait
+     * if it might need another blob.
+     */
     static final long IN_FLIGHT_BYTES_MAX = 8 << 20;
 
     /** A connection is closed when this many of its responses and events are queued behind a blob read. */
@@ -44,12 +47,12 @@ public final class BlobLoader implements ReplicaProcessor {
     private final HeldEffects connections;
     private final HeldEffects subscriptions;
 
-    /** The number of a blob read, set by {@link #holdAll}. All output to clients is held until that read completes. */
+    /** The sequence number of the blob read that all output to clients must wait for. Set by {@link #holdAll}. */
     private long awaitedByAll;
 
     /**
-     * The zxid up to which the broadcast has dropped log entries from memory, as last reported to the host. Null until
-     * the semantics version stores large values as blobs.
+     * The zxid up to which the in-memory log has been trimmed, as last reported to the host. Null while the ensemble's
+     * semantics version is too old to support blobs.
      */
     private @Nullable Zxid lastTrimmed;
 
@@ -100,7 +103,10 @@ public final class BlobLoader implements ReplicaProcessor {
         return cache.bytesInFlight() < IN_FLIGHT_BYTES_MAX;
     }
 
-    /** Sends an effect that was just built for a connection, once its blobs are loaded. */
+    /**
+     * Sends an effect to a connection once the effect's blobs are loaded. Call this immediately after building the
+     * effect.
+     */
     public void sendToConnection(long connection, ReplicaEffect effect) {
         connections.send(connection, effect, takeAwaited());
         if (connections.countOf(connection) == HELD_MAX) {
@@ -109,12 +115,15 @@ public final class BlobLoader implements ReplicaProcessor {
         }
     }
 
-    /** Sends an effect that was just built for a subscription, once its blobs are loaded. */
+    /**
+     * Sends an effect to a subscription once the effect's blobs are loaded. Call this immediately after building the
+     * effect.
+     */
     public void sendToSubscription(long subscription, ReplicaEffect effect) {
         subscriptions.send(subscription, effect, takeAwaited());
     }
 
-    /** Sends a reply that contains no blob. It may overtake replies that do. */
+    /** Sends a reply that contains no blob. It may overtake replies that are waiting for their blobs. */
     public void sendUnordered(ReplicaEffect effect) {
         connections.send(UNORDERED, effect, awaitedByAll);
     }
@@ -165,7 +174,7 @@ public final class BlobLoader implements ReplicaProcessor {
      */
     public List<Long> filled(long read) {
         cache.filled(read);
-        List<Long> served = subscriptions.filled(read); // events must precede replies that reveal the changes
+        List<Long> served = subscriptions.filled(read); // send watch events before replies that show the same changes
         connections.filled(read);
         return served;
     }

@@ -20,7 +20,7 @@ public final class BlobReader {
     private final BlobFiles values;
     private final Consumer<ReplicaInput> mailbox;
 
-    /** Guarded by its own monitor. */
+    /** The queued reads, oldest first. Synchronize on the queue to access it. */
     private final ArrayDeque<Pending> pending = new ArrayDeque<>();
 
     /** Whether the first pending read has found its blob damaged. */

@@ -34,8 +34,8 @@ public final class BlobRepair implements ReplicaProcessor {
     static final int FETCH_BYTES_MAX = 8 << 20;
 
     /**
-     * If some member is disconnected, blobs are declared lost only after no link has come up or gone down for this
-     * long. The wait gives that member time to reconnect and supply the blobs.
+     * How long to wait for a disconnected member, which may have intact copies, before declaring blobs lost. The wait
+     * restarts whenever a peer link comes up or goes down.
      */
     static final int ABSENT_PEER_WAIT_MILLIS = 5_000;
 
@@ -100,7 +100,7 @@ public final class BlobRepair implements ReplicaProcessor {
         context.state.tree().values().restore(name);
         if (condition == BlobCondition.DAMAGED) {
             damaged.add(name);
-            sources.values().forEach(source -> source.unasked.addFirst(name)); // a read may be waiting for it
+            sources.values().forEach(source -> source.unasked.addFirst(name)); // fetch it first: a read may be waiting
         }
     }
 
@@ -109,8 +109,8 @@ public final class BlobRepair implements ReplicaProcessor {
     }
 
     /**
-     * An installed snapshot marks blobs as lost according to the sender's disk. This peer may have lost different
-     * blobs, so it replaces those marks with its own set of lost blobs.
+     * Marks this peer's lost blobs in a newly installed snapshot. The snapshot arrives with marks for the blobs that
+     * the sender has lost. Those marks are replaced, because this peer may have lost different blobs.
      */
     @Override
     public void stateReplaced() {
@@ -157,9 +157,9 @@ public final class BlobRepair implements ReplicaProcessor {
     }
 
     /**
-     * Whether enough peers were asked to declare the damaged blobs lost. Either all peers must be connected, or a
-     * quorum must be connected and no link may have changed recently. With fewer peers than a quorum, this peer serves
-     * no clients anyway, so waiting for more peers costs nothing.
+     * Whether enough peers were asked to declare the damaged blobs lost. This is true if all peers are connected. It is
+     * also true if a quorum is connected and the links have been stable for a while. With fewer peers than a quorum,
+     * this peer serves no clients anyway, so waiting for more peers costs nothing.
      */
     private boolean hasQueriedEnoughPeers() {
         if (links.keySet().containsAll(context.config.ensemble().others())) {

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /**
- * Queues effects that wait for blob reads, and the effects that follow them. Each receiver gets its effects in order
- * and is never delayed by another receiver.
+ * Holds back effects until their blobs have been read from disk. Each receiver (a connection or a subscription) has its
+ * own queue, so it gets its effects in order and is never delayed by another receiver.
  */
 final class HeldEffects {
     private record Held(ReplicaEffect effect, long read) {}
@@ -27,7 +27,7 @@ final class HeldEffects {
     /**
      * Sends the effect, or queues it until its blobs are loaded.
      *
-     * @param read the number of the blob read that fills the effect's arrays; 0 for none
+     * @param read the sequence number of the blob read that the effect must wait for; 0 for none
      */
     void send(long receiver, ReplicaEffect effect, long read) {
         if (read <= filled && countOf(receiver) == 0) {

@@ -1,4 +1,4 @@
-/** Loads blobs, the large values that stay on disk, without blocking the replica, and repairs damaged ones. */
+/** Loads blobs without blocking the replica, and repairs damaged blobs. A blob is a large value that stays on disk. */
 @NullMarked
 package io.fluxkeeper.core.replica.blob;
 

@@ -25,12 +25,12 @@ import java.util.stream.Collectors;
  */
 public final class AclDryRun {
     /**
-     * The most distinct denials (by client, permission and path) to remember. Once the limit is reached, a new denial
-     * is reported as if it had been seen before.
+     * The maximum number of distinct denials (by client, permission and path) to remember. Once the limit is reached, a
+     * new denial is reported as if it had been seen before.
      */
     static final int REPORTED_MAX = 1_000;
 
-    /** The most characters to log of each client identity. */
+    /** Each client identity is truncated to this many characters in the log. */
     private static final int LOGGED_CHARACTERS_MAX = 100;
 
     private final ReplicaContext context;
@@ -40,7 +40,7 @@ public final class AclDryRun {
         this.context = context;
     }
 
-    /** Checks a read that is about to be answered. */
+    /** Reports the read if ACL enforcement would deny it. Called just before the read is answered. */
     public void checkRead(ReadRequest request, List<Identity> identities) {
         if (request instanceof ClientRequest.MultiRead several) {
             several.reads().forEach(each -> checkRead(each.alone(), identities));

@@ -16,9 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Authorizes administrative actions on all ports. Operators may perform every action. Other clients may perform some
- * actions, but only while the ensemble is open. An ensemble is open if it has no users, no enforced ACL restricts the
- * root znode, and this peer's configuration does not restrict access. The peer that the client is connected to makes
- * the decision before the request enters the log.
+ * actions, but only while the ensemble is open. An ensemble is open if three conditions hold: it has no users, no
+ * enforced ACL restricts the root znode, and this peer's configuration does not restrict access.
+ *
+ * <p>The check runs on the client's own peer, before the request enters the log.
  */
 public final class OperatorPolicy {
     private static final String EXPOSED_PEER_PORT = "access control is in use, but the peer port accepts connections"
@@ -39,7 +40,10 @@ public final class OperatorPolicy {
         ACCESS_USERS("read or change /zookeeper/users", Reserved.ALWAYS),
         CHANGE_ACL_ENFORCEMENT("change enforceAcls", Reserved.ALWAYS),
         WRITE_CONFIG("write /zookeeper/config", Reserved.ALWAYS),
-        /** A new member receives every znode and an operator token, so adding a member would bypass any ACL. */
+        /**
+         * Changing the members requires an operator as soon as any access control is in use. A new member receives
+         * every znode and an operator token, so adding one would bypass all ACLs.
+         */
         CHANGE_MEMBERS("change its members", Reserved.ONCE_ACCESS_CONTROL_IS_USED),
         CHANGE_SETTINGS("change settings", Reserved.ONCE_CLOSED),
         TRANSFER_LEADERSHIP("hand over leadership", Reserved.ONCE_CLOSED),
@@ -68,7 +72,9 @@ public final class OperatorPolicy {
         this.caughtUp = caughtUp;
     }
 
-    /** Returns null if a client with these identities may perform the action. */
+    /**
+     * Returns the reason why a client with these identities may not perform the action; null if the action is allowed.
+     */
     public @Nullable Denial check(Action action, List<Identity> identities) {
         if (AccessRules.isSuper(identities)) {
             return null;

@@ -21,7 +21,7 @@ public final class ReplicaContext {
     public final QuotaMonitor quotas = new QuotaMonitor(this);
     public final OperatorPolicy operators;
 
-    /** Replaced when a snapshot is installed. */
+    /** The replicated state machine. The object is replaced when a snapshot is installed. */
     public StateMachine state;
 
     public Effect.Status status;
@@ -29,12 +29,15 @@ public final class ReplicaContext {
     /** Ticks since this replica was created. */
     public long tick;
 
-    /** The host's clock at the current input. */
+    /** The host's clock time, in milliseconds, for the input that is being handled. */
     public long nowMillis;
 
     public boolean shuttingDown;
 
-    /** Whether the tree was dropped to make room for a snapshot's. No request may consult the tree meanwhile. */
+    /**
+     * Whether a snapshot is being loaded. The old tree has then been dropped to free memory, so no request may read the
+     * tree.
+     */
     public boolean loadingSnapshot;
 
     /** The tick at which this peer stopped serving; meaningless while it is serving. */
@@ -76,7 +79,10 @@ public final class ReplicaContext {
         return !status.serving() && config.ensemble().isSelfRemoved();
     }
 
-    /** Whether waiting for a leader election is pointless, so that clients must go to another peer at once. */
+    /**
+     * Whether clients must be sent to another peer at once instead of waiting for a leader. This is the case if this
+     * peer is stalled or has been removed from the ensemble.
+     */
     public boolean shouldRedirectClients() {
         return status.stalled() || hasLeft();
     }
@@ -86,7 +92,10 @@ public final class ReplicaContext {
         return shouldRedirectClients() ? 0 : config.bounds().readWaitTicks();
     }
 
-    /** Whether local reads are allowed: while serving, and for a grace period afterwards. */
+    /**
+     * Whether this peer may answer reads from its local state. It may do so while it is serving, and for a grace period
+     * after it stops serving.
+     */
     public boolean mayRead() {
         return status.serving()
                 || everServed && !shouldRedirectClients() && tick - notServingSinceTick <= leaderWaitTicks();

@@ -12,7 +12,10 @@ import io.fluxkeeper.core.replica.contract.ReplyHandle;
 public interface ReplicaOutput {
     void reply(ReplyHandle handle, ServerReply reply);
 
-    /** Replies to a read, after the connection's earlier reads and once the reply's blobs are loaded. */
+    /**
+     * Replies to a read. The reply is sent once its blobs are loaded and the connection's earlier reads have been
+     * answered.
+     */
     void answer(Caller to, ServerReply reply);
 
     /**
@@ -25,16 +28,28 @@ public interface ReplicaOutput {
     /** Sends a message to a peer over that link, without waiting for the journal to sync. */
     void send(PeerId to, long link, ReplicaMessage message);
 
-    /** See {@link io.fluxkeeper.core.replica.contract.ReplicaEffect.WouldRefuse}. */
+    /**
+     * Reports a request that succeeded only because ACLs are not enforced. See
+     * {@link io.fluxkeeper.core.replica.contract.ReplicaEffect.WouldRefuse}.
+     */
     void wouldRefuse(String who, String what, boolean first);
 
-    /** See {@link io.fluxkeeper.core.replica.contract.ReplicaEffect.QuotaReached}. */
+    /**
+     * Reports that a subtree has reached or exceeded its quota. See
+     * {@link io.fluxkeeper.core.replica.contract.ReplicaEffect.QuotaReached}.
+     */
     void quotaReached(String path, String what);
 
-    /** See {@link io.fluxkeeper.core.replica.contract.ReplicaEffect.LimitReached}. */
+    /**
+     * Reports that requests are being rejected because the replicated state has reached a limit. See
+     * {@link io.fluxkeeper.core.replica.contract.ReplicaEffect.LimitReached}.
+     */
     void limitReached(String message);
 
-    /** See {@link io.fluxkeeper.core.replica.contract.ReplicaEffect.SessionExpired}. */
+    /**
+     * Reports a session expiry that this peer proposed as leader. See
+     * {@link io.fluxkeeper.core.replica.contract.ReplicaEffect.SessionExpired}.
+     */
     void sessionExpired(SessionId session, Zxid zxid);
 
     void closeConnection(long connection, String reason);

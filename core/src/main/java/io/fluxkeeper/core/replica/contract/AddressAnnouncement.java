@@ -6,8 +6,8 @@ import io.fluxkeeper.core.znode.MemberList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Announces the sender's address and member list. Sent when a link comes up and when the list changes, except to older
- * releases that do not support this message.
+ * Announces the sender's address and member list. It is sent when a link comes up and when the list changes. It is not
+ * sent to peers whose release is too old to support it.
  *
  * @param address the sender's entry in its {@code --ensemble}, as {@code HOST:PEERPORT:CLIENTPORT}
  * @param listZxid the transaction that wrote the list; zero without a list

@@ -13,7 +13,9 @@ import java.util.regex.Pattern;
 public final class AddressAnnouncementCodec implements PeerMessageCodec {
     private static final int TAG = 240;
 
-    /** Printable ASCII only, because the address appears in logs. */
+    /**
+     * Matches {@code HOST:PEERPORT:CLIENTPORT}. Only printable ASCII is allowed, because the address appears in logs.
+     */
     private static final Pattern ADDRESS = Pattern.compile("\\p{Graph}{1,300}:\\d{1,5}:\\d{1,5}");
 
     @Override

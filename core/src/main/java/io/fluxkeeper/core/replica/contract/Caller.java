@@ -14,7 +14,10 @@ public interface Caller {
     /** The client's authenticated identities. */
     List<Identity> identities();
 
-    /** Whether the client expects ZooKeeper's errors where the native API has others. */
+    /**
+     * Whether the client uses the ZooKeeper protocol. Such a client expects ZooKeeper's error codes, which differ from
+     * the native API's in some cases.
+     */
     default boolean isZooKeeperClient() {
         return false;
     }

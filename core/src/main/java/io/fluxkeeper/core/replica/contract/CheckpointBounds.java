@@ -6,7 +6,8 @@ import io.fluxkeeper.core.memory.MemoryBudgets;
  * Checkpointing thresholds: how much a replica buffers before it flushes to the store. Buffering saves work, because a
  * row that changes several times between two flushes is written only once.
  *
- * @param fewRows with at most this many dirty rows, the replica flushes twice a second; with more, every ten seconds
+ * @param fewRows the number of dirty rows up to which the replica flushes twice a second. With more dirty rows, it
+ *     flushes every ten seconds
  * @param rowsMax the number of dirty rows that triggers a flush, since a larger flush would block the replica
  * @param bytesMax the size of dirty rows and change log that triggers a flush
  * @param loggedBytesMax the size of unflushed transactions that triggers a flush. After a crash, recovery must hold all

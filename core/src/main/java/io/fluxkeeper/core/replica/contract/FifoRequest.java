@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * client, it does not number its writes for exactly-once execution.
  */
 public sealed interface FifoRequest {
-    /** The largest request that a peer can be configured to accept, and therefore the largest value. */
+    /** The upper bound on the configurable request size, in bytes. No znode value can be larger than this. */
     int BYTES_MAX = 64 << 20;
 
     /**
@@ -34,7 +34,7 @@ public sealed interface FifoRequest {
         return this;
     }
 
-    /** A visitor for arriving requests. A new kind does not compile until it is handled. */
+    /** A visitor with one method per kind of request, so that an unhandled kind causes a compile error. */
     interface Handler<P> {
         void onStatus(P pending, Status request);
 
@@ -76,7 +76,8 @@ public sealed interface FifoRequest {
         <C> @Nullable ServerReply answeredBy(Answerer<C> answerer, C client);
 
         /**
-         * Whether the response may be so large that the request has to wait for the response budget.
+         * Whether the response may be large. A request with a large response has to wait until the response budget has
+         * free memory.
          *
          * @param read tests whether the response to a single read may be that large
          */
@@ -147,9 +148,10 @@ public sealed interface FifoRequest {
         }
 
         /**
-         * Versions before {@link SemanticsVersion#ACCESS_CONTROL} cannot change ACLs. For those versions, a single
-         * setACL becomes a {@link KeepAcl}, which succeeds only if the znode already has the requested ACL. Before
-         * {@link SemanticsVersion#NEGATIVE_VERSIONS}, an expected version below -1 never matches.
+         * Adapts this write to an older semantics version. Versions before {@link SemanticsVersion#ACCESS_CONTROL}
+         * cannot change ACLs. For those versions, a single setACL becomes a {@link KeepAcl}, which succeeds only if the
+         * znode already has the requested ACL. Before {@link SemanticsVersion#NEGATIVE_VERSIONS}, an expected version
+         * below -1 never matches.
          */
         @Override
         public FifoRequest knownTo(int semanticsVersion) {
@@ -250,7 +252,7 @@ public sealed interface FifoRequest {
 
         @Override
         public boolean mayBeLarge(Predicate<ClientRequest.ReadRequest> read) {
-            return true; // counting descendants is costly, so it waits like a large response
+            return true; // counting descendants is costly, so throttle it like a request with a large response
         }
     }
 

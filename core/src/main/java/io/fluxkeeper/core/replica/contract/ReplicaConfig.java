@@ -56,18 +56,19 @@ public record ReplicaConfig(
      *
      * @param pendingWritesMax unanswered writes from local clients; more fail with {@code TOO_BUSY}
      * @param waitingReadsMax reads that wait for this peer to catch up; more fail with {@code TOO_BUSY}
-     * @param readWaitTicks how long such a read waits before {@code READ_TIMEOUT}
+     * @param readWaitTicks how long a read waits for this peer to catch up before it fails with {@code READ_TIMEOUT}
      * @param subscriptionsMax live watches on this peer; more fail with {@code LIMIT_REACHED}
      * @param changeLogMemoryBytes bytes of the change log kept in memory after a checkpoint; older changes are read
      *     from the store
-     * @param sliceMax items handled before yielding to other inputs
+     * @param sliceMax the number of watch items to process before other inputs get a turn
      * @param bookmarkTicks idle ticks after which a watch gets a bookmark
-     * @param subscriberStallTicks ticks after which a subscriber that leaves its items unread is ended with
-     *     {@code SUBSCRIBER_STALLED}; 0 for never
+     * @param subscriberStallTicks how long a subscriber may leave its items unread before its stream ends with
+     *     {@code SUBSCRIBER_STALLED}; 0 for no limit
      * @param replyBytesMax the size of a reply; a longer listing fails with {@code REPLY_TOO_LARGE}
      * @param treeBytesMax the estimated heap size of the tree; writes that would exceed it fail with {@code TREE_FULL};
      *     0 for no limit
-     * @param answerBytesMax unread bytes of large responses; further ones wait until clients have read some
+     * @param answerBytesMax the total size of large responses that clients have not read yet; at the limit, further
+     *     large responses wait
      * @param valueCacheBytes the size of the LRU blob cache; other blobs are read from disk
      */
     public record Bounds(
@@ -141,7 +142,7 @@ public record ReplicaConfig(
         /**
          * Returns the default budget for unread responses.
          *
-         * @param memory the size of the memory that holds unread responses
+         * @param memory the total size of the memory pool from which responses are allocated
          */
         public static long answerShare(long memory) {
             return new MemoryBudgets(memory).responses();

@@ -24,7 +24,7 @@ public sealed interface ReplicaEffect {
     /** Calls the handler method for this kind of effect. */
     void handledBy(Handler handler);
 
-    /** A visitor for effects. A new kind does not compile until it is handled. */
+    /** A visitor with one method per kind of effect, so that an unhandled kind causes a compile error. */
     interface Handler {
         void onPersist(Persist effect);
 
@@ -151,7 +151,7 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** Send items to a subscription. They never exceed its demand. */
+    /** Send watch items to a subscription. There are never more items than the subscriber has requested. */
     record Emit(long connection, long subscription, List<WatchItem> items) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -159,7 +159,10 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** Read change log rows from the store, starting at that key, and report them as {@code ChangesRead}, in request order. */
+    /**
+     * Read change log rows from the store, starting at {@code fromKey}, and report them as {@code ChangesRead}. Results
+     * must be reported in the order of the requests.
+     */
     record ReadChanges(String fromKey, int bytesMax) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -200,8 +203,8 @@ public sealed interface ReplicaEffect {
     }
 
     /**
-     * The log entries up to this zxid have been dropped from memory, so no {@link ReadBlob} will request one of them as
-     * a whole again. Pass this zxid on to compaction.
+     * Tell blob compaction that the in-memory log has been trimmed up to this zxid. No later {@link ReadBlob} will
+     * request the full payload of a trimmed entry.
      */
     record EntriesForgotten(Zxid upTo) implements ReplicaEffect {
         @Override
@@ -320,7 +323,7 @@ public sealed interface ReplicaEffect {
      * On the leader: a subtree has reached or exceeded its quota. For logs.
      *
      * @param path the quota's path, sanitized for logging
-     * @param what the consequence and the current usage
+     * @param what text that says whether writes are rejected, and gives the current usage
      */
     record QuotaReached(String path, String what) implements ReplicaEffect {
         @Override
@@ -379,7 +382,10 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** These peers' states differ from the leader's at that zxid, and no digest has a quorum. For logs and alerts. */
+    /**
+     * Reports, for logs and alerts, that these peers' states differ from the leader's at that zxid. No quorum agrees on
+     * a digest, so it is unknown which state is correct.
+     */
     record StatesDiffer(Zxid zxid, List<PeerId> peers) implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {
@@ -391,7 +397,10 @@ public sealed interface ReplicaEffect {
         }
     }
 
-    /** Follows {@code ShutDown}: any leader transfer has finished, and the peer may stop. */
+    /**
+     * Reports that the peer may now stop. Emitted in response to {@code ShutDown}, after any leader transfer has
+     * finished.
+     */
     record ReadyToStop() implements ReplicaEffect {
         @Override
         public void handledBy(Handler handler) {

@@ -22,7 +22,7 @@ public sealed interface ReplicaInput {
     /** Calls the handler method for this kind of input. */
     void handledBy(Handler handler);
 
-    /** A visitor for inputs. A new kind does not compile until it is handled. */
+    /** A visitor with one method per kind of input, so that an unhandled kind causes a compile error. */
     interface Handler {
         void onConsensus(Consensus input);
 
@@ -75,7 +75,9 @@ public sealed interface ReplicaInput {
         void onShutDown(ShutDown input);
     }
 
-    /** An input for the broadcast: a tick, a link event, a peer message, or a completed journal or store write. */
+    /**
+     * An input for the consensus layer: a tick, a link event, a peer message, or a completed journal or store write.
+     */
     record Consensus(Input input) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
@@ -119,7 +121,7 @@ public sealed interface ReplicaInput {
     }
 
     /**
-     * A sequenced write that can never succeed. It is rejected, but still consumes its cxid.
+     * A session's write that failed validation. It is rejected, but still consumes its cxid.
      *
      * @param code the error to return, with {@code message}
      */
@@ -223,8 +225,8 @@ public sealed interface ReplicaInput {
     /**
      * A connection with a peer of another ensemble was rejected.
      *
-     * @param claims true if the foreign peer opened the connection, although this peer's configuration does not list
-     *     the foreign peer
+     * @param claims whether the foreign peer treats this peer as a member of its ensemble: it opened the connection
+     *     although this peer's configuration does not list it
      */
     record ForeignPeer(PeerId peer, long ensembleId, boolean claims) implements ReplicaInput {
         @Override
@@ -260,7 +262,7 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** The {@code ReadBlob} with this number and all earlier ones have filled their arrays. */
+    /** The {@code ReadBlob} with this number has loaded its blob. All earlier reads have completed too. */
     record BlobsRead(long number) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {
@@ -292,7 +294,10 @@ public sealed interface ReplicaInput {
         }
     }
 
-    /** A snapshot has been received and verified. Its tree is only an excerpt if it did not fit into the heap. */
+    /**
+     * A snapshot has been received and verified. If the snapshot's tree did not fit into the heap, {@code state} holds
+     * only a part of the tree.
+     */
     record StateFetched(Input.SnapshotFetched input, StateMachine state) implements ReplicaInput {
         @Override
         public void handledBy(Handler handler) {

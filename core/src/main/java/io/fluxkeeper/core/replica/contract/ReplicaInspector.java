@@ -10,28 +10,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read-only view of the details that the client protocols do not carry. It ignores ACLs, so it is for operators only.
- * The view is valid only during {@link ReplicaInput.Inspect}; its results are immutable.
+ * A read-only view of a replica's znodes, sessions and connections, with details that the client protocols do not
+ * expose. It ignores ACLs, so it is for operators only. The view is valid only during {@link ReplicaInput.Inspect}; its
+ * results are immutable.
  */
 public interface ReplicaInspector {
     /** Whether the peer answers reads. If not, only the methods about connections may be called. */
     boolean servesReads();
 
-    /** Null if the znode does not exist. */
+    /** Returns the znode's metadata; null if the znode does not exist. */
     @Nullable ZnodeInfo znode(String path);
 
     /**
-     * Returns the next path of a subtree in path order, or null at its end.
+     * Returns the first path after {@code after} in the subtree of {@code top}, in path order; null if there are no
+     * more paths.
      *
      * @param after the exclusive lower bound, which need not exist
      * @param depth the number of levels below {@code top} to include
      */
     @Nullable String nextPath(String top, String after, int depth);
 
-    /** Null if no quota is set on exactly this path. */
+    /** Returns the limits and usage of a quota; null if no quota is set on exactly this path. */
     @Nullable QuotaInfo quota(String path);
 
-    /** Null if the session has ended. */
+    /** Returns the session's details; null if the session has ended. */
     @Nullable SessionInfo session(SessionId id);
 
     List<ZnodePath> ephemerals(SessionId id, int limit);

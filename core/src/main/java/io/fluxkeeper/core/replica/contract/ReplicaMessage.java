@@ -9,14 +9,14 @@ import io.fluxkeeper.core.state.EncodedTransaction;
 import java.util.List;
 
 /**
- * A message between a follower's replica and its leader's, outside the consensus protocol. Each message is sent on
+ * A message between a follower and its leader that is not part of the consensus protocol. Each message is sent on
  * {@link PeerMessage.Lane#LIVE} and carries its epoch; a message from another epoch is dropped.
  */
 public sealed interface ReplicaMessage extends PeerMessage {
     /** Calls the handler method for this kind of message. */
     void handledBy(PeerId from, long link, Handler handler);
 
-    /** A visitor for messages. A new kind does not compile until it is handled. */
+    /** A visitor with one method per kind of message, so that an unhandled kind causes a compile error. */
     interface Handler {
         void onForwardedRequest(PeerId from, long link, ForwardedRequest message);
 

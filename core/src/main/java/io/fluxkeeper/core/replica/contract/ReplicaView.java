@@ -4,7 +4,7 @@ import io.fluxkeeper.core.Zxid;
 import io.fluxkeeper.core.consensus.Effect;
 
 /**
- * A replica's figures at the end of an input batch, for metrics and tests.
+ * A replica's counters and log positions at the end of an input batch, for metrics and tests.
  *
  * @param attachedSessions sessions attached at this peer
  * @param pendingWrites unanswered writes from local clients

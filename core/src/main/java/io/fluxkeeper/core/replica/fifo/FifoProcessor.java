@@ -40,8 +40,9 @@ import java.util.function.Predicate;
  * and is submitted on arrival, which keeps the pipeline full. A read runs once all earlier requests are answered, in
  * the same step that applied the preceding write. Replies are sent only from the head of the queue.
  *
- * <p>A read must not see a later write, so it cannot wait for the response budget once such a write is submitted. A
- * write is therefore deferred until each read before it is answered or has reserved memory for its response.
+ * <p>A read must not see a write that the client sent after it. Once the later write is submitted, the read can
+ * therefore no longer wait for response memory. For this reason, a write is deferred until every earlier read has
+ * either been answered or reserved memory for its response.
  *
  * <p>ZooKeeper's protocol has no "try again later" error. A write that meets back-pressure is therefore resubmitted on
  * every tick, in order and with the same cxid. A connection that can no longer be served is closed, and its client
@@ -63,7 +64,10 @@ public final class FifoProcessor
     /** The queues that have writes to resubmit. */
     private final Set<FifoQueue> held = new LinkedHashSet<>();
 
-    /** The queues with deferred writes that have sent a reply in this batch. */
+    /**
+     * The queues whose deferred writes are reconsidered at the end of this batch. A queue is added when it sends a
+     * reply, because the reply may unblock those writes.
+     */
     private final Set<FifoQueue> advanced = new LinkedHashSet<>();
 
     public FifoProcessor(
@@ -95,7 +99,7 @@ public final class FifoProcessor
         }
     }
 
-    /** Checks ACLs for the receivers of events. */
+    /** Checks whether a connection's client has the ACL permission to receive a watch event. */
     private final class EventAccess implements ZooKeeperWatches.ReadAuthorizer {
         @Override
         public boolean mayRead(long connection, String path, List<Acl> acl) {
@@ -200,7 +204,10 @@ public final class FifoProcessor
 
     // Submission to the log, including retries.
 
-    /** Submits the deferred writes, up to the first read for which no memory can be reserved. */
+    /**
+     * Submits the queue's deferred writes in order. First reserves response memory for each read that precedes a write,
+     * and stops if a reservation fails.
+     */
     private void admitWrites(FifoQueue queue) {
         while (queue.hasDeferredWrites() && reserve(queue.nextToAdmit())) {
             QueuedRequest next = queue.nextToAdmit();
@@ -235,7 +242,10 @@ public final class FifoProcessor
         }
     }
 
-    /** Deferred writes resume here, because a reply can be sent while a transaction is still being applied. */
+    /**
+     * Submits the deferred writes that this batch's replies have unblocked. They cannot be submitted when the reply is
+     * sent, because a transaction may then still be in the middle of being applied.
+     */
     @Override
     public void endOfBatch() {
         while (!advanced.isEmpty()) {
@@ -269,12 +279,12 @@ public final class FifoProcessor
         dispatcher.close(pending, pending.queue.stamp(pending));
     }
 
-    // Replies from the log.
+    // Replies to submitted requests.
 
     private void answered(QueuedRequest pending, ServerReply reply) {
         FifoQueue queue = pending.queue;
         if (queue.isEnded() || pending.answer != null) {
-            return; // an earlier copy of this request was already answered
+            return; // the connection is closing, or an earlier submission of this request was already answered
         }
         ErrorCode refused = reply instanceof Refused why ? why.code() : null;
         if (refused != null && isRetryable(refused, queue)) {
@@ -329,7 +339,10 @@ public final class FifoProcessor
         }
     }
 
-    /** Whether the request has its reply. Answers a local request now if the response budget allows. */
+    /**
+     * Returns whether the request's reply is ready. If the request needs no log entry, first tries to answer it,
+     * provided that there is memory for the response.
+     */
     private boolean isAnswered(QueuedRequest head) {
         if (head.answer == null && head.input.request() instanceof FifoRequest.LocalRequest request) {
             answer(head, request);
@@ -352,11 +365,14 @@ public final class FifoProcessor
                 responseBudget.overdraw(queue.connection, head.answer);
             }
         } else {
-            end(queue, "znodes grew while pipelined reads were queued, and the memory for responses is used up");
+            end(queue, "not enough memory for responses: znodes grew while pipelined reads of them were queued");
         }
     }
 
-    /** Uses an empty forecast, because the queue's remaining writes all come after this read. */
+    /**
+     * Whether the read's response still fits in the memory that was reserved for it. The estimate ignores the queue's
+     * pending writes, because they all come after this read.
+     */
     private boolean fitsReservation(QueuedRequest head, FifoRequest.LocalRequest request) {
         return new ResponseForecast().bytesOf(request, context.state, head.queue.identities) <= head.forecastBytes;
     }
@@ -383,7 +399,10 @@ public final class FifoProcessor
         ServerReply answer = queue.removeHead();
         if (answer instanceof ServerReply.SessionOpened opened) {
             if (isFromAnotherHistory(head, opened)) {
-                end(queue, "the client has seen a newer zxid: it used another ensemble, or a backup was restored");
+                end(
+                        queue,
+                        "the client has seen a newer zxid than this ensemble has: either it used another ensemble,"
+                                + " or a backup was restored");
                 return;
             }
             bySession.put(queue.session(), queue);
@@ -399,9 +418,9 @@ public final class FifoProcessor
     }
 
     /**
-     * Whether the last zxid that the client has seen is at or after the zxid that opened or attached its session. That
-     * transaction was logged after the client connected, so the client cannot have seen it in this history. The
-     * client's zxid must come from another history, such as another ensemble's.
+     * Whether the client has seen a zxid from another history, such as another ensemble's. The transaction that opened
+     * or attached the session was logged after the client connected. A client of this history can therefore only have
+     * seen lower zxids.
      */
     private static boolean isFromAnotherHistory(QueuedRequest pending, ServerReply.SessionOpened opened) {
         return pending.input.request() instanceof FifoRequest.Connect connect
@@ -466,7 +485,10 @@ public final class FifoProcessor
         }
     }
 
-    /** Stops answering. The host closes the connection and then reports the close. */
+    /**
+     * Stops answering the queue's requests, and asks the host to close the connection. The queue is removed when the
+     * host reports that the connection has closed.
+     */
     private void end(FifoQueue queue, String reason) {
         if (!queue.isEnded()) {
             queue.end();

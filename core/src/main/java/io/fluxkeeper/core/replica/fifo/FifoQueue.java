@@ -20,26 +20,32 @@ import org.jspecify.annotations.Nullable;
 /** The requests of one ZooKeeper connection in arrival order, and the cxids assigned to its session's writes. */
 public final class FifoQueue {
     /**
-     * A queued request. It also acts as the {@link Caller} and the reply handle that other processors are given, so
-     * their reply comes back to this queue.
+     * A queued request. It is passed to other processors as both the {@link Caller} and the reply handle, so that their
+     * reply comes back to this queue.
      */
     public static final class QueuedRequest extends InternalReplyHandle implements Caller {
         final FifoQueue queue;
         final ReplicaInput.FifoRequested input;
 
-        /** Null until the reply is known. */
+        /** The reply to this request; null until it is known. */
         @Nullable ServerReply answer;
 
         /** A write's cxid, assigned when the write is first submitted. */
         private long cxid;
 
-        /** A read's predicted response size; -1 until a later write needs it. */
+        /**
+         * The predicted size of a read's response; -1 if not computed. It is computed only when a write is queued
+         * behind the read.
+         */
         long forecastBytes = -1;
 
         /** Whether the response budget has reserved {@link #forecastBytes}. */
         boolean reserved;
 
-        /** Whether the request is {@link FifoRequest.Logged}. A failing instanceof on an interface would slow reads. */
+        /**
+         * Whether the request is a {@link FifoRequest.Logged}. The flag avoids an {@code instanceof} test against that
+         * interface, which is slow when it fails, as it would for every read.
+         */
         boolean logged;
 
         private QueuedRequest(FifoQueue queue, ReplicaInput.FifoRequested input) {
@@ -80,7 +86,11 @@ public final class FifoQueue {
 
     private final ArrayDeque<QueuedRequest> requests = new ArrayDeque<>();
 
-    /** The tail of {@link #requests}: reads that have no reservation, and the writes that wait behind them. */
+    /**
+     * The requests at the end of {@link #requests} that are not admitted yet. A read is admitted when memory is
+     * reserved for its response. A write is admitted, and submitted, once all earlier requests are admitted or
+     * answered.
+     */
     private final ArrayDeque<QueuedRequest> unadmitted = new ArrayDeque<>();
 
     final ResponseForecast forecast = new ResponseForecast();
@@ -95,10 +105,10 @@ public final class FifoQueue {
     private @Nullable SessionId session;
     private long lastCxid;
 
-    /** The replies up to this cxid have been sent. */
+    /** The cxid of the last write whose reply has been sent. */
     private long acked;
 
-    /** Whether the first request is waiting for the response budget. */
+    /** Whether the request at the head of the queue is waiting for memory for its response. */
     boolean awaitsBudget;
 
     private boolean closed;
@@ -128,7 +138,10 @@ public final class FifoQueue {
         return deferredWrites > 0;
     }
 
-    /** Whether an unanswered write may be in the log. A read at the head of the queue must then not wait. */
+    /**
+     * Whether the queue has a submitted write that is still unanswered. If so, a read at the head of the queue must run
+     * at once, or it could see that later write.
+     */
     boolean hasAdmittedWrites() {
         return admittedWrites > 0;
     }
@@ -190,7 +203,7 @@ public final class FifoQueue {
         return session != null;
     }
 
-    /** Returns {@code SessionId.NONE} until the session is attached. */
+    /** Returns the connection's session; {@code SessionId.NONE} until a session is attached. */
     public SessionId session() {
         return session == null ? SessionId.NONE : session;
     }

@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  * never registered.
  */
 final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
-    /** The size limit for a multi-read. ZooKeeper has none, and its clients accept 1 to 4 MiB. */
+    /**
+     * The maximum size of a multi-read's response. A ZooKeeper server has no such limit, but ZooKeeper clients accept
+     * only 1 to 4 MiB.
+     */
     private static final int REPLY_BYTES_MAX = 16 << 20;
 
     private final ReplicaContext context;
@@ -66,7 +69,10 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
         return registrations.add(queue.connection, watched, request.path()) ? reply : watchLimitReached();
     }
 
-    /** The reads share one size limit; a read that no longer fits is rejected. */
+    /**
+     * Answers a multi-read. One size limit applies to all results together, and a read is rejected if its result would
+     * exceed the limit.
+     */
     @Override
     public ServerReply readAll(FifoQueue queue, FifoRequest.ReadAll request) {
         List<ServerReply> replies = new ArrayList<>();
@@ -80,8 +86,8 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
 
     @Override
     public ServerReply lookUp(FifoQueue queue, FifoRequest.LookUp request) {
-        boolean exists = context.state.tree().get(request.path()) != null; // an existing path is always well-formed
-        if (exists && request.subject() == FifoRequest.Subject.DESCENDANTS) { // needs the same permission as exists
+        boolean exists = context.state.tree().get(request.path()) != null; // if it exists, the path is valid
+        if (exists && request.subject() == FifoRequest.Subject.DESCENDANTS) { // same permission as an Exists read
             ZnodePath path = new ZnodePath(request.path());
             context.aclDryRun.checkRead(new ClientRequest.Exists(path, ReadStamp.NONE), queue.identities);
         }
@@ -100,8 +106,9 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
     }
 
     /**
-     * If the client may not read the znode, the reply always says that the watch was found. A one-shot watch disappears
-     * when it fires, so a truthful "not found" would tell the client that the znode has changed.
+     * Checks for or removes the matching watches. If the client may not read the znode, the reply always says that the
+     * watch was found. A one-shot watch disappears when it fires, so a truthful "not found" would tell the client that
+     * the znode has changed.
      */
     @Override
     public ServerReply findWatches(FifoQueue queue, FifoRequest.FindWatches request) {
@@ -111,7 +118,7 @@ final class FifoReadProcessor implements FifoRequest.Answerer<FifoQueue> {
         Znode znode = context.state.tree().get(request.path());
         boolean hidden = znode == null
                 ? Users.isWithin(request.path())
-                        && !AccessRules.isSuper(queue.identities) // also hide which users do not exist
+                        && !AccessRules.isSuper(queue.identities) // do not reveal which users exist
                 : !context.state.mayRead(znode, queue.identities);
         return new ServerReply.WatchesFound(context.state.applied(), found || hidden);
     }

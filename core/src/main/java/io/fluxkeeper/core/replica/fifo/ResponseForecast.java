@@ -27,10 +27,13 @@ final class ResponseForecast {
         }
     }
 
-    /** By path, the values that are large enough to count against the response budget. */
+    /**
+     * The sizes of the values in unanswered writes, by znode path. Values too small to count against the response
+     * budget are omitted.
+     */
     private final Map<String, PendingValue> values = new HashMap<>();
 
-    /** About the most that the pending creates can add to a listing. */
+    /** An estimate of the most bytes that the unanswered creates can add to a list of children. */
     private long nameBytes;
 
     void submitted(FifoRequest request) {
@@ -62,7 +65,10 @@ final class ResponseForecast {
         }
     }
 
-    /** The bytes that the response budget will be charged, or {@link #UNKNOWN}. */
+    /**
+     * Predicts how many bytes the request's response will take from the response budget. Returns {@link #UNKNOWN} if
+     * the size cannot be predicted.
+     */
     long bytesOf(FifoRequest.LocalRequest request, StateMachine state, List<Identity> identities) {
         long bytes = 0;
         if (request instanceof FifoRequest.Read read) {
@@ -82,7 +88,7 @@ final class ResponseForecast {
     }
 
     private long bytesOf(ClientRequest.ReadRequest read, StateMachine state, List<Identity> identities) {
-        if (read instanceof ClientRequest.GetData get) { // executing it could load a blob
+        if (read instanceof ClientRequest.GetData get) { // only look up the size: a real read could load a blob
             Znode znode = state.tree().get(get.path().value());
             PendingValue pending = values.get(get.path().value());
             return Math.max(znode == null ? 0 : znode.dataLength(), pending == null ? 0 : pending.bytesMax);

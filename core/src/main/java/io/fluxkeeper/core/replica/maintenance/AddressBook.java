@@ -56,13 +56,19 @@ final class AddressBook {
         return list;
     }
 
-    /** Whether this peer runs at its listed address. Always true without configured addresses, as in simulations. */
+    /**
+     * Whether this peer's configured address matches its entry in the member list. Always true if it has no configured
+     * address, as in simulations.
+     */
     boolean isSelfAtListedAddress(MemberList list) {
         String own = configured.get(self);
         return own == null || isListedAt(list, self, own);
     }
 
-    /** Whether this peer, or a connected peer, runs at its listed address. */
+    /**
+     * Whether the member list can be trusted. It can be trusted if it gives the real address of this peer or of at
+     * least one connected peer.
+     */
     boolean trusts(MemberList list) {
         return isSelfAtListedAddress(list)
                 || announced.entrySet().stream()
@@ -128,7 +134,7 @@ final class AddressBook {
         StringJoiner facts = new StringJoiner(", ");
         StringJoiner arguments = new StringJoiner(" ");
         misplacedIn(list).forEach((peer, address) -> {
-            facts.add("peer " + peer + " runs at " + address + " and is listed at "
+            facts.add("peer " + peer + " runs at " + address + " but is listed at "
                     + list.addresses().get(peer));
             if (!isWildcard(address)) {
                 arguments.add(peer + "=" + address);

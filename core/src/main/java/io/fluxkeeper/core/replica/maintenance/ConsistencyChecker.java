@@ -28,7 +28,11 @@ public final class ConsistencyChecker implements ReplicaProcessor {
      */
     private static final int KEPT_MAX = 64;
 
-    /** @param link the link on which the digest arrived */
+    /**
+     * A digest that a follower has reported.
+     *
+     * @param link the link on which the digest arrived
+     */
     private record ReportedDigest(long link, long digest) {}
 
     private final ReplicaContext context;
@@ -36,7 +40,7 @@ public final class ConsistencyChecker implements ReplicaProcessor {
     private final TreeMap<Zxid, Long> own = new TreeMap<>();
     /** On the leader: the digests that followers have reported. */
     private final TreeMap<Zxid, TreeMap<PeerId, ReportedDigest>> others = new TreeMap<>();
-    /** Whether this leader has already reported a mismatch that no quorum could resolve. */
+    /** Whether this leader has already reported that the digests differ and that no quorum agrees on one. */
     private boolean mismatchReported;
 
     /** Whether this peer's state has been found to diverge. That is reported only once. */
@@ -47,7 +51,10 @@ public final class ConsistencyChecker implements ReplicaProcessor {
         this.effects = effects;
     }
 
-    /** Records the digest after an applied transaction, once per interval. */
+    /**
+     * Called after each applied transaction. Every {@link #INTERVAL} transactions, records the state's digest for
+     * comparison with the other peers.
+     */
     public void executed(Zxid zxid) {
         if (zxid.counter() % INTERVAL != 0) {
             return;
@@ -78,7 +85,7 @@ public final class ConsistencyChecker implements ReplicaProcessor {
         }
     }
 
-    /** Reported digests are only valid within one leader's term. */
+    /** Discards the digests that followers have reported, because they are valid only within one leader's term. */
     @Override
     public void leaderLost() {
         others.clear();

@@ -23,7 +23,9 @@ public final class ContainerReaper implements ReplicaProcessor {
     private final ReplicaContext context;
     private final LeaderSequencer sequencer;
 
-    /** When the last scan started, or when this peer became leader. */
+    /**
+     * The tick at which the last scan started. Before the first scan, it is the tick at which this peer became leader.
+     */
     private long scanStartTick;
 
     /** The last path that the current scan has handled; null between scans. */

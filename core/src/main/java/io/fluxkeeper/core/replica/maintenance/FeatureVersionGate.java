@@ -82,7 +82,7 @@ public final class FeatureVersionGate {
     /**
      * Called when this peer becomes leader.
      *
-     * @param lastLogged zero if the ensemble has never had a leader
+     * @param lastLogged the last zxid in this peer's log; zero if the ensemble is new
      */
     public void leading(Zxid lastLogged) {
         bootstrapping = context.config.upgradesNewEnsemble() && lastLogged.equals(Zxid.ZERO);
@@ -170,7 +170,7 @@ public final class FeatureVersionGate {
         try {
             Transaction.Body body = encoded.decode().body();
             if (body instanceof Transaction.When) {
-                return null; // the forwarding peer has checked that all peers support conditions
+                return null; // the forwarding peer has already checked that all peers support conditional writes
             }
             why = body instanceof Transaction.ChangeSettings change
                     ? checkSettingsChange(change)

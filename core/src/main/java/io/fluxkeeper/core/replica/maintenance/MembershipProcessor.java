@@ -45,8 +45,8 @@ public final class MembershipProcessor implements ReplicaProcessor {
     private static final int ADDRESS_TURN_MILLIS = 3_000;
 
     /**
-     * How long to remember that a connection with a peer of another ensemble was rejected. This is several times the
-     * longest redial delay, so the warning stays in place while the attempts continue.
+     * How long to keep warning after a connection with a peer of another ensemble was rejected. This is several times
+     * the longest reconnect delay, so the warning stays in place while the attempts continue.
      */
     private static final int FOREIGN_CONTACT_MILLIS = 10_000;
 
@@ -57,12 +57,15 @@ public final class MembershipProcessor implements ReplicaProcessor {
     /** The links to peers that support address announcements. */
     private final SortedMap<PeerId, Long> announcing = new TreeMap<>();
 
-    /** The zxid at which the most recently read member list was written; zero for none. */
+    /** The mzxid of the member list znode when this processor last read it; zero if it has not read a list. */
     private Zxid listZxid = Zxid.ZERO;
 
     private @Nullable MemberList wanted;
 
-    /** A connected peer's list, if it is newer than the one in this peer's state. */
+    /**
+     * The newest member list that a connected peer has announced; null if no announced list is newer than this peer's
+     * own.
+     */
     private @Nullable MemberList learned;
 
     private @Nullable LinkInputs reported;
@@ -191,7 +194,7 @@ public final class MembershipProcessor implements ReplicaProcessor {
     private void readList(Znode znode) {
         if (!znode.mzxid().equals(listZxid)) {
             listZxid = znode.mzxid();
-            MemberList list = MemberList.of(znode.data()); // validated before it was logged
+            MemberList list = MemberList.of(znode.data()); // cannot fail: the list was validated before it was logged
             wanted = list;
             context.config.ensemble().setAtListedAddress(addresses.isSelfAtListedAddress(list));
             context.broadcast.handle(new Input.MemberListStored(list.voters(), list.addresses()), context.effects);
@@ -211,7 +214,10 @@ public final class MembershipProcessor implements ReplicaProcessor {
             boolean serves,
             @Nullable PeerId followed,
             boolean fallback) {
-        /** Compares by identity rather than by value, because this runs after every input batch. */
+        /**
+         * Whether the inputs are unchanged. The member list and the configuration are compared by reference for speed,
+         * because this runs after every input batch.
+         */
         @SuppressWarnings("ReferenceEquality")
         boolean isSameAs(@Nullable LinkInputs other) {
             return other != null

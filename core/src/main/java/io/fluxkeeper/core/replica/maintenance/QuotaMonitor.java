@@ -28,7 +28,7 @@ public final class QuotaMonitor implements ReplicaProcessor {
 
     private final ReplicaContext context;
 
-    /** The tick at which each warning may be repeated. */
+    /** Maps each recent warning to the earliest tick at which it may be logged again. */
     private final Map<String, Long> quietUntilTick = new HashMap<>();
 
     private long nextScanTick;

@@ -21,7 +21,10 @@ public final class SpaceReclaimer implements ReplicaProcessor {
      */
     private static final int TRUNCATIONS = 3;
 
-    /** Longer than the default interval between checkpoints. */
+    /**
+     * The interval between truncations. It is longer than the default checkpoint interval, so that each truncation gets
+     * its own checkpoint.
+     */
     private static final int INTERVAL_MILLIS = 12_000;
 
     private final ReplicaContext context;
