@@ -36,7 +36,7 @@ tls:
   peers: required
 
 # Only peers reach the peer port. These lists, in the format of a NetworkPolicy's "from", say who else reaches the
-# client ports and the admin port. The default is the release's namespace, and an empty list is nobody.
+# client ports and the admin port. The default is the release's namespace, and an empty list allows none.
 networkPolicy:
   enabled: true
   clients:

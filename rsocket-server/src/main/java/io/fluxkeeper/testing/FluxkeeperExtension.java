@@ -176,7 +176,7 @@ public final class FluxkeeperExtension
         EmbeddedEnsemble running = ensemble;
         if (running == null) {
             throw new IllegalStateException(
-                    "no ensemble runs outside a test: annotate the field with @RegisterExtension");
+                    "the ensemble runs only during a test: annotate the field with @RegisterExtension");
         }
         return running;
     }
@@ -333,7 +333,7 @@ public final class FluxkeeperExtension
     private ClientProxy route(FluxkeeperClient client) {
         Owned owned = clients.get(client);
         if (owned == null) {
-            throw new IllegalArgumentException("not a client of this extension, or closed already");
+            throw new IllegalArgumentException("the client is closed, or was not created by this extension");
         }
         return owned.route();
     }

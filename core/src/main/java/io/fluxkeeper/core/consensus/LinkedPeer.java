@@ -257,7 +257,7 @@ public abstract class LinkedPeer implements Bootstrap.Callbacks, VoterTracker.Ca
         return membershipStatePeers.containsAll(linked());
     }
 
-    final void greeted(PeerId from, MembershipState state) {
+    final void onMembershipState(PeerId from, MembershipState state) {
         if (!bootstrap.holdsBackup()) { // a restored peer must not adopt the old ensemble's configuration
             voterTracker.received(from, state, bootstrap.isVoter(), serves, this);
         }

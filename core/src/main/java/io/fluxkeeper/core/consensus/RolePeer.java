@@ -348,7 +348,7 @@ public abstract class RolePeer<R extends PeerRole> implements AtomicBroadcast {
                 return;
             }
             if (received.message() instanceof MembershipState membershipState) {
-                peer.greeted(received.from(), membershipState);
+                peer.onMembershipState(received.from(), membershipState);
                 onMembershipState(received.from());
             } else if (received.message() instanceof HealthReport report) {
                 health.received(received.from(), report);

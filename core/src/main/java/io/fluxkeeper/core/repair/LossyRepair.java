@@ -114,7 +114,8 @@ public final class LossyRepair {
             String file = new StateRebuild(candidate.copy, candidate.meta, copies).into(stores);
             if (file != null) {
                 return new Salvaged(
-                        new PartialState.Written(file, candidate.meta, "no checkpoint data"), candidate.entries);
+                        new PartialState.Written(file, candidate.meta, "nothing from the checkpoint"),
+                        candidate.entries);
             }
         }
         Candidate newest = Collections.max(candidates, Comparator.comparing(candidate -> candidate.meta.applied()));

@@ -67,7 +67,7 @@ final class PeerMessageDispatcher implements ReplicaMessage.Handler {
     @Override
     public void onReadIndexRequest(PeerId from, long link, ReadIndexRequest message) {
         if (isForThisLeader(message)) {
-            reads.asked(from, link, message);
+            reads.onReadIndexRequest(from, link, message);
         }
     }
 

@@ -320,24 +320,23 @@ public final class Replica {
      * readiness probe show it.
      */
     public @Nullable String healthWarning() {
-        String disk = diskLow
-                ? "free disk space is below journal.freeBytesMin: free up disk space or delete znodes"
-                : null;
+        String disk =
+                diskLow ? "free disk space is below journal.freeBytesMin: free up disk space or delete znodes" : null;
         String space = withWarning(disk, treeWarning());
-return withWarning(withWarning(membershipWarning(), space), context.status.serving() ? null : missingLinks());
-}
+        return withWarning(withWarning(membershipWarning(), space), context.status.serving() ? null : missingLinks());
+    }
 
-/**
- * Returns a warning if the tree is above 99% of its size limit; otherwise null. The tree may never reach 100%, because
- * writes that do not fit are rejected.
- */
-private @Nullable String treeWarning() {
-long bytesMax = context.config.bounds().treeBytesMax();
+    /**
+     * Returns a warning if the tree is above 99% of its size limit; otherwise null. The tree may never reach 100%, because
+     * writes that do not fit are rejected.
+     */
+    private @Nullable String treeWarning() {
+        long bytesMax = context.config.bounds().treeBytesMax();
         return bytesMax > 0 && treeBytes() > bytesMax - bytesMax / 100
                 ? "the tree uses over 99% of replica.treeBytesMax: delete znodes, increase the heap,"
                         + " or raise the limit"
                 : null;
-}
+    }
 
     private @Nullable String missingLinks() {
         List<PeerId> missing = context.config.ensemble().others().stream()

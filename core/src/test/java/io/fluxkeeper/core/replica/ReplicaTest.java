@@ -253,15 +253,15 @@ class ReplicaTest {
         SessionId session = open();
         ask(create("/small", new WriteStamp(session, 1, 0)));
         ask(set("/small", 200, null));
-assertThat(replica.healthWarning()).isNull();
-for (int i = 0; replica.treeBytes() < TREE_BYTES_MAX - 50_000; i++) {
+        assertThat(replica.healthWarning()).isNull();
+        for (int i = 0; replica.treeBytes() < TREE_BYTES_MAX - 50_000; i++) {
             ask(new ClientRequest.Create("/" + i, new byte[30_000], CreateMode.PERSISTENT, null, null));
         }
         ask(new ClientRequest.Create("/large", new byte[1_000], CreateMode.PERSISTENT, null, null));
         ask(set("/large", 1_000 + (int) (TREE_BYTES_MAX - replica.treeBytes()), null));
         long full = replica.treeBytes();
         assertThat(full).isEqualTo(TREE_BYTES_MAX);
-assertThat(replica.healthWarning()).contains("replica.treeBytesMax");
+        assertThat(replica.healthWarning()).contains("replica.treeBytesMax");
         String why = "The tree has no room for this write: the tree already takes " + full + " of its " + TREE_BYTES_MAX
                 + " bytes of heap (replica.treeBytesMax). Delete znodes, or raise that limit or the heap at every peer";
 

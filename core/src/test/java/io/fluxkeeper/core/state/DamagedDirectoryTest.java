@@ -230,7 +230,7 @@ class DamagedDirectoryTest {
                 .singleElement()
                 .asString()
                 .contains("Recovered up to " + LAST)
-                .endsWith("Lost: no checkpoint data");
+                .endsWith("Lost: nothing from the checkpoint");
     }
 
     private static void logHistory(StartedPeer peer) throws IOException {

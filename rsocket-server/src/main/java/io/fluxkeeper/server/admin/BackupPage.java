@@ -159,7 +159,12 @@ public final class BackupPage implements AdminEndpoint {
 
         Flux<byte[]> parts() {
             return within(TIME_MAX, Flux.generate(this::next).subscribeOn(storeThread, true))
-                    .doFinally(how -> release(how.toString()));
+                    .doFinally(signal -> release(
+                            switch (signal) {
+                                case ON_COMPLETE -> "completed";
+                                case CANCEL -> "cancelled by the client";
+                                default -> "failed";
+                            }));
         }
 
         private void next(SynchronousSink<byte[]> sink) {

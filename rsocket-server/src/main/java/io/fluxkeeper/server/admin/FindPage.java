@@ -1,6 +1,5 @@
 package io.fluxkeeper.server.admin;
 
-import java.util.LinkedHashSet;
 import io.fluxkeeper.core.protocol.ClientRequest;
 import io.fluxkeeper.core.protocol.ListedChild;
 import io.fluxkeeper.core.protocol.ReadStamp;
@@ -9,6 +8,7 @@ import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -44,15 +44,21 @@ public record FindPage(AdminQuery adminQuery) implements AdminEndpoint {
         }
         Search search = new Search(name.toLowerCase(Locale.ROOT));
         ZnodePath top = query.znode("path");
-return adminQuery.inspect(replica -> isPathBelow(top, name) ? replica.znode(name) : null)
-.doOnNext(exact -> search.found.add(name))
-.thenMany(Flux.just(new PendingListing(top, null)).expand(search::follow))
-.then(Mono.fromSupplier(search::result));
-}
+        return adminQuery
+                .inspect(replica -> isPathBelow(top, name) ? replica.znode(name) : null)
+                .doOnNext(exact -> search.found.add(name))
+                .thenMany(Flux.just(new PendingListing(top, null)).expand(search::follow))
+                .then(Mono.fromSupplier(search::result));
+    }
 
-private static boolean isPathBelow(ZnodePath top, String text) {
-try { ZnodePath path = new ZnodePath(text); return top.contains(path) && !top.equals(path); } catch (IllegalArgumentException notAPath) { return false; }
-}
+    private static boolean isPathBelow(ZnodePath top, String text) {
+        try {
+            ZnodePath path = new ZnodePath(text);
+            return top.contains(path) && !top.equals(path);
+        } catch (IllegalArgumentException notAPath) {
+            return false;
+        }
+    }
 
     /**
      * A page of children still to be searched.

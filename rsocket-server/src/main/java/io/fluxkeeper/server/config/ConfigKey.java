@@ -125,6 +125,7 @@ public record ConfigKey<T>(String name, String defaultText, String allowed, Func
     /** Whether to strip the default realm from Kerberos principals. The key has the same name as in ZooKeeper. */
     public static final ConfigKey<Boolean> REMOVE_REALM =
             key("kerberos.removeRealmFromPrincipal", "false", "true or false", ConfigValues::parseBoolean);
+
     public static final ConfigKey<Path> TLS_CERTIFICATE =
             key("tls.certificate", "", TLS_FILE + "this peer's certificate chain", ConfigValues::path);
 

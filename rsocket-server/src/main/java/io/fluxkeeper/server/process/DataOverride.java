@@ -31,9 +31,9 @@ public final class DataOverride {
         if (!hasData(inFile) || isSame(config.data(), inFile) || belongsToAnotherPeer(config, inFile)) {
             return;
         }
-        String advice =
-                "To use " + inFile + ", remove --data from the command (with systemd, remove it from ExecStart and"
-                        + " add the directory to ReadWritePaths). To use " + config.data() + ", remove data: from the file";
+        String advice = "To use " + inFile
+                + ", remove --data from the command (with systemd, remove it from ExecStart and"
+                + " add the directory to ReadWritePaths). To use " + config.data() + ", remove data: from the file";
         if (!hasData(config.data())) {
             throw new ConfigException("data: --data points to " + config.data()
                     + ", which has no data, but the configuration file points to " + inFile + ", which does. "

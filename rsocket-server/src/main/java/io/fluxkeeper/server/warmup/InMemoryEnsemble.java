@@ -173,7 +173,7 @@ final class InMemoryEnsemble {
         InMemoryPeer(PeerId id, AtomicBroadcast broadcast, TreeSet<PeerId> ids) {
             this.id = id;
             ReplicaConfig config = new ReplicaConfig(
-                    new Ensemble(id, ids), INCARNATION, TICK_MILLIS, ReplicaConfig.Bounds.DEFAULT, "rehearsal");
+                    new Ensemble(id, ids), INCARNATION, TICK_MILLIS, ReplicaConfig.Bounds.DEFAULT, "warmup");
             replica = new Replica(config, broadcast, new StateMachine(), 0);
         }
 

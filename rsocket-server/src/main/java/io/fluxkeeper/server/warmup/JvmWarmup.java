@@ -32,7 +32,7 @@ public final class JvmWarmup {
 
     private static final int TICKS_MAX = 1_000;
     private static final int SESSION_MILLIS = 10_000;
-    private static final ZnodePath PATH = ZnodePath.of("/rehearsal");
+    private static final ZnodePath PATH = ZnodePath.of("/warmup");
     private static final byte[] DATA = new byte[100];
 
     private final InMemoryEnsemble ensemble;

@@ -213,16 +213,18 @@ class ConsoleRoutesTest {
                 .hasSize(1);
         assertThat(done("GET", "/find?name=elf/de", null).get("items")).hasToString("[\"/shelf/deep\"]");
         refused(404, "/absent does not exist", "GET", "/find?name=needle&path=/absent");
-}
+    }
 
-@Test
-void anExactPathIsFoundFirstAndOnlyWithinTheSubtree() throws Exception {
-done("POST", "/znode?path=/Exact/hit&parents=1", "");
-done("POST", "/znode?path=/exact/hit&parents=1", "");
+    @Test
+    void anExactPathIsFoundFirstAndOnlyWithinTheSubtree() throws Exception {
+        done("POST", "/znode?path=/Exact/hit&parents=1", "");
+        done("POST", "/znode?path=/exact/hit&parents=1", "");
 
-assertThat(done("GET", "/find?name=/exact/hit", null).get("items")).hasToString("[\"/exact/hit\",\"/Exact/hit\"]");
-assertThat(done("GET", "/find?name=/exact/hit&path=/Exact", null).get("items")).hasToString("[\"/Exact/hit\"]");
-}
+        assertThat(done("GET", "/find?name=/exact/hit", null).get("items"))
+                .hasToString("[\"/exact/hit\",\"/Exact/hit\"]");
+        assertThat(done("GET", "/find?name=/exact/hit&path=/Exact", null).get("items"))
+                .hasToString("[\"/Exact/hit\"]");
+    }
 
     @Test
     void changesAreStreamedLive() throws Exception {

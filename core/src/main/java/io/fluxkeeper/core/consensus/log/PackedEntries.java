@@ -22,7 +22,8 @@ final class PackedEntries {
      * @param bytes a pooled array, of which only the first {@code length} bytes are used
      * @param blobBytesAtStart the value of {@link #blobBytes} before this block was added
      */
-    private record Block(Zxid before, InMemoryLog.Cursor end, int count, byte[] bytes, int length, long blobBytesAtStart) {
+    private record Block(
+            Zxid before, InMemoryLog.Cursor end, int count, byte[] bytes, int length, long blobBytesAtStart) {
         List<PackedEntry> entries() {
             return PackedEntry.readAll(before, bytes, length);
         }

@@ -105,14 +105,14 @@ final class Synchronization {
         // epoch completes discovery.
         follower.transfer = Zxid.of(leading.epoch(), ++transfers).value();
         follower.transferSince = peer.now();
-        follower.phase = Phase.STATE_ORDERED;
+        follower.phase = Phase.AWAITING_SNAPSHOT;
         peer.log.retention().pin(follower.transfer, history().base(), peer.isOrWillBeVoter(follower.id()));
         peer.emit(new Effect.PinSnapshot(follower.id(), peer.linkTo(follower.id()), follower.transfer));
     }
 
     void snapshotPinned(Input.SnapshotPinned pinned) {
         ZabFollower follower = byTransfer(pinned.transfer());
-        if (follower == null || follower.phase != Phase.STATE_ORDERED) {
+        if (follower == null || follower.phase != Phase.AWAITING_SNAPSHOT) {
             peer.emit(new Effect.ReleaseSnapshot(pinned.transfer()));
             return;
         }
@@ -139,7 +139,7 @@ final class Synchronization {
      */
     void snapshotReleased(long transfer) {
         ZabFollower follower = byTransfer(transfer);
-        if (follower != null && follower.phase == Phase.STATE_ORDERED) {
+        if (follower != null && follower.phase == Phase.AWAITING_SNAPSHOT) {
             leading.drop(follower, "snapshot transfer aborted: could not open a snapshot to send");
         }
     }

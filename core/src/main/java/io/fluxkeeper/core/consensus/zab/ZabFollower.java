@@ -39,7 +39,7 @@ final class ZabFollower extends Follower {
         /** TRUNC sent; the follower confirms it with its first progress report. */
         TRUNC_OFFERED,
         /** Waiting for the host to pin a snapshot. */
-        STATE_ORDERED,
+        AWAITING_SNAPSHOT,
         /** Sending the initial history. */
         SYNCING,
         /** NEWLEADER sent; the follower now gets every new proposal. */

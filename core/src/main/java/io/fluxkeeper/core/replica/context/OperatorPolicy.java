@@ -44,7 +44,7 @@ public final class OperatorPolicy {
          * Changing the members requires an operator as soon as any access control is in use. A new member receives
          * every znode and an operator token, so adding one would bypass all ACLs.
          */
-        CHANGE_MEMBERS("change its members", Reserved.ONCE_ACCESS_CONTROL_IS_USED),
+        CHANGE_MEMBERS("change the ensemble's members", Reserved.ONCE_ACCESS_CONTROL_IS_USED),
         CHANGE_SETTINGS("change settings", Reserved.ONCE_CLOSED),
         TRANSFER_LEADERSHIP("hand over leadership", Reserved.ONCE_CLOSED),
         LIST_CLIENTS("list clients", Reserved.ONCE_CLOSED),

@@ -202,7 +202,7 @@ public final class ReadProcessor implements ReplicaProcessor {
     }
 
     /** On the leader: handles a follower's read index request. */
-    public void asked(PeerId from, long link, ReadIndexRequest message) {
+    public void onReadIndexRequest(PeerId from, long link, ReadIndexRequest message) {
         long token = ++lastToken;
         requesters.put(token, new ReadIndexRequester(from, link, message.token()));
         context.broadcast.requestReadIndex(token, context.effects);

@@ -84,15 +84,17 @@ final class QueueConsumer {
     }
 
     private <R> Flux<R> runWhileClaimed(Claim claim, Supplier<? extends Publisher<? extends R>> work) {
-        Mono<Void> leaseExpiry = LeaseTimer.of(claim.session(), claim.id(), null).awaitExpiry();
+        Mono<Void> leaseExpiry =
+                LeaseTimer.of(claim.session(), claim.id(), null).awaitExpiry();
         return claim.scope()
                 .<R>run(work, leaseExpiry.then(Mono.error(() -> new SessionExpiredException(claim.id()))))
                 .collectList()
                 .delayUntil(results -> claim.done().doOnSuccess(removed -> claimed.remove(claim.name())))
                 .flatMapIterable(results -> results)
                 .onErrorComplete(SessionExpiredException.class)
-                .onErrorResume(failure ->
-                        this.<R>failed(claim, failure).takeUntilOther(leaseExpiry).concatWith(Mono.error(failure)));
+                .onErrorResume(failure -> this.<R>failed(claim, failure)
+                        .takeUntilOther(leaseExpiry)
+                        .concatWith(Mono.error(failure)));
     }
 
     /**

@@ -168,7 +168,7 @@ public final class WorkScope {
     private Mono<Void> cleanupDeadline() {
         return lease.awaitExpiry()
                 .timeout(lease.client().sessionTimeout(), Mono.empty())
-                .doOnSuccess(late ->
-                        LOG.warn("the cleanup for {} did not finish in time and was cancelled", description));
+                .doOnSuccess(
+                        late -> LOG.warn("the cleanup for {} did not finish in time and was cancelled", description));
     }
 }

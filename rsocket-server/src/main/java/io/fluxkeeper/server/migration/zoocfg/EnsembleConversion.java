@@ -101,18 +101,21 @@ final class EnsembleConversion {
                         .map(server -> "\n  " + server.id() + ": \"" + member(server) + "\"")
                         .collect(Collectors.joining()));
         if (!servers.stream().allMatch(server -> ServerLine.isLoopback(server.quorum()))) {
-            target.set(ConfigKey.CLIENT, new HostPort(ServerConfig.DEFAULT_CLIENTS.host(), ownProperty(this::nativePort, 0)));
+            target.set(
+                    ConfigKey.CLIENT,
+                    new HostPort(ServerConfig.DEFAULT_CLIENTS.host(), ownProperty(this::nativePort, 0)));
         }
         if (source.flag("quorumListenOnAllIPs") || (own != null && ServerLine.isWildcard(own.quorum()))) {
             target.set(
                     ConfigKey.PEER,
-                    ServerLine.address(null, ownProperty(server -> server.quorum().port(), 0)));
+                    ServerLine.address(
+                            null, ownProperty(server -> server.quorum().port(), 0)));
         }
         for (ServerLine server : servers) {
             if (ServerLine.isWildcard(server.quorum())) {
                 target.note(
-                        "server." + server.id(), "set FLUXKEEPER_HOST to the name by which the other peers reach"
-                                + " this server");
+                        "server." + server.id(),
+                        "set FLUXKEEPER_HOST to the name by which the other peers reach" + " this server");
             }
             if (server.observer()) {
                 target.note(

@@ -130,7 +130,9 @@ record PortConversion(SourceSettings source, ConvertedConfig target) {
                     "admin.forceHttps", "probes and /metrics never require TLS, so admin listens only on this machine");
         }
         target.set(ConfigKey.ADMIN, address);
-        target.note("admin", "port " + address.port() + " serves Prometheus metrics at /metrics, and operator"
-                + " commands at /commands");
+        target.note(
+                "admin",
+                "port " + address.port() + " serves Prometheus metrics at /metrics, and operator"
+                        + " commands at /commands");
     }
 }

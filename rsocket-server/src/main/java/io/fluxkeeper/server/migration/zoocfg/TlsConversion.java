@@ -103,7 +103,8 @@ record TlsConversion(SourceSettings source, ConvertedConfig target) {
         for (String name : List.of(prefix + "crl", prefix + "ocsp", "com.sun.net.ssl.checkRevocation")) {
             if (source.flag(name)) {
                 target.refuse(
-                        name, "revocation is not checked, so revoked certificates would be accepted; change to a CA"
+                        name,
+                        "revocation is not checked, so revoked certificates would be accepted; change to a CA"
                                 + " that has revoked no certificates, and remove the key");
             }
         }

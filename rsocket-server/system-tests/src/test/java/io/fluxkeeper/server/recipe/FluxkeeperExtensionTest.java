@@ -69,8 +69,8 @@ class FluxkeeperExtensionTest {
         FluxkeeperClient client = fluxkeeper.client();
         fluxkeeper.close(client);
         assertThatThrownBy(() -> fluxkeeper.cutOff(client))
-                .hasMessage("not a client of this extension, or closed already");
+                .hasMessage("the client is closed, or was not created by this extension");
         assertThatThrownBy(() -> FluxkeeperExtension.peers(1).client())
-                .hasMessage("no ensemble runs outside a test: annotate the field with @RegisterExtension");
+                .hasMessage("the ensemble runs only during a test: annotate the field with @RegisterExtension");
     }
 }

@@ -10,7 +10,7 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import org.jspecify.annotations.Nullable;
 
-/** A minimal ZooKeeper client that can open a session, keep it alive, and query one znode. */
+/** A minimal ZooKeeper client that can open a session, resume it, and query one znode. */
 final class HerdClient {
     /** The server no longer knows this client's session. */
     static final class SessionLostException extends IOException {

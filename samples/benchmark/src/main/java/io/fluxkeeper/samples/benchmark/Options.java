@@ -59,8 +59,7 @@ final class Options {
     @Option(
             names = "--warmup-seconds",
             paramLabel = "N",
-            description =
-                    "Seconds of load before measuring; JIT compilation skews results if too short. Default: 20")
+            description = "Seconds of load before measuring; JIT compilation skews results if too short. Default: 20")
     int warmupSeconds = 20;
 
     @Option(names = "--no-echo", description = "Skip the RSocket echo baseline; no ratio is printed.")

@@ -67,7 +67,8 @@ public final class FlinkSample {
                 Integer.toString(NUMBERS),
                 Integer.toString(NUMBERS_PER_SECOND),
                 result.toUri().toString());
-        awaitCheckpoints("The job counts %,d numbers by their last digit, %,d per second.", NUMBERS, NUMBERS_PER_SECOND);
+        awaitCheckpoints(
+                "The job counts %,d numbers by their last digit, %,d per second.", NUMBERS, NUMBERS_PER_SECOND);
         killPeer();
         story.say("Flink's znodes in Fluxkeeper while a job runs:");
         peers.subtree(Cluster.ROOT).print(story);

@@ -82,8 +82,7 @@ final class Readers implements AutoCloseable {
             while (ends.entrySet().stream()
                     .anyMatch(last -> consumer.position(last.getKey(), TIMEOUT) < last.getValue())) {
                 if (System.nanoTime() - end > 0) {
-                    throw new IllegalStateException(
-                            "could not re-read the topic within " + TIMEOUT.toSeconds() + " s");
+                    throw new IllegalStateException("could not re-read the topic within " + TIMEOUT.toSeconds() + " s");
                 }
                 for (ConsumerRecord<Integer, Integer> record : consumer.poll(POLL)) {
                     numbers.get(record.partition()).add(record.value());

@@ -32,8 +32,9 @@ class InstanceRegistration {
         String name = options.name() == null ? "app-" + port : options.name();
         Group.of(Board.MEMBERS)
                 .join(ensemble.client(), name, about(port, 0))
-                .flatMapMany(member ->
-                        pages.counts().onBackpressureLatest().concatMap(count -> publish(member, about(port, count)), 0))
+                .flatMapMany(member -> pages.counts()
+                        .onBackpressureLatest()
+                        .concatMap(count -> publish(member, about(port, count)), 0))
                 .subscribe(
                         ignored -> {},
                         failed -> LOG.warn("instance {} is not registered in the group: {}", name, failed.toString()));

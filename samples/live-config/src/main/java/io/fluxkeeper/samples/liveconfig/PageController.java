@@ -83,8 +83,8 @@ class PageController {
         if (failure instanceof BadVersionException conflict) {
             return textResponse(
                     HttpStatus.CONFLICT,
-                    "Someone else changed this entry: it is at version " + conflict.actual() + ", but you edited version "
-                            + conflict.expected() + ".");
+                    "Someone else changed this entry: it is at version " + conflict.actual()
+                            + ", but you edited version " + conflict.expected() + ".");
         }
         if (failure instanceof NoNodeException) {
             return textResponse(HttpStatus.NOT_FOUND, "Somebody has deleted this entry.");

@@ -51,9 +51,7 @@ public final class JsonServers {
         for (String address : addresses) {
             try {
                 HttpResponse<String> answer = http.send(
-                        request.uri(URI.create(address + path))
-                                .timeout(TIMEOUT)
-                                .build(),
+                        request.uri(URI.create(address + path)).timeout(TIMEOUT).build(),
                         HttpResponse.BodyHandlers.ofString());
                 if (answer.statusCode() == 200) {
                     return json.readTree(answer.body());
