@@ -5,6 +5,7 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import org.slf4j.LoggerFactory;
 
 /**
  * Halts the process when the heap is exhausted. A peer without free heap can neither serve nor stop gracefully. If it
@@ -31,7 +32,8 @@ public final class HeapExhausted {
             } else if (others != null) {
                 others.uncaughtException(thread, error);
             } else {
-                thread.getThreadGroup().uncaughtException(thread, error);
+                // Delegating to the thread group would call this handler again.
+                LoggerFactory.getLogger(HeapExhausted.class).error("thread {} has failed", thread.getName(), error);
             }
         });
     }
