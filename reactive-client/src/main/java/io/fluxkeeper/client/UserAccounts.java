@@ -127,7 +127,9 @@ public final class UserAccounts {
                                 data.stat().version()))
                 .then();
         return validateName(name)
-                .then(once.retryWhen(Retry.max(RETRIES_MAX).filter(BadVersionException.class::isInstance)))
+                .then(once.retryWhen(Retry.max(RETRIES_MAX)
+                        .filter(BadVersionException.class::isInstance)
+                        .onRetryExhaustedThrow((retries, last) -> last.failure())))
                 .onErrorMap(IllegalArgumentException.class, FluxkeeperClient::badArguments); // e.g. too many tokens
     }
 

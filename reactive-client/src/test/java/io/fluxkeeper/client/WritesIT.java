@@ -336,6 +336,18 @@ class WritesIT {
     }
 
     @Test
+    void accountChangeReportsTheConflictAfterTenRetries() {
+        CompletableFuture<?> change = call(scene.connect().admin().users().removeToken("anna", "old"));
+        for (int retries = 0; retries <= 10; retries++) {
+            server.expect(GetData.class).reply(ClientFixture.data(retries + 2));
+            server.expect(SetData.class)
+                    .refuse(new ServerReply.Refused(
+                            zxid(retries + 2), ErrorCode.BAD_VERSION, "/a", "version is 5, not 3", null, 3L, 5L, null));
+        }
+        assertThatThrownBy(() -> get(change)).isInstanceOf(BadVersionException.class);
+    }
+
+    @Test
     void timedOutWriteHasUnknownOutcomeAndKeepsItsCxid() {
         FluxkeeperClient client = scene.connect(scene.builder().requestTimeout(Duration.ofSeconds(2)), 10);
         CompletableFuture<?> slow = call(client.raw().create("/a", null, CreateMode.EPHEMERAL));
