@@ -6,6 +6,7 @@ import io.fluxkeeper.core.protocol.ReadStamp;
 import io.fluxkeeper.core.protocol.ServerReply;
 import io.fluxkeeper.core.znode.Stat;
 import io.fluxkeeper.core.znode.ZnodePath;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -89,7 +90,7 @@ public record FindPage(AdminQuery adminQuery) implements AdminEndpoint {
                     .submit(new ClientRequest.ListChildren(
                             listing.parent, listing.after, PAGE_SIZE, false, ReadStamp.NONE))
                     .cast(ServerReply.Listed.class)
-                    .onErrorResume(AdminRequestException.class, gone -> scanned == 0 ? Mono.error(gone) : Mono.empty())
+                    .onErrorComplete(this::isConcurrentDelete)
                     .flatMapIterable(listed -> scan(listing, listed))
                     .doOnTerminate(() -> listings--);
         }
@@ -101,6 +102,12 @@ public record FindPage(AdminQuery adminQuery) implements AdminEndpoint {
         private boolean matches(String path, String name) {
             int from = Math.max(0, path.length() - name.length() - part.lastIndexOf('/') - 1);
             return path.substring(from).toLowerCase(Locale.ROOT).contains(part);
+        }
+
+        private boolean isConcurrentDelete(Throwable error) {
+            return scanned > 0
+                    && error instanceof AdminRequestException rejected
+                    && rejected.status().equals(HttpResponseStatus.NOT_FOUND);
         }
 
         private boolean isFull() {
