@@ -151,8 +151,8 @@ final class CopyCommand extends ServiceCommand {
             if (copy.isIncomplete()) {
                 environment()
                         .console()
-                        .printError("the copy at " + to + " is incomplete (marked by " + plan.marker()
-                                + "); retry with --replace");
+                        .printError("the copy at " + to + " is incomplete (marked by " + plan.marker() + "); "
+                                + (to.isRoot() ? "delete the znodes below / and retry" : "retry with --replace"));
             }
         }
         print(copy, snapshotZxid);

@@ -142,6 +142,13 @@ final class SubtreeCopy {
      * that the client missed.
      */
     private void startOver() throws InterruptedException {
+        if (incomplete && plan.to.isRoot()) {
+            // Starting over deletes the destination, which here is the client's chroot znode.
+            throw refused(
+                    ErrorCode.TOO_BUSY,
+                    plan.from,
+                    "the copy was abandoned because reading the source subtree restarted");
+        }
         if (++starts > STARTS_MAX) {
             throw refused(
                     ErrorCode.TOO_BUSY,

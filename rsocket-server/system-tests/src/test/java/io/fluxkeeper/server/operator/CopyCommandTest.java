@@ -199,6 +199,19 @@ class CopyCommandTest {
     }
 
     @Test
+    void incompleteCopyToARootDoesNotSuggestReplacingIt() {
+        fill(HERE.client(), "/whole", 1_500);
+        THERE.client().raw().create("/tenant", null).block(SOON);
+        assertThat(there.run("quota", "--znodes", "10", "/tenant").code()).isZero();
+
+        Run run = here.run("cp", "-R", "--to", THERE.ensemble().addresses().get(0) + "/tenant", "/whole", "/");
+
+        assertThat(run.err())
+                .contains("is incomplete", "delete the znodes below /")
+                .doesNotContain("--replace");
+    }
+
+    @Test
     void aclsAreCopiedOnRequest() {
         FluxkeeperClient client = HERE.client();
         List<Acl> readable = List.of(
