@@ -145,6 +145,7 @@ final class TestPeer implements AutoCloseable {
     @Override
     public void close() {
         links.stop().block(WAIT);
+        options.tls.close();
         stores.close();
     }
 
